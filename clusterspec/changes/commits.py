@@ -12,7 +12,7 @@ from clusterspec.changes import manifests
 from clusterspec.changes.checkout import Checkout, Commit, GitFailed
 from clusterspec.changes.manifests import Inputs, Touch
 from clusterspec.changes.model import SHORT_COMMIT, Difference
-from clusterspec.changes.revisions import commit_of
+from clusterspec.kube.gitops import commit_of
 
 _MOST_COMMITS = 300
 """Of a range that is searched."""

@@ -12,12 +12,12 @@ from clusterspec.changes.key import Key
 from clusterspec.changes.model import Fingerprint, Revision, State
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import is_scratch, owner
-from clusterspec.health.ingress import routes
-from clusterspec.health.network.service_names import published
 from clusterspec.health.references.index import ROUTES, References
 from clusterspec.health.snapshot import Snapshot, ref_of
 from clusterspec.health.snapshots import files, live
 from clusterspec.health.snapshots.live import Secrets
+from clusterspec.kube import routes
+from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
@@ -107,7 +107,7 @@ class _Declared:
                 calls=tuple(dict.fromkeys(edges.calls(ref))),
                 hosts=tuple(dict.fromkeys(map(str, _hosts(ref, item)))),
                 group=group_of(item),
-                rollout=str(table(metadata, "annotations").get("deployment.kubernetes.io/revision", "")),
+                rollout=RolloutStatus("Deployment", item).revision,
             )
         return Fingerprint(
             taken=text.timestamp(snapshot.taken),
@@ -132,7 +132,7 @@ def _is_declared(item: JsonObject) -> bool:
 
 def _hosts(ref: Ref, item: JsonObject) -> list[str]:
     if ref.kind == "Service":
-        return published(item)
+        return routes.published(item)
     return routes.hosts(item) if ref.kind in ROUTES else []
 
 

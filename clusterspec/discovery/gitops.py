@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
 from clusterspec.discovery.reading import place
-from clusterspec.probes.gitops.flux import OWNER, branch
+from clusterspec.kube.flux import OWNER, branch
 from clusterspec.probes.jsonobjects import JsonObject, part
 
 _LOGIN = {"identity": "git-key", "known_hosts": "git-known-hosts", "password": "git-token"}

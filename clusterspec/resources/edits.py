@@ -5,9 +5,9 @@ The label has no effect on the object, and Flux restores it because Git has it.
 
 from __future__ import annotations
 
+from clusterspec.kube.flux import OWNER
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.gitops import ownership
-from clusterspec.probes.gitops.flux import OWNER
 from clusterspec.resources import objects
 from clusterspec.resources.base import Named
 from clusterspec.resources.run import Run

@@ -6,9 +6,9 @@ import contextlib
 from collections.abc import Generator
 from datetime import UTC, datetime
 
+from clusterspec.kube.flux import GROUP, OWNER, OWNER_SPACE
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.gitops import flux
 from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.resources import objects
@@ -49,9 +49,9 @@ def stopped(api: Api, namespace: str, name: str, timeouts: Timeouts) -> Generato
 def _reconcile(api: Api, applied: JsonObject) -> None:
     """Ask Flux to apply the Kustomization of this object now."""
     labels = part(applied, "metadata", "labels")
-    kustomizations = f"/apis/kustomize.{flux.GROUP}/v1/namespaces/{labels[flux.OWNER_SPACE]}/kustomizations"
+    kustomizations = f"/apis/kustomize.{GROUP}/v1/namespaces/{labels[OWNER_SPACE]}/kustomizations"
     asked = {"reconcile.fluxcd.io/requestedAt": datetime.now(UTC).isoformat()}
-    _patch(api, f"{kustomizations}/{labels[flux.OWNER]}", {"metadata": {"annotations": asked}})
+    _patch(api, f"{kustomizations}/{labels[OWNER]}", {"metadata": {"annotations": asked}})
 
 
 def _patch(api: Api, path: str, patch: JsonObject) -> None:

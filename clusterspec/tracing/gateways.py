@@ -9,13 +9,14 @@ from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.ingress import listeners
 from clusterspec.health.ingress.hosts import PublishedHost
+from clusterspec.kube import routes
 from clusterspec.probes.jsonobjects import table, tables
 from clusterspec.text import listed
 
 
 def unaccepted(snapshot: Snapshot, host: PublishedHost, route: Ref) -> Finding | None:
     """Return the finding of a route of Gateway API, if it is known that no listener accepts it for a host."""
-    parents = [parent for parent, _ in listeners.parents(route, snapshot.get(route))]
+    parents = [parent for parent, _ in routes.parents(route, snapshot.get(route))]
     is_known = all(parent in snapshot.objects or snapshot.lacks(parent) for parent in parents)
     if not (parents and is_known) or any(path.listeners for path in host.paths if path.route == route):
         return None
@@ -24,9 +25,9 @@ def unaccepted(snapshot: Snapshot, host: PublishedHost, route: Ref) -> Finding |
 
 
 def _reasons(snapshot: Snapshot, host: str, route: Ref) -> Iterator[str]:
-    for parent, reference in listeners.parents(route, snapshot.get(route)):
+    for parent, reference in routes.parents(route, snapshot.get(route)):
         declared = tables(table(snapshot.get(parent), "spec").get("listeners"))
-        meant = [listener for listener in declared if listeners.is_named_by(reference, listener)]
+        meant = [listener for listener in declared if routes.is_named_by(reference, listener)]
         if parent not in snapshot.objects:
             yield f"{parent} does not exist"
         elif not meant:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from datetime import UTC, datetime
 
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube import argocd, flux, rollouts
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.jsonobjects import JsonObject, parts
@@ -13,11 +14,11 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once
 
 _KINDS = {
-    "apps": ("Deployment", "StatefulSet", "DaemonSet"),
-    "argoproj.io": ("Application",),
-    "helm.toolkit.fluxcd.io": ("HelmRelease",),
-    "kustomize.toolkit.fluxcd.io": ("Kustomization",),
-    "source.toolkit.fluxcd.io": ("GitRepository", "OCIRepository", "Bucket", "ExternalArtifact"),
+    "apps": rollouts.KINDS,
+    argocd.GROUP: ("Application",),
+    f"helm.{flux.GROUP}": ("HelmRelease",),
+    f"kustomize.{flux.GROUP}": ("Kustomization",),
+    f"source.{flux.GROUP}": ("GitRepository", "OCIRepository", "Bucket", "ExternalArtifact"),
 }
 
 

@@ -20,6 +20,8 @@ from clusterspec.health.scenarios import verdicts
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import restarts
+from clusterspec.kube import argocd
+from clusterspec.kube.rollouts import KINDS, RolloutStatus
 from clusterspec.probes.waiting import SILENT, SYSTEM, Clock, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify import delivery, rollouts
@@ -38,7 +40,7 @@ _RESTART_SECONDS = 30.0
 _LONGEST_GRACE_SECONDS = 300.0
 """A rule with a longer one is about schedules, and not about a start."""
 _MOVING = frozenset({"under way", "waiting", "syncing"})
-_APPLIERS = frozenset({"Kustomization", "Application", "Application.argoproj.io"})
+_APPLIERS = frozenset({"Kustomization", *argocd.KINDS})
 
 Pending = Mapping[str, str]
 """By the name of an object, why the wait goes on."""
@@ -147,7 +149,7 @@ class Watch:
     def _progress_of(self, glance: Snapshot) -> object:
         """Return a value that changes whenever a delivery or a workload does."""
         return self._moving(glance, ()), {
-            ref: (item["metadata"].get("generation"), rollouts.ready_pods(item))
+            ref: (item["metadata"].get("generation"), RolloutStatus(ref.kind, item).ready)
             for ref, item in glance.objects.items()
         }
 
@@ -254,7 +256,7 @@ def _starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
             for status in restarts.statuses(snapshot.get(pod))
             if status.get("restartCount")
         )
-        if workload.kind in rollouts.WORKLOADS and any(
+        if workload.kind in KINDS and any(
             snapshot.age(end.get("finishedAt")) < _RESTART_SECONDS for end in ends
         ):
             yield workload, f"a container of pod {pod.name} has just been restarted"

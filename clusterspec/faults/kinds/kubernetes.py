@@ -15,8 +15,8 @@ from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.patches import EACH, Also, Json, holds, inverse, merged, resolved
 from clusterspec.faults.words import filled, filled_in
+from clusterspec.kube.flux import GROUP, OWNER
 from clusterspec.probes.cluster.kubeapi import refusal
-from clusterspec.probes.gitops import flux
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -29,7 +29,7 @@ NOT_FOUND, CONFLICT = 404, 409
 _RESTARTED = "clusterspec/restarted-for"
 _RUNS = Timeouts(within=90.0, every=0.5)
 _EVERY = "/*"
-_HELD = f"kustomize.{flux.GROUP}/reconcile"
+_HELD = f"kustomize.{GROUP}/reconcile"
 """The annotation by which Flux leaves an object alone."""
 
 
@@ -45,7 +45,7 @@ class OfCluster(FaultKind):
     def _reconcilers(self, target: Target, at: str) -> Iterable[str]:
         """Return the paths of those that Flux applies."""
         found = {path: get(target, path) or {} for path in self._objects(target, at)}
-        return [path for path, one in found.items() if flux.OWNER in part(one, "metadata", "labels")]
+        return [path for path, one in found.items() if OWNER in part(one, "metadata", "labels")]
 
     def _hold_off(self, target: Target, reconciler: str) -> None:
         send(target, "PATCH", reconciler, _held("disabled"))

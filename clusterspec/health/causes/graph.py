@@ -11,13 +11,14 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.causes.model import Symptom
 from clusterspec.health.fields import Pods, containers, is_ready, labels, selects, template
 from clusterspec.health.gitops.appliers import applied
-from clusterspec.health.ingress.routes import entrances, hosts, routes
+from clusterspec.health.ingress.routes import entrances, routes
 from clusterspec.health.network.service_names import published, service_named
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import ROUTES, References, covers
 from clusterspec.health.references.model import SUPPLIERS, Reference
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.routes import hosts
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
 
 __all__ = ["Edge", "Request", "backends", "edges", "endpoints", "entrances", "hosts", "routes"]

@@ -7,54 +7,39 @@ from collections.abc import Iterable, Iterator
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.causes.model import Change
-from clusterspec.health.fields import Pods, containers, created, labels, template
-from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, part, table, tables
+from clusterspec.health.fields import Pods, containers, created, template
+from clusterspec.health.snapshot import Snapshot, kind_of
+from clusterspec.kube import argocd, flux
+from clusterspec.kube.gitops import AppliedObject
+from clusterspec.probes.jsonobjects import JsonObject, part, tables
 from clusterspec.text import listed
 
-_APPLIERS = {"HelmRelease": "helm.toolkit.fluxcd.io", "Kustomization": "kustomize.toolkit.fluxcd.io"}
-"""Each with the prefix of the labels that it puts on what it applies."""
 _JUST_BEFORE_SECONDS = 900
 """A Deployment reports a failed rollout after ten minutes. What has worked for longer is no lead."""
 _SLACK_SECONDS = 30
 """The steps of one change may be so far apart, so the last of them may come after the failure."""
-_PARTS_OF_AN_ID = 4
-
-
-def applier(item: JsonObject) -> Ref | None:
-    """Return the HelmRelease or Kustomization that applied an object."""
-    own = labels(item)
-    named = (
-        Ref(kind, own.get(f"{prefix}/namespace", ""), own[f"{prefix}/name"])
-        for kind, prefix in _APPLIERS.items()
-        if f"{prefix}/name" in own
-    )
-    return next(named, None)
 
 
 def _by_applier(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
     found = defaultdict[Ref, list[Ref]](list)
     for ref, item in snapshot.objects.items():
-        if (above := applier(item)) and above != ref and not item["metadata"].get("ownerReferences"):
+        if (above := flux.applier(item)) and above != ref and not item["metadata"].get("ownerReferences"):
             found[above].append(ref)
     return found
 
 
 def inventory(item: JsonObject) -> list[Ref]:
     """Return the objects that a Kustomization or a HelmRelease lists in its status."""
-    # An id is like shop_web_apps_Deployment.
-    ids = (
-        str(entry.get("id")).split("_") for entry in tables(table(item, "status", "inventory").get("entries"))
-    )
-    return [Ref(words[-1], words[0], words[1]) for words in ids if len(words) >= _PARTS_OF_AN_ID]
+    return [*map(_ref, flux.inventory(item))]
+
+
+def _ref(entry: AppliedObject) -> Ref:
+    return Ref(kind_of(entry.kind, f"{entry.group}/" if entry.group else None), entry.namespace, entry.name)
 
 
 def applied(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
     """Return what a Kustomization, a HelmRelease or an Application of Argo CD has applied."""
-    of_argo = (
-        Ref(str(resource.get("kind")), str(resource.get("namespace") or ""), str(resource.get("name")))
-        for resource in tables(table(item, "status").get("resources"))
-    )
+    of_argo = map(_ref, argocd.resources(item))
     every = (*inventory(item), *of_argo, *snapshot.derived(_by_applier).get(ref, ()))
     return [other for other in dict.fromkeys(every) if other != ref]
 
@@ -93,10 +78,8 @@ def _changes(snapshot: Snapshot, ref: Ref) -> Iterator[Change]:
             else _rollout(snapshot, ref, time) or f"written ({listed(fields)})"
         )
         yield Change(ref, time, what, manager)
-    if ref.kind in _APPLIERS:
-        for latest in tables(table(item, "status").get("history"))[:1]:
-            if time := latest.get("firstReconciled") or latest.get("lastDeployed"):
-                yield Change(ref, str(time), "reconciled")
+    if ref.kind in flux.APPLIERS and (time := flux.last_change(item)):
+        yield Change(ref, time, "reconciled")
 
 
 def _rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:

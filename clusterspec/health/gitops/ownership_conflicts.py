@@ -11,7 +11,8 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.gitops.appliers import inventory
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import duration, table, tables
+from clusterspec.kube import flux
+from clusterspec.probes.jsonobjects import table, tables
 from clusterspec.text import listed
 
 WRITTEN_TWICE = Rule(
@@ -53,7 +54,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 def _applied_twice(snapshot: Snapshot) -> Iterator[Finding]:
     appliers = defaultdict[Ref, list[Ref]](list)
     for kustomization, item in snapshot.of("Kustomization").items():
-        if not table(item, "spec").get("suspend"):
+        if not flux.Resource(item).is_suspended:
             for applied in dict.fromkeys(inventory(item)):
                 appliers[applied].append(kustomization)
     for ref, kustomizations in appliers.items():
@@ -75,5 +76,5 @@ def _was_just_written(snapshot: Snapshot, ref: Ref, kustomizations: Sequence[Ref
     """Whether its last change lies within two intervals of the slowest Kustomization."""
     writes = tables(table(snapshot.get(ref), "metadata").get("managedFields"))
     ages = (snapshot.age(write.get("time")) for write in writes if not write.get("subresource"))
-    specs = (table(snapshot.get(kustomization), "spec") for kustomization in kustomizations)
-    return min(ages, default=0) < 2 * max(duration(spec.get("interval")) for spec in specs).total_seconds()
+    intervals = (flux.Resource(snapshot.get(kustomization)).interval for kustomization in kustomizations)
+    return min(ages, default=0) < 2 * max(intervals).total_seconds()

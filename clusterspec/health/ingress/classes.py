@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube import routes
 from clusterspec.probes.jsonobjects import JsonObject, table
 
 _CERTIFICATES_ELSEWHERE = {
@@ -20,8 +21,7 @@ _CERTIFICATES_ELSEWHERE = {
 
 def serves_its_secrets(snapshot: Snapshot, ingress: JsonObject) -> bool:
     """Whether its controller takes certificates from Secrets. The name of a class counts only without its object."""
-    annotated = table(ingress, "metadata", "annotations").get("kubernetes.io/ingress.class")
-    name = table(ingress, "spec").get("ingressClassName") or annotated
+    name = routes.class_name(ingress)
     classes = [snapshot.get(Ref("IngressClass", "", name))] if name else _defaults(snapshot)
     if controllers := {table(found, "spec").get("controller") for found in classes} - {None}:
         return not controllers <= _CERTIFICATES_ELSEWHERE.keys()
@@ -29,9 +29,4 @@ def serves_its_secrets(snapshot: Snapshot, ingress: JsonObject) -> bool:
 
 
 def _defaults(snapshot: Snapshot) -> list[JsonObject]:
-    return [
-        found
-        for found in snapshot.of("IngressClass").values()
-        if table(found, "metadata", "annotations").get("ingressclass.kubernetes.io/is-default-class")
-        == "true"
-    ]
+    return [*filter(routes.is_default_class, snapshot.of("IngressClass").values())]

@@ -14,30 +14,22 @@ from typing import Literal
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import is_scratch, labels
-from clusterspec.health.ingress import authentication, listeners, traefik_rules
+from clusterspec.health.ingress import authentication, listeners
 from clusterspec.health.ingress.authentication import Guard
 from clusterspec.health.ingress.listeners import Listener
-from clusterspec.health.snapshot import Snapshot, kind_of
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube import routes
+from clusterspec.kube.routes import Backend, Match, RouteRule
+from clusterspec.probes.jsonobjects import JsonObject, table
 
 ROUTE_KINDS = ("Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "IngressRoute")
-Match = Literal["prefix", "exact", "pattern"]
 Protocol = Literal["http", "grpc", "tls"]
 
 _ACME_SOLVER_LABEL = "acme.cert-manager.io/http01-solver"
 _NGINX = "nginx.ingress.kubernetes.io/"
 _HOST_NAME = re.compile(r"(?:\*\.)?[a-z0-9_-]{1,63}(?:\.[a-z0-9_-]{1,63})+")
 _SPECIAL_IN_PATTERN = re.compile(r"[(*?+$|\[{\\]|\.[*+]")
-_MATCHES: Mapping[str, Match] = {"Exact": "exact", "RegularExpression": "pattern"}
 _PROTOCOLS: Mapping[str, Protocol] = {"TLSRoute": "tls", "GRPCRoute": "grpc"}
-
-
-@dataclass(frozen=True, slots=True)
-class Backend:
-    """A Service and its port, by number or by name."""
-
-    service: Ref
-    port: int | str = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,7 +167,7 @@ def of_objects(items: Iterable[JsonObject]) -> Mapping[str, PublishedHost]:
 
 def host_named(hosts: Mapping[str, PublishedHost], name: str) -> PublishedHost | None:
     """Return the host with this name, or else the most specific wildcard for it."""
-    wildcards = (host for host in hosts.values() if listeners.includes(host.name, name))
+    wildcards = (host for host in hosts.values() if routes.includes(host.name, name))
     return hosts.get(name) or max(wildcards, key=lambda host: len(host.name), default=None)
 
 
@@ -200,7 +192,7 @@ def _published_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
 
 def _of_ingress(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str, Path]]:
     item = snapshot.get(ingress)
-    spec, annotations = table(item, "spec"), table(item, "metadata", "annotations")
+    annotations = table(item, "metadata", "annotations")
     rewrites = f"{_NGINX}rewrite-target" in annotations
     by_pattern = rewrites or annotations.get(f"{_NGINX}use-regex") == "true"
     protocol: Protocol = "http"
@@ -213,60 +205,53 @@ def _of_ingress(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str, Path]]:
         *authentication.of_annotations(ingress, annotations),
         *authentication.of_middlewares(middlewares),
     )
-    for rule in tables(spec.get("rules")):
-        host = str(rule.get("host") or "")
-        for entry in tables(table(rule, "http").get("paths")) or [{"backend": spec.get("defaultBackend")}]:
-            value, service = str(entry.get("path") or "/"), table(entry, "backend", "service")
-            port = table(service, "port").get("number") or table(service, "port").get("name") or 0
-            backend = Backend(Ref("Service", ingress.namespace, str(service.get("name"))), port)
-            is_pattern = _SPECIAL_IN_PATTERN.search(value) and (
-                by_pattern or entry.get("pathType") != "Prefix"
-            )
-            path = Path(
-                ingress,
-                value,
-                "pattern" if is_pattern else _MATCHES.get(str(entry.get("pathType")), "prefix"),
-                protocol,
-                # "use-annotation" is the AWS controller's word for a backend that is no Service.
-                backends=(backend,) if service and port != "use-annotation" else (),
-                listeners=(listeners.of_ingress(snapshot, ingress, host),),
-                guards=guards,
-                middlewares=tuple(middlewares),
-                conditional=annotations.get(f"{_NGINX}canary") == "true",
-                redirects=any(f"{_NGINX}{how}-redirect" in annotations for how in ("permanent", "temporal")),
-                rewrites=rewrites or authentication.change_paths(middlewares),
-            )
-            yield host, path
+    for entry in routes.ingress_paths(item, with_default=True):
+        is_pattern = _SPECIAL_IN_PATTERN.search(entry.path) and (by_pattern or entry.type != "Prefix")
+        path = Path(
+            ingress,
+            entry.path,
+            "pattern" if is_pattern else entry.match,
+            protocol,
+            backends=(entry.backend,) if entry.backend else (),
+            listeners=(listeners.of_ingress(snapshot, ingress, entry.host),),
+            guards=guards,
+            middlewares=tuple(middlewares),
+            conditional=annotations.get(f"{_NGINX}canary") == "true",
+            redirects=any(f"{_NGINX}{how}-redirect" in annotations for how in ("permanent", "temporal")),
+            rewrites=rewrites or authentication.change_paths(middlewares),
+        )
+        yield entry.host, path
 
 
 def _of_gateway_api(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
     for host, accepting in listeners.of_route(snapshot, route).items():
-        for rule in tables(table(snapshot.get(route), "spec").get("rules")) or [{}]:
+        for rule in routes.gateway_rules(snapshot.get(route)):
             # A policy may be attached to only one of the listeners.
             by_guards = defaultdict[tuple[Guard, ...], list[Listener]](list)
             for listener in accepting or [None]:
-                guards = authentication.of_policies(snapshot, route, str(rule.get("name") or ""), listener)
+                guards = authentication.of_policies(snapshot, route, rule.name, listener)
                 by_guards[tuple(guards)] += filter(None, [listener])
             for path in _of_rule(snapshot, route, rule):
                 for guards, alike in by_guards.items():
                     yield host, replace(path, listeners=tuple(alike), guards=(*path.guards, *guards))
 
 
-def _of_rule(snapshot: Snapshot, route: Ref, rule: JsonObject) -> Iterator[Path]:
-    references = [entry for entry in tables(rule.get("backendRefs")) if entry.get("weight") != 0]
-    filters = [entry for holder in (rule, *references) for entry in tables(holder.get("filters"))]
-    types = {entry.get("type") for entry in filters}
-    middlewares = authentication.middlewares_of_filters(snapshot, route, filters)
-    for match in tables(rule.get("matches")) or [{}]:
+def _of_rule(snapshot: Snapshot, route: Ref, rule: RouteRule) -> Iterator[Path]:
+    types = {entry.get("type") for entry in rule.filters}
+    middlewares = authentication.middlewares_of_filters(snapshot, route, rule.filters)
+    for match in rule.matches:
         yield Path(
             route,
-            str(table(match, "path").get("value") or "/"),
-            _MATCHES.get(str(table(match, "path").get("type")), "prefix"),
+            match.path,
+            match.match,
             _PROTOCOLS.get(route.kind, "http"),
-            backends=_backends(route, references),
-            guards=(*authentication.of_filters(route, filters), *authentication.of_middlewares(middlewares)),
+            backends=rule.backends,
+            guards=(
+                *authentication.of_filters(route, rule.filters),
+                *authentication.of_middlewares(middlewares),
+            ),
             middlewares=tuple(middlewares),
-            conditional=any(match.get(key) for key in ("headers", "queryParams", "method")),
+            conditional=match.conditional,
             redirects="RequestRedirect" in types,
             rewrites="URLRewrite" in types or authentication.change_paths(middlewares),
         )
@@ -274,16 +259,14 @@ def _of_rule(snapshot: Snapshot, route: Ref, rule: JsonObject) -> Iterator[Path]
 
 def _of_traefik(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
     listener = listeners.of_ingress_route(snapshot, route)
-    for rule in tables(table(snapshot.get(route), "spec").get("routes")):
-        middlewares = authentication.middlewares_named(
-            snapshot, route.namespace, tables(rule.get("middlewares"))
-        )
-        for match in traefik_rules.alternatives(str(rule.get("match") or "")):
+    for rule in routes.ingress_route_rules(snapshot.get(route)):
+        middlewares = authentication.middlewares_named(snapshot, route.namespace, rule.filters)
+        for match in rule.matches:
             path = Path(
                 route,
                 match.path,
-                match.how,
-                backends=_backends(route, tables(rule.get("services"))),
+                match.match,
+                backends=rule.backends,
                 listeners=(listener,),
                 guards=tuple(authentication.of_middlewares(middlewares)),
                 middlewares=tuple(middlewares),
@@ -292,15 +275,3 @@ def _of_traefik(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
                 rewrites=authentication.change_paths(middlewares),
             )
             yield match.host, path
-
-
-def _backends(route: Ref, references: Iterable[JsonObject]) -> tuple[Backend, ...]:
-    backends: list[Backend] = []
-    for reference in references:
-        group, name, port = reference.get("group"), str(reference.get("name")), reference.get("port")
-        kind = kind_of(str(reference.get("kind") or "Service"), f"{group}/" if group else None)
-        # Traefik's api@internal is no object.
-        if kind == "Service" and "@" not in name:
-            service = Ref("Service", str(reference.get("namespace") or route.namespace), name)
-            backends.append(Backend(service, port if isinstance(port, int | str) else 0))
-    return tuple(backends)

@@ -19,17 +19,22 @@ from clusterspec.health.ingress.rules import (
 )
 from clusterspec.health.logs import controllers as operators
 from clusterspec.health.network.addresses import addresses
-from clusterspec.health.network.service_names import published, service_named
+from clusterspec.health.network.service_names import service_named
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.routes import (
+    CLASS_ANNOTATION,
+    class_name,
+    declared_class,
+    is_default_class,
+    issuer,
+    published,
+)
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 
-_CLASS_ANNOTATION = "kubernetes.io/ingress.class"
-_DEFAULT_ANNOTATION = "ingressclass.kubernetes.io/is-default-class"
-_ISSUER_ANNOTATIONS = {"cert-manager.io/issuer", "cert-manager.io/cluster-issuer"}
 _INGRESS_NGINX = "k8s.io/ingress-nginx"
 # --controller-class=k8s.io/ingress-nginx
 _OWN_CLASS_OPTION = re.compile(r"(?i)--[\w.]*controller-?class\b")
@@ -41,7 +46,9 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the findings of all Ingresses."""
     for ingress, item in snapshot.of("Ingress").items():
         if snapshot.of("IngressClass"):
-            yield from _with_class(snapshot, ingress) if _class(item) else _without_class(snapshot, ingress)
+            yield from (
+                _with_class(snapshot, ingress) if class_name(item) else _without_class(snapshot, ingress)
+            )
         yield from _unknown_auth_hosts(snapshot, ingress, item)
         yield from _without_certificate(snapshot, ingress, item)
     yield from _hosts_claimed_twice(snapshot)
@@ -49,10 +56,6 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 def _annotations(item: JsonObject) -> JsonObject:
     return part(item, "metadata", "annotations")
-
-
-def _class(item: JsonObject) -> str:
-    return part(item, "spec").get("ingressClassName") or _annotations(item).get(_CLASS_ANNOTATION, "")
 
 
 def _hosts_claimed_twice(snapshot: Snapshot) -> Iterator[Finding]:
@@ -65,7 +68,7 @@ def _hosts_claimed_twice(snapshot: Snapshot) -> Iterator[Finding]:
         for backend in snapshot.derived(References).of.get(ingress, ()):
             if not (backend.host and backend.path):
                 continue
-            place = (_class(item), backend.host, backend.path)
+            place = (class_name(item), backend.host, backend.path)
             older, service = claimed.setdefault(place, (ingress, backend.target))
             if older != ingress and service != backend.target:
                 message = (
@@ -91,8 +94,7 @@ def _without_certificate(snapshot: Snapshot, ingress: Ref, item: JsonObject) -> 
         reference.target for reference in references.of.get(ingress, ()) if reference.role == "certificate"
     ]
     absent = [secret for secret in secrets if snapshot.lacks(secret) and not references.makers.get(secret)]
-    names_issuer = _ISSUER_ANNOTATIONS & _annotations(item).keys()
-    if not (absent and names_issuer and snapshot.knows("Certificate", ingress.namespace)):
+    if not (absent and issuer(item) and snapshot.knows("Certificate", ingress.namespace)):
         return
     events = (of_event(ingress, event) for event in snapshot.events(ingress)[:1])
     evidence = (*events, *operators.said_of(snapshot, ingress))
@@ -111,7 +113,7 @@ def _without_certificate(snapshot: Snapshot, ingress: Ref, item: JsonObject) -> 
 
 
 def _classes_with_an_address(snapshot: Snapshot) -> set[str]:
-    return {_class(item) for item in snapshot.of("Ingress").values() if published(item)}
+    return {class_name(item) for item in snapshot.of("Ingress").values() if published(item)}
 
 
 def _controller_arguments(snapshot: Snapshot) -> dict[Ref, list[str]]:
@@ -128,7 +130,7 @@ def _is_passed_over(snapshot: Snapshot, item: JsonObject) -> bool:
     """Whether its class has had time to get an address, as another class has. Not every controller writes one."""
     served = snapshot.derived(_classes_with_an_address)
     had_time = snapshot.age(created(item)) > CLASS_NOT_SERVED.grace
-    return bool(served) and _class(item) not in served and had_time
+    return bool(served) and class_name(item) not in served and had_time
 
 
 def _has_own_address(snapshot: Snapshot, item: JsonObject) -> bool:
@@ -143,7 +145,7 @@ def _has_lost_its_class(snapshot: Snapshot, item: JsonObject) -> bool:
     """Whether it was edited last by its owner, and alone has no class. A controller leaves the old address there."""
     writes = sorted(parts(item, "metadata", "managedFields"), key=lambda write: write.get("time") or "")
     edited = item["metadata"].get("generation", 1) > 1 and bool(writes) and not writes[-1].get("subresource")
-    classes = [_class(other) for other in snapshot.of("Ingress").values() if other is not item]
+    classes = [class_name(other) for other in snapshot.of("Ingress").values() if other is not item]
     return edited and bool(classes) and all(classes)
 
 
@@ -155,9 +157,7 @@ def _without_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     told_to = any(_WITHOUT_CLASS_OPTION.match(word) for words in controllers.values() for word in words)
     if told_to or _has_own_address(snapshot, item):
         return
-    has_default = any(
-        _annotations(declared).get(_DEFAULT_ANNOTATION) == "true" for declared in classes.values()
-    )
+    has_default = any(map(is_default_class, classes.values()))
     only_nginx = bool(controllers) and all(
         part(declared, "spec").get("controller") == _INGRESS_NGINX for declared in classes.values()
     )
@@ -187,21 +187,21 @@ def _without_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
 def _with_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     """The annotation needs no IngressClass, and an IngressClass does not show whether its controller runs."""
     item = snapshot.get(ingress)
-    name = _class(item)
+    name = class_name(item)
     declared = [ref.name for ref in snapshot.of("IngressClass")]
     passed_over = _is_passed_over(snapshot, item)
     if name in declared:
         if passed_over:
             message = f"no controller has given an address to any Ingress of its class {name}"
             yield Finding.of(CLASS_NOT_SERVED, ingress, message, suspect=True)
-    elif not part(item, "spec").get("ingressClassName"):
+    elif not declared_class(item):
         confirmed = (
-            passed_over and sum(_class(other) == name for other in snapshot.of("Ingress").values()) == 1
+            passed_over and sum(class_name(other) == name for other in snapshot.of("Ingress").values()) == 1
         )
         yield Finding.of(
             UNKNOWN_INGRESS_CLASS,
             ingress,
-            f"its annotation {_CLASS_ANNOTATION} names the class {name}, and there is only {listed(declared)}",
+            f"its annotation {CLASS_ANNOTATION} names the class {name}, and there is only {listed(declared)}",
             check=None if confirmed else "other",
             suspect=not confirmed,
         )

@@ -4,25 +4,22 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import containers, labels, selects
 from clusterspec.health.ingress.routes import entrances
-from clusterspec.health.network.service_names import published
 from clusterspec.health.network.services import Service
-from clusterspec.health.references.index import covers
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube import routes
+from clusterspec.kube.routes import covers, includes, is_named_by, parents, published
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 HTTP_PORT, HTTPS_PORT = 80, 443
-_CLASS_ANNOTATION = "kubernetes.io/ingress.class"
-_DEFAULT_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-class"
 _TRAEFIK = "traefik.ingress.kubernetes.io/router."
 _INTERNAL_NAME = re.compile(r"(?:^|[-.])(?:internal|private|intranet|lan|vpn|tailscale|tailnet)(?:$|[-.])")
 _PUBLIC_NAME = re.compile(r"(?:^|[-.])(?:external|public|internet|wan)(?:$|[-.])")
-_PARENT_KINDS = ("Gateway", "ListenerSet", "XListenerSet")
 _PROTOCOLS = {"HTTPRoute": ("HTTP", "HTTPS"), "GRPCRoute": ("HTTP", "HTTPS"), "TLSRoute": ("TLS",)}
 
 
@@ -56,18 +53,12 @@ class Listener:
         return f"listener {self.name} of {gateway}" if self.name else gateway
 
 
-def includes(pattern: str, host: str) -> bool:
-    """Whether a host name of Gateway API stands for a host: its wildcard matches several labels, and "" all."""
-    return pattern in {"", host} or (pattern.startswith("*.") and host.endswith(pattern[1:]))
-
-
 def of_ingress(snapshot: Snapshot, ingress: Ref, host: str) -> Listener:
     """Return the controller of an Ingress, as it serves one of its hosts."""
     item = snapshot.get(ingress)
     annotations = table(item, "metadata", "annotations")
-    secured = (names for entry in tables(table(item, "spec").get("tls")) for names in [entry.get("hosts")])
     tls = annotations.get(f"{_TRAEFIK}tls") == "true" or any(
-        not names or any(covers(str(name), host) for name in names) for names in secured
+        not entry.hosts or any(covers(name, host) for name in entry.hosts) for entry in routes.tls(item)
     )
     services = (snapshot.get(service) for service in entrances(snapshot, ingress))
     addresses = published(item) or [address for service in services for address in published(service)]
@@ -83,20 +74,18 @@ def of_ingress_route(snapshot: Snapshot, route: Ref) -> Listener:
         if labels(service).get("app.kubernetes.io/name") == "traefik" and published(service)
     }
     addresses = found.pop() if len(found) == 1 else ()
-    listener = _of_controller(snapshot, item, addresses, tls=table(item, "spec").get("tls") is not None)
-    secret = table(item, "spec", "tls").get("secretName")
-    return replace(listener, certificate=Ref("Secret", route.namespace, str(secret)) if secret else None)
+    tls = routes.tls(item)
+    listener = _of_controller(snapshot, item, addresses, tls=bool(tls))
+    secret = tls[0].secret if tls else ""
+    return replace(listener, certificate=Ref("Secret", route.namespace, secret) if secret else None)
 
 
 def _of_controller(snapshot: Snapshot, item: JsonObject, addresses: Iterable[str], *, tls: bool) -> Listener:
     annotations = table(item, "metadata", "annotations")
     defaults = (
-        ref.name
-        for ref, declared in snapshot.of("IngressClass").items()
-        if table(declared, "metadata", "annotations").get(_DEFAULT_CLASS_ANNOTATION) == "true"
+        ref.name for ref, found in snapshot.of("IngressClass").items() if routes.is_default_class(found)
     )
-    named = table(item, "spec").get("ingressClassName") or annotations.get(_CLASS_ANNOTATION)
-    name = str(named or next(defaults, ""))
+    name = routes.class_name(item) or next(defaults, "")
     return Listener(
         Ref("IngressClass", "", name) if name else None,
         tls=tls,
@@ -119,25 +108,17 @@ def _is_internal(names: Iterable[str], annotations: JsonObject) -> bool:
     )
 
 
-def parents(route: Ref, item: JsonObject) -> Iterator[tuple[Ref, JsonObject]]:
-    """Yield the Gateways and ListenerSets that a route names, each with its reference. A mesh's Service is none."""
-    for reference in tables(table(item, "spec").get("parentRefs")):
-        if (kind := reference.get("kind") or "Gateway") in _PARENT_KINDS:
-            namespace = str(reference.get("namespace") or route.namespace)
-            yield Ref(kind, namespace, str(reference.get("name"))), reference
-
-
 def of_route(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Listener, ...]]:
     """Return the hosts of a route of Gateway API, each with the listeners that accept it.
 
     A route without host names has those of its listeners. A host that no listener accepts has none.
     """
     item = snapshot.get(route)
-    named = [str(name) for name in table(item, "spec").get("hostnames") or ()]
+    named = routes.hosts(item)
     by_host = defaultdict[str, list[Listener]](list)
     taken = set[str]()
     for parent, reference in parents(route, item):
-        for declared in tables(table(snapshot.get(parent), "spec").get("listeners")):
+        for declared in routes.declared_listeners(snapshot.get(parent)):
             if not is_named_by(reference, declared) or refusal(snapshot, route, parent, declared):
                 continue
             own = str(declared.get("hostname") or "")
@@ -147,12 +128,6 @@ def of_route(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Listener, ...
                     taken.add(name)
     unaccepted = [name for name in named if name not in taken] if any(parents(route, item)) else []
     return {**dict.fromkeys(unaccepted, ()), **{host: tuple(found) for host, found in by_host.items()}}
-
-
-def is_named_by(reference: JsonObject, declared: JsonObject) -> bool:
-    """Whether a parentRef means a listener."""
-    by_name = reference.get("sectionName") in (None, "", declared.get("name"))
-    return by_name and reference.get("port") in (None, declared.get("port"))
 
 
 def refusal(snapshot: Snapshot, route: Ref, parent: Ref, declared: JsonObject) -> str:
@@ -186,10 +161,6 @@ def _listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener
     addresses = published(item) or [str(entry.get("value")) for entry in tables(spec.get("addresses"))]
     annotations = {**table(item, "metadata", "annotations"), **table(spec, "infrastructure", "annotations")}
     internal = _is_internal(names, annotations)
-    secrets = (
-        Ref("Secret", str(reference.get("namespace") or parent.namespace), str(reference.get("name")))
-        for reference in tables(table(declared, "tls").get("certificateRefs"))
-    )
     return Listener(
         gateway,
         name,
@@ -198,7 +169,7 @@ def _listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener
         addresses=tuple(addresses),
         internal=internal,
         public=not internal and any(map(_PUBLIC_NAME.search, names)),
-        certificate=next(secrets, None),
+        certificate=next(iter(routes.certificates(parent, declared)), None),
     )
 
 

@@ -7,25 +7,21 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import labels
-from clusterspec.health.ingress import traefik_rules
-from clusterspec.health.network.service_names import published
 from clusterspec.health.references.index import ROUTES
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
+from clusterspec.kube.routes import (
+    declared_class,
+    declared_listeners,
+    gateway_rules,
+    hosts,
+    is_named_by,
+    parents,
+    published,
+)
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 _WEB_PORTS = {80, 443}
 _CHART_LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/instance")
-
-
-def hosts(item: JsonObject) -> list[str]:
-    """Return the hosts of an Ingress or a route."""
-    spec = table(item, "spec")
-    matches = (str(route.get("match")) for route in tables(spec.get("routes")))
-    return [
-        *(rule["host"] for rule in tables(spec.get("rules")) if rule.get("host")),
-        *(spec.get("hostnames") or ()),
-        *(way.host for match in matches for way in traefik_rules.alternatives(match)),
-    ]
 
 
 def routes(snapshot: Snapshot, host: str) -> list[Ref]:
@@ -44,12 +40,10 @@ def _routes_by_host(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
 
 def _of_listeners(snapshot: Snapshot, route: Ref, item: JsonObject) -> Iterator[str]:
     """A route of Gateway API without host names has those of its listeners. One that only redirects serves none."""
-    spec = table(item, "spec")
-    serves = any(rule.get("backendRefs") for rule in tables(spec.get("rules")))
-    for parent in tables(spec.get("parentRefs")) if serves else ():
-        gateway = Ref("Gateway", str(parent.get("namespace") or route.namespace), str(parent.get("name")))
-        for listener in tables(table(snapshot.get(gateway), "spec").get("listeners")):
-            if listener.get("hostname") and parent.get("sectionName") in (None, listener.get("name")):
+    serves = any(rule.forwards for rule in gateway_rules(item))
+    for parent, reference in parents(route, item) if serves else ():
+        for listener in declared_listeners(snapshot.get(parent)):
+            if listener.get("hostname") and is_named_by(reference, listener):
                 yield str(listener["hostname"])
 
 
@@ -61,7 +55,7 @@ def entrances(snapshot: Snapshot, route: Ref) -> list[Ref]:
         service for service in exposed if {*published(exposed[service])} & {*published(item)}
     ]:
         return same_address
-    of_class = labels(snapshot.get(Ref("IngressClass", "", str(table(item, "spec").get("ingressClassName")))))
+    of_class = labels(snapshot.get(Ref("IngressClass", "", declared_class(item))))
     wanted = {key: of_class[key] for key in _CHART_LABELS if key in of_class}
     return [service for service in exposed if wanted and wanted.items() <= labels(exposed[service]).items()]
 

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-import math
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, condition, desired, is_alive, is_ready, labels, template
+from clusterspec.health.fields import Pods, condition, is_alive, is_ready, template
 from clusterspec.health.nodes import absent_pods
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.text import counted, listed
 
@@ -34,30 +34,25 @@ def blocked(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     The finding does not lead to the node: that its absence is meant or accepted says nothing of the rollout.
     """
     item, absent = snapshot.get(ref), snapshot.derived(_absent_nodes)
-    strategy = part(item, "spec", "updateStrategy")
-    if not absent or strategy.get("type") == "OnDelete" or item["metadata"].get("generation") == 1:
+    rollout = RolloutStatus(ref.kind, item)
+    if not absent or rollout.waits_for_deletion or item["metadata"].get("generation") == 1:
         return
     pods = {pod: snapshot.get(pod) for pod in snapshot.derived(Pods).of.get(ref, ())}
     serving = [pod for pod in pods.values() if is_ready(pod) and node_fit.node_of(pod) not in absent]
     remediation = "Bring that node back, or let these pods run on another."
     if ref.kind == "DaemonSet":
         field, limit, nodes = _daemon_set_limit(snapshot, ref, [*pods.values()])
-        outdated = _outdated_daemon_pods(ref, item, serving) if len(nodes) >= limit else 0
+        outdated = _outdated_daemon_pods(rollout, serving) if len(nodes) >= limit else 0
         why = f"use up its {field} of {limit}"
         remediation = f"Raise {field} above the number of nodes that may be away: `{ref.kubectl('edit')}`"
-    elif ref.kind == "StatefulSet" and not part(strategy, "rollingUpdate").get("partition"):
-        nodes, wanted = _awaited_nodes(snapshot, pods), part(item, "status").get("updateRevision")
-        outdated = sum(
-            labels(pod).get("controller-revision-hash", wanted) != wanted for pod in serving if wanted
-        )
+    elif ref.kind == "StatefulSet" and not rollout.partition:
+        nodes, outdated = _awaited_nodes(snapshot, pods), sum(map(rollout.is_outdated, serving))
         why = "must be ready before it replaces another"
-    elif condition(item, "Progressing").get("reason") == "ProgressDeadlineExceeded":
+    elif rollout.is_overdue:
         # Where a pod is not excused, its own finding says why.
         waiting = {name: pod for name, pod in pods.items() if absent_pods.is_excused(snapshot, name)}
         nodes, why = _awaited_nodes(snapshot, waiting), "cannot start"
-        outdated = max(
-            0, len(serving) - max(0, part(item, "status").get("updatedReplicas", 0) - len(waiting))
-        )
+        outdated = max(0, len(serving) - max(0, rollout.updated - len(waiting)))
     else:
         return
     if not nodes or not outdated:
@@ -92,8 +87,8 @@ def _absent_nodes(snapshot: Snapshot) -> dict[Ref, str]:
 def _daemon_set_limit(snapshot: Snapshot, ref: Ref, pods: Sequence[JsonObject]) -> tuple[str, int, list[Ref]]:
     """Return the field that limits the rollout, its value in nodes, and the absent nodes that count against it."""
     item, absent = snapshot.get(ref), snapshot.derived(_absent_nodes)
-    rolling, spec = part(item, "spec", "updateStrategy", "rollingUpdate"), part(template(item), "spec")
-    if surge := _in_nodes(rolling.get("maxSurge", 0), desired(ref, item)):
+    rollout, spec = RolloutStatus(ref.kind, item), part(template(item), "spec")
+    if surge := rollout.max_surge:
         # A node is surging while it has an old and a new pod.
         alive = Counter(node_fit.node_of(pod) for pod in pods if is_alive(pod))
         return "maxSurge", surge, [node for node in absent if alive[node] > 1]
@@ -102,27 +97,15 @@ def _daemon_set_limit(snapshot: Snapshot, ref: Ref, pods: Sequence[JsonObject]) 
     own.update(
         node for node in node_fit.selected(snapshot, spec) if node_fit.tolerates_all(snapshot.get(node), spec)
     )
-    limit = max(1, _in_nodes(rolling.get("maxUnavailable", 1), desired(ref, item)))
-    return "maxUnavailable", limit, [node for node in absent if node in own]
+    return "maxUnavailable", rollout.max_unavailable, [node for node in absent if node in own]
 
 
-def _in_nodes(amount: object, wanted: int) -> int:
-    """Read 2 or "25%"; a DaemonSet rounds up."""
-    number = str(amount).removesuffix("%")
-    if not number.isdecimal():
+def _outdated_daemon_pods(rollout: RolloutStatus, serving: Sequence[JsonObject]) -> int:
+    if not rollout.old:
         return 0
-    return math.ceil(int(number) * wanted / 100) if str(amount).endswith("%") else int(number)
-
-
-def _outdated_daemon_pods(ref: Ref, item: JsonObject, serving: Sequence[JsonObject]) -> int:
-    updated = part(item, "status").get("updatedNumberScheduled", 0)
-    if updated >= desired(ref, item):
-        return 0
-    current = part(item, "metadata", "annotations").get("deprecated.daemonset.template.generation")
-    generations = [labels(pod).get("pod-template-generation") for pod in serving]
-    if current and all(generations):
-        return sum(generation != current for generation in generations)
-    return max(0, len(serving) - updated)
+    if rollout.revision and all(map(rollout.revision_of, serving)):
+        return sum(map(rollout.is_outdated, serving))
+    return max(0, len(serving) - rollout.updated)
 
 
 def _awaited_nodes(snapshot: Snapshot, pods: Mapping[Ref, JsonObject]) -> list[Ref]:

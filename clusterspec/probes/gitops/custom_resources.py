@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
+from clusterspec.kube.flux import GROUP
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.gitops import flux
@@ -21,7 +22,7 @@ if TYPE_CHECKING:
 
 TERRAFORM = "infra.contrib.fluxcd.io"
 """The group of tofu-controller. Its objects count also if no Kustomization has them."""
-_ELSEWHERE = (flux.GROUP, ".k8s.io", "cert-manager.io", "external-secrets.io")
+_ELSEWHERE = (GROUP, ".k8s.io", "cert-manager.io", "external-secrets.io")
 """Endings of the groups that have scenarios of their own."""
 _TYPES = ("Ready", "Available")
 

@@ -9,10 +9,13 @@ from http import HTTPStatus
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
+from clusterspec.kube import flux
+from clusterspec.kube.flux import GROUP
+from clusterspec.kube.gitops import Revision
 from clusterspec.probes.cluster import kubestate, objects
 from clusterspec.probes.cluster.kubeapi import NOT_OURS, refusal
 from clusterspec.probes.gitops.flux_troubles import trouble
-from clusterspec.probes.jsonobjects import JsonObject, duration, part, parts
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 
 if TYPE_CHECKING:
@@ -20,11 +23,6 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.cluster.kubeapi import Api
 
-GROUP = "toolkit.fluxcd.io"
-OWNER = f"kustomize.{GROUP}/name"
-"""The label by which an object names its Kustomization."""
-OWNER_SPACE = f"kustomize.{GROUP}/namespace"
-HEADS = "refs/heads/"
 SOURCES = ("gitrepositories", "ocirepositories", "helmrepositories", "helmcharts", "buckets")
 _ARTIFACT = re.compile(r"http://([^./:]+)\.([^./:]+)\.svc[^/:]*(:\d+)?(/.+)")
 _OK = range(200, 300)
@@ -60,7 +58,7 @@ class Reconciled:
     @property
     def commit(self) -> str:
         """The hash at the end of the revision."""
-        return self.revision.rpartition(":")[2]
+        return Revision.read(self.revision).digest
 
     def __str__(self) -> str:
         state = "Ready" if self.ready else f"not Ready ({self.reason}: {self.said})"
@@ -195,7 +193,7 @@ def serves_alerts(api: Api) -> bool:
 
 def alerts(api: Api) -> tuple[Alert, ...]:
     """Return all Alerts that are not suspended, sorted, by the events that notification-controller writes for them."""
-    items = [one for one in _items(api, "notification", ("alerts",)) if not part(one, "spec").get("suspend")]
+    items = [one for one in _items(api, "notification", ("alerts",)) if not flux.Resource(one).is_suspended]
     spaces = {one["metadata"]["namespace"] for one in items}
     failures = {
         (space, event.subject): event.message
@@ -260,89 +258,59 @@ def _items(api: Api, group: str, plurals: Sequence[str], selector: str = NOT_OUR
     return [item for what, place in places.items() for item in api.list(what, place, labelSelector=selector)]
 
 
-def _reconciled(item: JsonObject, revision: str) -> dict[str, Any]:
-    metadata, spec, status = item["metadata"], part(item, "spec"), part(item, "status")
-    (ready,) = [each for each in parts(status, "conditions") if each.get("type") == "Ready"] or [{}]
-    current = status.get("observedGeneration", 0) >= metadata.get("generation", 0)
-    # A HelmRepository of type oci is only an address: it has no conditions.
-    static = spec.get("type") == "oci" and not parts(status, "conditions")
-    is_ready = static or (current and ready.get("status") == "True")
+def _reconciled(resource: flux.Resource, revision: str) -> dict[str, Any]:
+    metadata, ready = resource.item["metadata"], resource.ready
     reason, said = str(ready.get("reason", "never reconciled")), str(ready.get("message", ""))
     return {
-        "kind": item["kind"],
+        "kind": resource.item["kind"],
         "namespace": metadata.get("namespace", ""),
         "name": metadata["name"],
-        "ready": is_ready,
-        "suspended": bool(spec.get("suspend")),
+        "ready": resource.is_ready,
+        "suspended": resource.is_suspended,
         "revision": revision,
-        "trouble": "" if is_ready else trouble(reason, said),
-        "interval": duration(spec.get("interval")),
+        "trouble": "" if resource.is_ready else trouble(reason, said),
+        "interval": resource.interval,
         "reason": reason,
         "said": said,
     }
 
 
 def _source(item: JsonObject) -> Source:
-    spec, status = part(item, "spec"), part(item, "status")
-    artifact = part(status, "artifact")
-    fetched = artifact.get("lastUpdateTime")
+    source = flux.Source(item)
     return Source(
-        **_reconciled(item, str(artifact.get("revision", ""))),
-        url=str(spec.get("url", "")),
-        branch=branch(spec) if item["kind"] == "GitRepository" else "",
-        artifact=str(artifact.get("url", "")),
-        fetched=datetime.fromisoformat(fetched) if fetched else None,
-        asked=str(status.get("lastHandledReconcileAt", "")),
+        **_reconciled(source, source.revision),
+        url=source.url,
+        branch=source.branch,
+        artifact=source.artifact,
+        fetched=source.fetched,
+        asked=source.last_request,
     )
 
 
-def branch(spec: JsonObject) -> str:
-    """Return the branch that a GitRepository follows; "" for a tag, a range of versions or another reference."""
-    ref = part(spec, "ref")
-    if name := str(ref.get("name") or ""):
-        return name.removeprefix(HEADS) if name.startswith(HEADS) else ""
-    if ref.get("semver") or ref.get("tag"):
-        return ""
-    return str(ref.get("branch") or ("" if ref.get("commit") else "master"))
-
-
 def _kustomization(item: JsonObject) -> Kustomization:
-    spec, space = part(item, "spec"), item["metadata"]["namespace"]
-    source = part(spec, "sourceRef")
+    kustomization = flux.Kustomization(item)
     return Kustomization(
-        **_reconciled(item, str(part(item, "status").get("lastAppliedRevision", ""))),
-        source=f"{source.get('kind', '')} {source.get('namespace') or space}/{source.get('name', '')}",
-        path=str(spec.get("path", "")),
-        needs=tuple(f"{each.get('namespace') or space}/{each['name']}" for each in parts(spec, "dependsOn")),
+        **_reconciled(kustomization, kustomization.applied),
+        source=str(kustomization.source),
+        path=kustomization.path,
+        needs=tuple(f"{needed.namespace}/{needed.name}" for needed in kustomization.dependencies),
         objects=frozenset(
-            object_key(*applied(each["id"])) for each in parts(item, "status", "inventory", "entries")
+            object_key(entry.kind, entry.group, entry.namespace, entry.name) for entry in flux.inventory(item)
         ),
     )
 
 
-def applied(entry: str) -> tuple[str, str, str, str]:
-    """Return kind, group, namespace and name of an inventory's entry, which has "__" for a colon of the name."""
-    namespace, _, rest = entry.partition("_")
-    name, group, kind = rest.rsplit("_", 2)
-    return kind, group, namespace, name.replace("__", ":")
-
-
 def _helm_release(item: JsonObject) -> HelmRelease:
-    upgrades = sorted(map(_upgrade, parts(item, "status", "history")), key=lambda one: -one.number)
-    chart = f"{upgrades[0].chart}" if upgrades else ""
+    release = flux.HelmRelease(item)
+    upgrades = tuple(
+        Upgrade(entry.number, entry.status, entry.chart, entry.values, entry.deployed)
+        for entry in release.history
+    )
     written = [one for one in parts(item, "metadata", "managedFields") if "f:spec" in part(one, "fieldsV1")]
     times = [datetime.fromisoformat(one["time"]) for one in written if one.get("time")]
     edited = max(times) if times and item["metadata"].get("generation", 1) > 1 else None
-    return HelmRelease(**_reconciled(item, chart), upgrades=tuple(upgrades), edited=edited)
-
-
-def _upgrade(item: JsonObject) -> Upgrade:
-    return Upgrade(
-        number=int(item["version"]),
-        status=str(item.get("status", "")),
-        chart=f"{item.get('chartName', '')}@{item.get('chartVersion', '')}",
-        values=str(item.get("configDigest", "")),
-        deployed=datetime.fromisoformat(item["lastDeployed"]),
+    return HelmRelease(
+        **_reconciled(release, upgrades[0].chart if upgrades else ""), upgrades=upgrades, edited=edited
     )
 
 

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING
 
+from clusterspec.kube.flux import Kustomization
+from clusterspec.kube.gitops import HEADS, Revision
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.gitops import flux, git
-from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -17,8 +17,6 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import Vantage
-
-_REVISION = re.compile(r"(.+)@sha\d+:([0-9a-f]+)")
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -45,21 +43,19 @@ def revisions(api: Api, url: str, since: datetime) -> frozenset[str]:
     found: set[str] = set()
     for item in api.list("the kustomizations of Flux", path, labelSelector=NOT_OURS):
         branch = followed.get(f"{item['metadata']['namespace']}/{item['metadata']['name']}")
-        earlier = (
-            part(one, "metadata").get("revision", "")
-            for one in parts(item, "status", "history")
-            if datetime.fromisoformat(one["lastReconciled"]) > since
-        )
-        latest = part(item, "status").get("lastAppliedRevision", "")
+        kustomization = Kustomization(item)
+        earlier = (entry.revision for entry in kustomization.history if entry.last and entry.last > since)
         # A source with spec.ref.name has the whole reference in its revisions.
-        applied = (one.removeprefix(flux.HEADS) for one in (latest, *earlier))
+        applied = (revision.removeprefix(HEADS) for revision in (kustomization.applied, *earlier))
         found |= {one for one in applied if branch and one.startswith(f"{branch}@")}
     return frozenset(found)
 
 
 def on_server(vantage: Vantage, remote: git.Remote, applied: Collection[str]) -> tuple[AppliedCommit, ...]:
     """Look revisions up on the Git server; sorted. Raises as `git.commits`, and without a revision."""
-    pairs = sorted((found[1], found[2]) for one in applied if (found := _REVISION.fullmatch(one)))
+    pairs = sorted(
+        (found.reference, found.digest) for found in map(Revision.read, applied) if found.reference
+    )
     if not pairs or len(pairs) != len(applied):
         why = f"Flux names no commit of a followed branch: {sorted(applied)}"
         raise CannotObserve("the applied commits", vantage.name, why)

@@ -11,8 +11,9 @@ from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
+from clusterspec.kube import flux
 from clusterspec.probes.cluster import objects
-from clusterspec.probes.gitops.flux import OWNER, OWNER_SPACE, object_key
+from clusterspec.probes.gitops.flux import object_key
 from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once
@@ -33,8 +34,6 @@ Terraform, Pulumi and their providers are none: they apply files too, and do so 
 _FOR_THE_SUITE = re.compile(r"clusterspec(-.+)?")
 """The names of what the manual lets an owner apply for this suite: roles, the nights' Jobs, the probe's namespace."""
 _OURS = ("app.kubernetes.io/managed-by", "clusterspec")
-_OF_HELM = "helm.toolkit.fluxcd.io/name"
-"""The label of what helm-controller installs."""
 _HELM_RECORD = ("owner", "helm")
 _OF_A_CNI = re.compile(r"calico|cilium|(kube-)?flannel|tigera-operator")
 """The usual names of their Helm releases. Flux needs the network, so something else must install it."""
@@ -145,7 +144,8 @@ def owner(api: Api, key: str) -> str:
 
 
 def _owner(labels: Mapping[str, str]) -> str:
-    return f"{labels.get(OWNER_SPACE, '')}/{labels[OWNER]}" if OWNER in labels else ""
+    named = flux.kustomization_of(labels)
+    return f"{named.namespace}/{named.name}" if named else ""
 
 
 def _group(kind: Kind) -> str:
@@ -160,7 +160,11 @@ def _of_kind(api: Api, kind: Kind) -> Sequence[JsonObject]:
 def _held(every: Collection[tuple[Kind, JsonObject]], owners: dict[str, str]) -> Iterator[Held]:
     for kind, metadata in every:
         labels: dict[str, str] = metadata.get("labels") or {}
-        if metadata.get("ownerReferences") or _OF_HELM in labels or {_OURS, _HELM_RECORD} & labels.items():
+        if (
+            metadata.get("ownerReferences")
+            or flux.RELEASE in labels
+            or {_OURS, _HELM_RECORD} & labels.items()
+        ):
             continue
         key = object_key(kind.name, _group(kind), metadata.get("namespace", ""), metadata["name"])
         named = _owner(labels)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
+from clusterspec.kube.flux import GROUP
 from clusterspec.probes.gitops import custom_resources, flux
 from clusterspec.probes.workloads import availability
 
@@ -38,7 +39,7 @@ def observe(api: Api, root: str = "", *, helm: bool = False) -> Settling:
 def _of_flux(api: Api, root: str, *, helm: bool) -> Settling:
     kustomizations = flux.kustomizations(api)
     reconciled = (*kustomizations, *flux.sources(api), *(flux.helm_releases(api) if helm else ()))
-    custom = custom_resources.conditions(api, kustomizations, without=(flux.GROUP, ".k8s.io"))
+    custom = custom_resources.conditions(api, kustomizations, without=(GROUP, ".k8s.io"))
     waiting = [one for one in reconciled if not one.ready and not one.suspended]
     # Causes first: a custom resource has the message that its Kustomization lacks, and others only wait for that.
     pending = (

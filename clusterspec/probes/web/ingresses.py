@@ -2,21 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.kube import routes
+from clusterspec.probes.jsonobjects import JsonObject, part
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
 _GROUP = "/apis/networking.k8s.io/v1"
-_DEFAULT = "ingressclass.kubernetes.io/is-default-class"
-_OLD_CLASS = "kubernetes.io/ingress.class"
 _FILTERS = ("whitelist-source-range", "allowlist-source-range", "denylist-source-range")
 _LOGINS = ("/auth-url", "/auth-type")
-_ISSUERS = ("cert-manager.io/cluster-issuer", "cert-manager.io/issuer")
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,7 +42,7 @@ class Ingress:
 
     def covers(self, host: str) -> bool:
         """Return whether it has TLS for a host, perhaps by a wildcard for its first label."""
-        return not {host, f"*.{host.partition('.')[2]}"}.isdisjoint(self.tls)
+        return any(routes.covers(name, host) for name in self.tls)
 
     def routes(self, host: str, path: str) -> bool:
         """Return whether one of its rules has this path of a host, or a path above it."""
@@ -105,24 +103,20 @@ def without_secret(api: Api, among: Iterable[Ingress]) -> Mapping[str, str]:
 
 
 def _ingress(item: JsonObject) -> Ingress:
-    metadata, spec = part(item, "metadata"), part(item, "spec")
-    annotations = part(metadata, "annotations")
-    tls = {host: one.get("secretName") or "" for one in parts(spec, "tls") for host in one.get("hosts") or ()}
-    status = parts(item, "status", "loadBalancer", "ingress")
+    metadata, annotations = part(item, "metadata"), part(item, "metadata", "annotations")
+    hosts, paths = routes.hosts(item), [*routes.ingress_paths(item)]
     return Ingress(
         namespace=metadata["namespace"],
         name=metadata["name"],
-        hosts=tuple(rule["host"] for rule in parts(spec, "rules") if rule.get("host")),
-        class_name=spec.get("ingressClassName") or annotations.get(_OLD_CLASS) or "",
-        tls=tls,
-        issuer=next((annotations[key] for key in _ISSUERS if key in annotations), ""),
-        addresses=tuple(sorted(one.get("ip") or one.get("hostname", "") for one in status)),
-        rootless=tuple(rule["host"] for rule in parts(spec, "rules") if rule.get("host") and _rootless(rule)),
-        paths=tuple(
-            f"{rule.get('host', '')}{one.get('path') or '/'}"
-            for rule in parts(spec, "rules")
-            for one in parts(rule, "http", "paths")
+        hosts=tuple(hosts),
+        class_name=routes.class_name(item),
+        tls=routes.tls_secrets(item),
+        issuer=routes.issuer(item),
+        addresses=tuple(sorted(routes.published(item))),
+        rootless=tuple(
+            host for host in hosts if _rootless([entry.path for entry in paths if entry.host == host])
         ),
+        paths=tuple(f"{entry.host}{entry.path}" for entry in paths),
         filtered=any(key.endswith(_FILTERS) for key in annotations),
         authenticated=any(
             key.endswith(_LOGINS) or _by_middleware(key, annotations[key]) for key in annotations
@@ -135,14 +129,12 @@ def _by_middleware(key: str, value: str) -> bool:
     return key.endswith("/router.middlewares") and "auth" in value.lower()
 
 
-def _rootless(rule: JsonObject) -> bool:
-    """Return whether no path of a rule is "/", or the beginning of a regular expression for all paths."""
-    paths = [one.get("path") or "/" for one in parts(rule, "http", "paths")]
+def _rootless(paths: Sequence[str]) -> bool:
+    """Return whether no path of a host is "/", or the beginning of a regular expression for all paths."""
     return bool(paths) and not any(path == "/" or path.startswith("/(") for path in paths)
 
 
 def ingress_class(item: JsonObject) -> IngressClass:
     """Return the IngressClass of an API object."""
-    metadata = part(item, "metadata")
-    default = part(metadata, "annotations").get(_DEFAULT) == "true"
-    return IngressClass(metadata["name"], part(item, "spec").get("controller", ""), default)
+    controller = part(item, "spec").get("controller", "")
+    return IngressClass(item["metadata"]["name"], controller, routes.is_default_class(item))

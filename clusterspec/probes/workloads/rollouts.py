@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import refusal
 from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -155,16 +156,9 @@ def _workloads(api: Api, selector: str) -> Iterable[tuple[str, JsonObject]]:
 
 def rollout_of(kind: str, item: JsonObject) -> Rollout:
     """Return that of a Deployment, a DaemonSet or a StatefulSet."""
-    metadata, spec, status = (part(item, key) for key in ("metadata", "spec", "status"))
-    if kind == "DaemonSet":
-        desired = total = status.get("desiredNumberScheduled", 0)
-        updated = status.get("updatedNumberScheduled", 0)
-    else:
-        desired, total = spec.get("replicas", 1), status.get("replicas", 0)
-        updated = status.get("updatedReplicas", 0)
-    old = max(total - updated, 0)
+    metadata, status = part(item, "metadata"), RolloutStatus(kind, item)
     return Rollout(
-        kind, metadata["namespace"], metadata["name"], desired, old, paused=bool(spec.get("paused"))
+        kind, metadata["namespace"], metadata["name"], status.desired, status.old, status.is_paused
     )
 
 

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 
 import yaml
 
+from clusterspec.kube.flux import GROUP
 from clusterspec.probes.gitops import flux
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.provisioning.gates import Gate
@@ -114,7 +115,7 @@ def _incomplete(lab: Lab, found: JsonObject) -> Iterator[str]:
         if kind in _WORKLOADS:
             workloads[namespace or found["metadata"]["namespace"]].append(f"{kind.lower()}/{name}")
         elif kind == "HelmRelease":
-            what, group = f"HelmRelease {namespace}/{name}", f"/apis/helm.{flux.GROUP}/v2"
+            what, group = f"HelmRelease {namespace}/{name}", f"/apis/helm.{GROUP}/v2"
             release = lab.api().get(
                 what, f"{group}/namespaces/{namespace}/helmreleases/{name}", optional=True
             )

@@ -9,6 +9,7 @@ from urllib.parse import urlencode
 
 import pytest
 
+from clusterspec.kube.flux import GROUP, OWNER, OWNER_SPACE
 from clusterspec.probes.cluster.kubeapi import NOT_OURS, Api
 from clusterspec.probes.gitops import applied, flux, ownership
 from clusterspec.probes.gitops import flux_troubles as troubles
@@ -29,7 +30,7 @@ GROUPS = {
 
 def has(web: WebServer, path: str, items: Any) -> None:
     # Flux' objects are served only to a request that leaves out those of scenarios.
-    chosen = f"&{urlencode({'labelSelector': NOT_OURS})}" if flux.GROUP in path else ""
+    chosen = f"&{urlencode({'labelSelector': NOT_OURS})}" if GROUP in path else ""
     web.replies[f"{path}?limit=500{chosen}"] = 200, {"kind": "List", "metadata": {}, "items": items}
 
 
@@ -190,7 +191,7 @@ def _object(name: str, manager: str, **metadata: Any) -> dict[str, Any]:
 
 
 def test_finds_what_differs_from_git(api: Api, web: WebServer) -> None:
-    labels = {flux.OWNER: "core", flux.OWNER_SPACE: "flux-system"}
+    labels = {OWNER: "core", OWNER_SPACE: "flux-system"}
     web.replies["/apis"] = 200, {"groups": []}
     kinds = [{"name": "configmaps", "kind": "ConfigMap", "verbs": ["list"]}]
     web.replies["/api/v1"] = 200, {"resources": kinds}

@@ -62,6 +62,15 @@ def test_an_application_with_a_chart_and_values_follows_the_repository_of_its_va
     assert (source.name, source.commits) == ("https://git.example.org/ops/cluster (HEAD)", (NEW,))
 
 
+def test_an_application_with_several_sources_has_the_commits_of_each_in_its_history():
+    item, chart = application("wiki", ""), {"repoURL": "https://charts.example.org", "chart": "wiki"}
+    sources = item["spec"]["sources"] = [chart, item["spec"].pop("source")]
+    item["status"]["sync"]["revisions"] = ["1.2.3", NEW]
+    item["status"]["history"] = [{"source": {"repoURL": ""}, "sources": sources, "revisions": ["1.2.2", OLD]}]
+    assert [source.commits for source in delivery.sources(snapshot(item))] == [(NEW, OLD)]
+    assert [found.stage for found in delivery.deliveries(snapshot(item), OLD.__eq__)] == ["applied"]
+
+
 def test_a_later_commit_has_the_wanted_one_only_if_a_checkout_shows_it(tmp_path):
     (tmp_path / "checkout").mkdir()
     repository = Repository(tmp_path / "checkout")

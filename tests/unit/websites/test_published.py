@@ -4,8 +4,8 @@ import pytest
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress import hosts as published
-from clusterspec.health.ingress import traefik_rules
 from clusterspec.health.ingress.hosts import host_named, published_hosts
+from clusterspec.kube import traefik_rules
 from tests.unit.websites.routes import (
     gateway,
     ingress,

@@ -1,0 +1,24 @@
+"""Former functions of the modules that read Flux and rollouts."""
+
+from __future__ import annotations
+
+from clusterspec.findings.ref import Ref
+from clusterspec.kube import flux
+from clusterspec.kube.rollouts import RolloutStatus
+from clusterspec.probes.jsonobjects import JsonObject
+
+
+def applied(entry: str) -> tuple[str, str, str, str]:
+    """Return kind, group, namespace and name of an entry of an inventory."""
+    found = flux.inventory_entry(entry)
+    return found.kind, found.group, found.namespace, found.name
+
+
+def source_of(kustomization: JsonObject) -> Ref:
+    """Return the repository or artifact that a Kustomization applies."""
+    return flux.Kustomization(kustomization).source
+
+
+def ready_pods(item: JsonObject) -> int:
+    """Return how many pods of a workload are ready; 0 for another object."""
+    return RolloutStatus("Deployment", item).ready or RolloutStatus("DaemonSet", item).ready

@@ -1,0 +1,292 @@
+"""Reads the objects of Flux.
+
+The order in which a status is written is that of kustomize-controller 1.9.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+from clusterspec.findings.ref import Ref
+from clusterspec.kube.conditions import condition, conditions, is_observed
+from clusterspec.kube.gitops import HEADS, AppliedObject, Stage
+from clusterspec.probes.jsonobjects import JsonObject, duration, table, tables
+
+GROUP = "toolkit.fluxcd.io"
+OWNER = f"kustomize.{GROUP}/name"
+"""The label by which an object names its Kustomization."""
+OWNER_SPACE = f"kustomize.{GROUP}/namespace"
+RELEASE = f"helm.{GROUP}/name"
+"""The label by which an object names its HelmRelease."""
+APPLIERS = ("HelmRelease", "Kustomization")
+_RELEASE_SPACE = f"helm.{GROUP}/namespace"
+_ORIGIN = "org.opencontainers.image.revision"
+_LEAST_SEPARATORS = 3
+
+
+def kustomization_of(labels: Mapping[str, str]) -> Ref | None:
+    """Return the Kustomization that has applied an object with these labels."""
+    return Ref("Kustomization", labels.get(OWNER_SPACE, ""), labels[OWNER]) if OWNER in labels else None
+
+
+def applier(item: JsonObject) -> Ref | None:
+    """Return the HelmRelease or Kustomization that applied an object."""
+    labels = table(item, "metadata", "labels")
+    if RELEASE in labels:
+        return Ref("HelmRelease", labels.get(_RELEASE_SPACE, ""), labels[RELEASE])
+    return kustomization_of(labels)
+
+
+def inventory(item: JsonObject) -> list[AppliedObject]:
+    """Return what a Kustomization or a HelmRelease has applied."""
+    ids = (str(entry.get("id")) for entry in tables(table(item, "status", "inventory").get("entries")))
+    return [inventory_entry(written) for written in ids if written.count("_") >= _LEAST_SEPARATORS]
+
+
+def inventory_entry(written: str) -> AppliedObject:
+    """Read an id such as shop_web_apps_Deployment, which has "__" for a colon of the name."""
+    namespace, _, rest = written.partition("_")
+    name, group, kind = rest.rsplit("_", 2)
+    return AppliedObject(kind, group, namespace, name.replace("__", ":"))
+
+
+def is_source(item: JsonObject) -> bool:
+    """Whether source-controller's group has this object."""
+    return str(item.get("apiVersion")).startswith(f"source.{GROUP}/")
+
+
+def branch(spec: JsonObject) -> str:
+    """Return the branch that a GitRepository follows; "" for a tag, a range of versions or another reference."""
+    ref = table(spec, "ref")
+    if name := str(ref.get("name") or ""):
+        return name.removeprefix(HEADS) if name.startswith(HEADS) else ""
+    if ref.get("semver") or ref.get("tag"):
+        return ""
+    return str(ref.get("branch") or ("" if ref.get("commit") else "master"))
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class Resource:
+    """An object that a controller of Flux reconciles. item: empty if it is not known."""
+
+    item: JsonObject
+
+    @property
+    def is_suspended(self) -> bool:
+        """Whether its controller leaves it alone."""
+        return bool(table(self.item, "spec").get("suspend"))
+
+    @property
+    def interval(self) -> timedelta:
+        """How often it is reconciled."""
+        return duration(table(self.item, "spec").get("interval"))
+
+    @property
+    def ready(self) -> JsonObject:
+        """Its condition Ready, which may be of an earlier specification; empty if it has none."""
+        return condition(self.item, "Ready")
+
+    @property
+    def is_ready(self) -> bool:
+        """Whether it is Ready with its latest specification."""
+        # A HelmRepository of type oci is only an address: it has no conditions.
+        is_static = table(self.item, "spec").get("type") == "oci" and not conditions(self.item)
+        return is_static or (is_observed(self.item) and self.ready.get("status") == "True")
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether its last reconciliation has ended without success."""
+        return self.ready.get("status") == "False"
+
+    @property
+    def last_request(self) -> str:
+        """The latest request to reconcile that it has served, as a Receiver sends it."""
+        return _text(self.item, "status", "lastHandledReconcileAt")
+
+
+class Source(Resource):
+    """A repository, a bucket, a chart or an artifact."""
+
+    __slots__ = ()
+
+    @property
+    def url(self) -> str:
+        """As written, perhaps with a login."""
+        return _text(self.item, "spec", "url")
+
+    @property
+    def branch(self) -> str:
+        """That which it follows; "" unless it is a GitRepository."""
+        return branch(table(self.item, "spec")) if self.item.get("kind") == "GitRepository" else ""
+
+    @property
+    def reference(self) -> str:
+        """What it follows, as a text that is equal for equal references."""
+        return str(sorted(table(self.item, "spec", "ref").items()))
+
+    @property
+    def revision(self) -> str:
+        """Of what it has fetched; "" for nothing yet."""
+        return _text(self.item, "status", "artifact", "revision")
+
+    @property
+    def origin(self) -> str:
+        """The revision from which an OCI artifact was built; else its own."""
+        return _text(self.item, "status", "artifact", "metadata", _ORIGIN) or self.revision
+
+    @property
+    def artifact(self) -> str:
+        """The URL inside the cluster of what it has fetched."""
+        return _text(self.item, "status", "artifact", "url")
+
+    @property
+    def fetched(self) -> datetime | None:
+        """When it has fetched that."""
+        return _time(_text(self.item, "status", "artifact", "lastUpdateTime"))
+
+
+@dataclass(frozen=True, slots=True)
+class Reconciliation:
+    """An entry of a Kustomization's history. origin: as of a `Source`. last: when it was last reconciled."""
+
+    revision: str
+    origin: str
+    last: datetime | None
+
+
+class Kustomization(Resource):
+    """A Kustomization."""
+
+    __slots__ = ()
+
+    @property
+    def source(self) -> Ref:
+        """The repository or artifact that it applies."""
+        named = table(self.item, "spec", "sourceRef")
+        return self._neighbour(_text(named, "kind"), named)
+
+    @property
+    def path(self) -> str:
+        """Its folder in that source, as written."""
+        return _text(self.item, "spec", "path")
+
+    @property
+    def dependencies(self) -> list[Ref]:
+        """The Kustomizations that must be Ready before it."""
+        named = tables(table(self.item, "spec").get("dependsOn"))
+        return [self._neighbour("Kustomization", entry) for entry in named]
+
+    @property
+    def applied(self) -> str:
+        """The last revision that has succeeded."""
+        return _text(self.item, "status", "lastAppliedRevision")
+
+    @property
+    def applied_origin(self) -> str:
+        """The revision from which the OCI artifact was built that it has applied; "" for another source."""
+        return _text(self.item, "status", "lastAppliedOriginRevision")
+
+    @property
+    def attempted(self) -> str:
+        """The last revision that it has tried, whose objects may be in the cluster although it has failed."""
+        return _text(self.item, "status", "lastAttemptedRevision")
+
+    @property
+    def history(self) -> list[Reconciliation]:
+        """The last five revisions that have changed its objects, the latest first; none before Flux 2.7."""
+        return [
+            Reconciliation(
+                _text(entry, "metadata", "revision"),
+                _text(entry, "metadata", "originRevision") or _text(entry, "metadata", "revision"),
+                _time(_text(entry, "lastReconciled")),
+            )
+            for entry in tables(table(self.item, "status").get("history"))
+        ]
+
+    def stage(self, revision: str) -> tuple[Stage, str]:
+        """Return how far it has come with the revision of its source, and why. revision: "" if that is not known."""
+        item, ready = self.item, self.ready
+        reason = ready.get("reason") if self.has_failed else None
+        is_seen = is_observed(item)
+        is_current = is_seen or ready.get("observedGeneration") == item["metadata"].get("generation")
+        is_attempted = is_current and self.attempted == revision
+        checks_health = condition(item, "Healthy").get("status") == "Unknown" or reason == "HealthCheckFailed"
+        # Without the right to list sources, its own word is all that there is.
+        is_applied = self.applied == revision or (not revision and ready.get("status") == "True")
+        if is_applied and is_seen and (revision or not reason):
+            return "applied", ""
+        if self.is_suspended:
+            return "held", "it is suspended"
+        if reason == "DependencyNotReady":
+            return "waiting", "it waits for a Kustomization that it depends on"
+        if is_attempted and checks_health:
+            return "checking", "it waits for the health of its objects"
+        # A path or a source that does not exist ends the attempt before its revision is noted.
+        ends_early = reason == "ArtifactFailed" or condition(item, "Stalled").get("status") == "True"
+        if reason and (is_attempted or (is_current and ends_early)):
+            return "failed", f"it fails with {reason}"
+        is_busy = checks_health and not reason
+        return "under way", (
+            "it still waits for the health checks of an earlier revision"
+            if is_busy
+            else "it has not applied the revision of its source yet"
+        )
+
+    def _neighbour(self, kind: str, named: JsonObject) -> Ref:
+        namespace = _text(named, "namespace") or _text(self.item, "metadata", "namespace")
+        return Ref(kind, namespace, _text(named, "name"))
+
+
+@dataclass(frozen=True, slots=True)
+class Release:
+    """An entry of a HelmRelease's history. status: Helm's. chart: "NAME@VERSION". values: their digest."""
+
+    number: int
+    status: str
+    chart: str
+    values: str
+    deployed: datetime
+
+
+class HelmRelease(Resource):
+    """A HelmRelease."""
+
+    __slots__ = ()
+
+    @property
+    def is_under_way(self) -> bool:
+        """Whether Helm has neither succeeded nor failed with its latest specification."""
+        ready = self.ready
+        is_seen = ready.get("observedGeneration") in {self.item["metadata"].get("generation"), None}
+        return not (is_seen and ready.get("status") in {"True", "False"})
+
+    @property
+    def history(self) -> list[Release]:
+        """Its releases back to the previous one that was deployed, the latest first."""
+        releases = (
+            Release(
+                int(entry["version"]),
+                _text(entry, "status"),
+                f"{_text(entry, 'chartName')}@{_text(entry, 'chartVersion')}",
+                _text(entry, "configDigest"),
+                datetime.fromisoformat(entry["lastDeployed"]),
+            )
+            for entry in tables(table(self.item, "status").get("history"))
+        )
+        return sorted(releases, key=lambda release: -release.number)
+
+
+def last_change(item: JsonObject) -> str:
+    """Return when a Kustomization or a HelmRelease has last changed its objects, in ISO 8601; "" if it does not say."""
+    latest = tables(table(item, "status").get("history"))[:1]
+    return next((_text(entry, "firstReconciled") or _text(entry, "lastDeployed") for entry in latest), "")
+
+
+def _text(holder: JsonObject, *keys: str) -> str:
+    return str(table(holder, *keys[:-1]).get(keys[-1]) or "")
+
+
+def _time(written: str) -> datetime | None:
+    return datetime.fromisoformat(written) if written else None

@@ -1,0 +1,140 @@
+"""Reads how far a workload has come with its latest template."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass
+
+from clusterspec.kube.conditions import condition, is_observed
+from clusterspec.probes.jsonobjects import JsonObject, table
+
+KINDS = ("Deployment", "StatefulSet", "DaemonSet")
+_REVISION = "deployment.kubernetes.io/revision"
+_TEMPLATE_GENERATION = "deprecated.daemonset.template.generation"
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class RolloutStatus:
+    """A workload, counted in pods. kind: the items of a list have none."""
+
+    kind: str
+    item: JsonObject
+
+    @property
+    def desired(self) -> int:
+        """How many pods it should have; for a DaemonSet, the number of its nodes."""
+        if self.kind == "DaemonSet":
+            return table(self.item, "status").get("desiredNumberScheduled", 0)
+        replicas = table(self.item, "spec").get("replicas")
+        return replicas if isinstance(replicas, int) else 1
+
+    @property
+    def existing(self) -> int:
+        """How many it has."""
+        return self._count("replicas", "currentNumberScheduled")
+
+    @property
+    def ready(self) -> int:
+        """How many are ready, of any template."""
+        return self._count("readyReplicas", "numberReady")
+
+    @property
+    def updated(self) -> int:
+        """How many have the latest template."""
+        return self._count("updatedReplicas", "updatedNumberScheduled")
+
+    @property
+    def old(self) -> int:
+        """How many have an earlier template, whether or not they will be replaced; a node without a pod counts too."""
+        return max((self.desired if self.kind == "DaemonSet" else self.existing) - self.updated, 0)
+
+    @property
+    def remaining(self) -> int:
+        """How many its controller will still replace or create by itself."""
+        if self.is_paused or self.waits_for_deletion:
+            return 0
+        wanted = self.desired if self.kind == "DaemonSet" else max(self.desired, self.existing)
+        return max(wanted - self.partition - self.updated, 0)
+
+    @property
+    def is_observed(self) -> bool:
+        """Whether these numbers are of its latest specification."""
+        return is_observed(self.item)
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether it has exactly the pods that it should have, all ready and of the latest template."""
+        return self.is_observed and self.ready == self.updated == self.desired and not self.old
+
+    @property
+    def has_foreign_status(self) -> bool:
+        """Whether its status was written by no controller of Kubernetes, and so does not tell of a rollout."""
+        status = table(self.item, "status")
+        return "observedGeneration" not in status and any(status.values())
+
+    @property
+    def is_paused(self) -> bool:
+        """Whether it is a Deployment that ignores new templates."""
+        return bool(table(self.item, "spec").get("paused"))
+
+    @property
+    def is_overdue(self) -> bool:
+        """Whether it is a Deployment whose rollout has outlasted its deadline."""
+        return condition(self.item, "Progressing").get("reason") == "ProgressDeadlineExceeded"
+
+    @property
+    def waits_for_deletion(self) -> bool:
+        """Whether a pod gets the latest template only when somebody deletes it."""
+        return table(self.item, "spec", "updateStrategy").get("type") == "OnDelete"
+
+    @property
+    def partition(self) -> int:
+        """How many pods of a StatefulSet keep their template."""
+        return self._rolling.get("partition") or 0
+
+    @property
+    def max_surge(self) -> int:
+        """On how many nodes a DaemonSet may have an old and a new pod."""
+        return self._in_nodes(self._rolling.get("maxSurge", 0))
+
+    @property
+    def max_unavailable(self) -> int:
+        """How many nodes of a DaemonSet without a surge may lack an available pod."""
+        return max(1, self._in_nodes(self._rolling.get("maxUnavailable", 1)))
+
+    @property
+    def revision(self) -> str:
+        """That of its latest template; "" if it does not say."""
+        annotations, status = table(self.item, "metadata", "annotations"), table(self.item, "status")
+        if self.kind in {"Deployment", "DaemonSet"}:
+            # The generation of a DaemonSet also rises with a change beside its template.
+            return str(annotations.get(_REVISION if self.kind == "Deployment" else _TEMPLATE_GENERATION, ""))
+        return str(status.get("currentPodHash" if self.kind == "Rollout" else "updateRevision") or "")
+
+    def revision_of(self, pod: JsonObject, replica_set: JsonObject | None = None) -> str:
+        """Return that of one of its pods; "" if it does not say. A Deployment's pod has it by its ReplicaSet."""
+        if self.kind == "Deployment":
+            return str(table(replica_set, "metadata", "annotations").get(_REVISION, ""))
+        by_kind = {"DaemonSet": "pod-template-generation", "Rollout": "rollouts-pod-template-hash"}
+        return str(
+            table(pod, "metadata", "labels").get(by_kind.get(self.kind, "controller-revision-hash"), "")
+        )
+
+    def is_outdated(self, pod: JsonObject, replica_set: JsonObject | None = None) -> bool:
+        """Whether one of its pods is known to have an earlier template."""
+        own, wanted = self.revision_of(pod, replica_set), self.revision
+        return bool(own and wanted) and own != wanted
+
+    @property
+    def _rolling(self) -> JsonObject:
+        return table(self.item, "spec", "updateStrategy", "rollingUpdate")
+
+    def _count(self, field: str, of_daemon_set: str) -> int:
+        return table(self.item, "status").get(of_daemon_set if self.kind == "DaemonSet" else field) or 0
+
+    def _in_nodes(self, amount: object) -> int:
+        """Read 2 or "25%"; a DaemonSet rounds up."""
+        number = str(amount).removesuffix("%")
+        if not number.isdecimal():
+            return 0
+        return math.ceil(int(number) * self.desired / 100) if str(amount).endswith("%") else int(number)

@@ -1,0 +1,253 @@
+"""Reads Ingresses, the routes and listeners of Gateway API, and Traefik's IngressRoutes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from typing import Literal
+
+from clusterspec.findings.ref import Ref
+from clusterspec.kube import traefik_rules
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+Match = Literal["prefix", "exact", "pattern"]
+CLASS_ANNOTATION = "kubernetes.io/ingress.class"
+_DEFAULT_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-class"
+_ISSUER_ANNOTATIONS = ("cert-manager.io/cluster-issuer", "cert-manager.io/issuer")
+_MATCHES: Mapping[str, Match] = {"Exact": "exact", "RegularExpression": "pattern"}
+_PARENT_KINDS = ("Gateway", "ListenerSet", "XListenerSet")
+
+
+@dataclass(frozen=True, slots=True)
+class Backend:
+    """A Service and its port, by number or by name."""
+
+    service: Ref
+    port: int | str = 0
+
+
+@dataclass(frozen=True, slots=True)
+class IngressPath:
+    """One path of an Ingress. host: "" for any. type: its pathType. backend: None if that is no Service."""
+
+    host: str
+    path: str = "/"
+    type: str = ""
+    backend: Backend | None = None
+
+    @property
+    def match(self) -> Match:
+        """How its type has it compared; a controller may take it for a pattern nevertheless."""
+        return _MATCHES.get(self.type, "prefix")
+
+
+@dataclass(frozen=True, slots=True)
+class Tls:
+    """The TLS of an Ingress or an IngressRoute.
+
+    hosts: none for all of the route's. secret: "" for the controller's default certificate.
+    """
+
+    hosts: tuple[str, ...]
+    secret: str
+
+
+@dataclass(frozen=True, slots=True)
+class PathMatch:
+    """One way in which a request matches a rule.
+
+    conditional: it also asks for a header, a method, a query or a client address. host: only Traefik's rules have one.
+    """
+
+    path: str = "/"
+    match: Match = "prefix"
+    conditional: bool = False
+    host: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class RouteRule:
+    """A rule of a route of Gateway API, or of an IngressRoute.
+
+    backends: the Services that get requests. forwards: it names a backend of any kind. filters: those of Gateway API,
+    also of its backends; or the references to Traefik's middlewares.
+    """
+
+    name: str
+    matches: tuple[PathMatch, ...]
+    backends: tuple[Backend, ...]
+    forwards: bool
+    filters: tuple[JsonObject, ...]
+
+
+def covers(pattern: str, host: str) -> bool:
+    """Whether a name of an Ingress or a certificate stands for a host: its wildcard matches one label."""
+    return pattern == host or (pattern.startswith("*.") and host.partition(".")[2] == pattern[2:])
+
+
+def includes(pattern: str, host: str) -> bool:
+    """Whether a host name of Gateway API stands for a host: its wildcard matches several labels, and "" all."""
+    return pattern in {"", host} or (pattern.startswith("*.") and host.endswith(pattern[1:]))
+
+
+def hosts(item: JsonObject) -> list[str]:
+    """Return the hosts that an Ingress or a route names itself."""
+    spec = table(item, "spec")
+    matches = (str(route.get("match")) for route in tables(spec.get("routes")))
+    return [
+        *(str(rule["host"]) for rule in tables(spec.get("rules")) if rule.get("host")),
+        *map(str, spec.get("hostnames") or ()),
+        *(way.host for match in matches for way in traefik_rules.alternatives(match)),
+    ]
+
+
+def published(item: JsonObject) -> list[str]:
+    """Return the addresses in the status of a Service, an Ingress or a Gateway."""
+    status = table(item, "status")
+    entries = (*tables(table(status, "loadBalancer").get("ingress")), *tables(status.get("addresses")))
+    return [str(entry.get("ip") or entry.get("hostname") or entry.get("value") or "") for entry in entries]
+
+
+def declared_class(item: JsonObject) -> str:
+    """Return the class in the field of an Ingress, which unlike the annotation needs an IngressClass."""
+    return str(table(item, "spec").get("ingressClassName") or "")
+
+
+def class_name(item: JsonObject) -> str:
+    """Return the class of an Ingress or an IngressRoute; "" if it names none."""
+    return declared_class(item) or str(table(item, "metadata", "annotations").get(CLASS_ANNOTATION) or "")
+
+
+def is_default_class(item: JsonObject) -> bool:
+    """Whether a new Ingress without a class gets this IngressClass."""
+    return table(item, "metadata", "annotations").get(_DEFAULT_CLASS_ANNOTATION) == "true"
+
+
+def issuer(item: JsonObject) -> str:
+    """Return the issuer of cert-manager that an Ingress names; "" for none."""
+    annotations = table(item, "metadata", "annotations")
+    return next((str(annotations[key]) for key in _ISSUER_ANNOTATIONS if key in annotations), "")
+
+
+def tls(item: JsonObject) -> list[Tls]:
+    """Return the entries of an Ingress, or the one of an IngressRoute."""
+    written = table(item, "spec").get("tls")
+    entries = tables(written) or tables([written])
+    return [
+        Tls(tuple(map(str, entry.get("hosts") or ())), str(entry.get("secretName") or ""))
+        for entry in entries
+    ]
+
+
+def tls_secrets(item: JsonObject) -> dict[str, str]:
+    """Return the name of the Secret for each host of an Ingress that has TLS; a host may be a wildcard."""
+    entries = tls(item)
+    named = {host: entry.secret for entry in entries for host in entry.hosts}
+    for_the_rest = [entry.secret for entry in entries if not entry.hosts]
+    rest = (host for host in hosts(item) if not any(covers(name, host) for name in named))
+    return {**named, **dict.fromkeys(rest, for_the_rest[0])} if for_the_rest else named
+
+
+def ingress_paths(item: JsonObject, *, with_default: bool = False) -> Iterator[IngressPath]:
+    """Yield the paths of an Ingress. with_default: also "/" of a rule without paths, which the default backend gets."""
+    for rule in tables(table(item, "spec").get("rules")):
+        host, entries = str(rule.get("host") or ""), tables(table(rule, "http").get("paths"))
+        for entry in entries:
+            path, written_type = str(entry.get("path") or "/"), str(entry.get("pathType") or "")
+            yield IngressPath(host, path, written_type, _of_ingress(item, table(entry, "backend")))
+        if with_default and not entries:
+            yield IngressPath(host, backend=default_backend(item))
+
+
+def default_backend(item: JsonObject) -> Backend | None:
+    """Return the Service that gets the requests which no path of an Ingress matches."""
+    return _of_ingress(item, table(item, "spec", "defaultBackend"))
+
+
+def gateway_rules(item: JsonObject) -> Iterator[RouteRule]:
+    """Yield the rules of a route of Gateway API. Without rules or matches, it matches all."""
+    for rule in tables(table(item, "spec").get("rules")) or [{}]:
+        references = [entry for entry in tables(rule.get("backendRefs")) if entry.get("weight") != 0]
+        matches = (
+            PathMatch(
+                str(table(match, "path").get("value") or "/"),
+                _MATCHES.get(str(table(match, "path").get("type")), "prefix"),
+                any(match.get(key) for key in ("headers", "queryParams", "method")),
+            )
+            for match in tables(rule.get("matches")) or [{}]
+        )
+        yield RouteRule(
+            str(rule.get("name") or ""),
+            tuple(matches),
+            _services(item, references),
+            bool(rule.get("backendRefs")),
+            tuple(entry for holder in (rule, *references) for entry in tables(holder.get("filters"))),
+        )
+
+
+def ingress_route_rules(item: JsonObject) -> Iterator[RouteRule]:
+    """Yield the rules of an IngressRoute, each with the matches that name a host."""
+    for rule in tables(table(item, "spec").get("routes")):
+        ways, references = (
+            traefik_rules.alternatives(str(rule.get("match") or "")),
+            tables(rule.get("services")),
+        )
+        yield RouteRule(
+            "",
+            tuple(PathMatch(way.path, way.how, way.conditional, way.host) for way in ways),
+            _services(item, references),
+            bool(references),
+            tuple(tables(rule.get("middlewares"))),
+        )
+
+
+def parents(route: Ref, item: JsonObject) -> Iterator[tuple[Ref, JsonObject]]:
+    """Yield the Gateways and ListenerSets that a route names, each with its reference. A mesh's Service is none."""
+    for reference in tables(table(item, "spec").get("parentRefs")):
+        if (kind := reference.get("kind") or "Gateway") in _PARENT_KINDS:
+            namespace = str(reference.get("namespace") or route.namespace)
+            yield Ref(kind, namespace, str(reference.get("name"))), reference
+
+
+def declared_listeners(parent: JsonObject) -> list[JsonObject]:
+    """Return the listeners of a Gateway or a ListenerSet."""
+    return tables(table(parent, "spec").get("listeners"))
+
+
+def is_named_by(reference: JsonObject, declared: JsonObject) -> bool:
+    """Whether a parentRef means a listener."""
+    by_name = reference.get("sectionName") in (None, "", declared.get("name"))
+    return by_name and reference.get("port") in (None, declared.get("port"))
+
+
+def certificates(parent: Ref, declared: JsonObject) -> list[Ref]:
+    """Return the Secrets of a listener."""
+    return [
+        Ref("Secret", str(reference.get("namespace") or parent.namespace), str(reference.get("name")))
+        for reference in tables(table(declared, "tls").get("certificateRefs"))
+    ]
+
+
+def _namespace(item: JsonObject) -> str:
+    return str(table(item, "metadata").get("namespace") or "")
+
+
+def _of_ingress(item: JsonObject, backend: JsonObject) -> Backend | None:
+    service = table(backend, "service")
+    port = table(service, "port").get("number") or table(service, "port").get("name") or 0
+    # "use-annotation" is the AWS controller's word for a backend that is no Service.
+    if not service or port == "use-annotation":
+        return None
+    return Backend(Ref("Service", _namespace(item), str(service.get("name"))), port)
+
+
+def _services(item: JsonObject, references: Iterable[JsonObject]) -> tuple[Backend, ...]:
+    backends: list[Backend] = []
+    for reference in references:
+        name, port = str(reference.get("name")), reference.get("port")
+        is_service = (reference.get("kind") or "Service") == "Service" and not reference.get("group")
+        # Traefik's api@internal is no object.
+        if is_service and "@" not in name:
+            service = Ref("Service", str(reference.get("namespace") or _namespace(item)), name)
+            backends.append(Backend(service, port if isinstance(port, int | str) else 0))
+    return tuple(backends)

@@ -1,0 +1,137 @@
+"""What the readers make of objects, where the products' rules are easy to get wrong."""
+
+from datetime import UTC, datetime
+
+import pytest
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.gitops.appliers import inventory
+from clusterspec.health.ingress.routes import routes as routes_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube import routes
+from clusterspec.kube.gitops import Revision, commit_of
+from clusterspec.kube.rollouts import RolloutStatus
+from clusterspec.verify import delivery, rollouts
+
+COMMIT, DIGEST = "a" * 40, "b" * 64
+
+
+def made(kind, name, metadata=(), **parts):
+    return {"kind": kind, "metadata": {"name": name, "namespace": "shop", **dict(metadata)}, **parts}
+
+
+def snapshot(*items):
+    return Snapshot(items, datetime.now(UTC), {})
+
+
+@pytest.mark.parametrize(
+    ("written", "reference", "digest", "commit"),
+    [
+        (f"main@sha1:{COMMIT}", "main", COMMIT, COMMIT),
+        (f"refs/heads/fix/a@b@sha1:{COMMIT}", "fix/a@b", COMMIT, COMMIT),
+        (f"sha1:{COMMIT}", "", COMMIT, COMMIT),
+        (f"fix/a/{COMMIT}", "fix/a", COMMIT, COMMIT),
+        (COMMIT, "", COMMIT, COMMIT),
+        (f"latest@sha256:{DIGEST}", "latest", DIGEST, ""),
+        ("1.2.3", "", "", ""),
+        (None, "", "", ""),
+    ],
+)
+def test_the_parts_of_a_revision(written, reference, digest, commit):
+    found = Revision.read(written)
+    assert (found.reference, found.digest, commit_of(written)) == (reference, digest, commit)
+
+
+@pytest.mark.parametrize(
+    ("kind", "ref", "branch"),
+    [
+        ("GitRepository", None, "master"),
+        ("GitRepository", {"branch": "main", "tag": "v1"}, ""),
+        ("GitRepository", {"branch": "main", "name": "refs/heads/next"}, "next"),
+        ("OCIRepository", None, ""),
+    ],
+)
+def test_a_verification_expects_a_push_on_the_branch_that_flux_follows(kind, ref, branch):
+    kustomization = made("Kustomization", "apps", spec={"sourceRef": {"kind": kind, "name": "git"}})
+    (source,) = delivery.sources(snapshot(kustomization, made(kind, "git", spec={"ref": ref})))
+    assert source.branch == branch
+
+
+def test_an_inventory_names_a_role_with_a_colon_and_a_kind_of_another_group():
+    ids = [
+        "_system__metrics_rbac.authorization.k8s.io_ClusterRole",
+        "shop_web_serving.knative.dev_Service",
+        "shop_web__Service",
+        "damaged",
+    ]
+    assert inventory({"status": {"inventory": {"entries": [{"id": written} for written in ids]}}}) == [
+        "ClusterRole system:metrics",
+        "Service.serving.knative.dev shop/web",
+        "Service shop/web",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("spec", "old", "remaining"),
+    [
+        ({}, 2, 2),
+        ({"replicas": 5}, 2, 4),
+        ({"updateStrategy": {"rollingUpdate": {"partition": 2}}}, 2, 0),
+        ({"updateStrategy": {"type": "OnDelete"}}, 2, 0),
+    ],
+)
+def test_old_pods_may_be_meant_to_stay(spec, old, remaining):
+    item = {"spec": {"replicas": 3, **spec}, "status": {"replicas": 3, "updatedReplicas": 1}}
+    rollout = RolloutStatus("StatefulSet", item)
+    assert (rollout.old, rollout.remaining) == (old, remaining)
+
+
+@pytest.mark.parametrize(("template", "is_former"), [("2", False), ("1", True)])
+def test_a_change_beside_its_template_outdates_no_pod_of_a_daemon_set(template, is_former):
+    metadata = {"generation": 3, "annotations": {"deprecated.daemonset.template.generation": "2"}}
+    objects = snapshot(
+        made("DaemonSet", "agent", metadata),
+        made("Pod", "agent-x", {"labels": {"pod-template-generation": template}}),
+    )
+    crash = Finding(
+        Ref("DaemonSet", "shop", "agent"), "CrashLoopBackOff", related=(Ref("Pod", "shop", "agent-x"),)
+    )
+    assert rollouts.is_of_former_pods(objects, crash) is is_former
+
+
+@pytest.mark.parametrize(
+    ("tls", "secrets"),
+    [
+        ([], {}),
+        ([{"hosts": ["a.example.org"], "secretName": "a"}], {"a.example.org": "a"}),
+        ([{"secretName": "all"}], {"a.example.org": "all", "b.example.net": "all"}),
+        (
+            [{"secretName": "rest"}, {"hosts": ["*.example.org"], "secretName": "org"}],
+            {"*.example.org": "org", "b.example.net": "rest"},
+        ),
+    ],
+)
+def test_an_entry_of_tls_without_hosts_is_for_the_other_hosts_of_its_ingress(tls, secrets):
+    rules = [{"host": "a.example.org"}, {"host": "b.example.net"}]
+    assert routes.tls_secrets(made("Ingress", "web", spec={"rules": rules, "tls": tls})) == secrets
+
+
+@pytest.mark.parametrize(
+    ("parent", "hosts"),
+    [
+        ({}, ["a.example.org", "b.example.org"]),
+        ({"port": 8443}, ["b.example.org"]),
+        ({"kind": "ListenerSet"}, ["c.example.org"]),
+        ({"kind": "Service"}, []),
+    ],
+)
+def test_a_route_without_host_names_has_those_of_the_listeners_that_it_names(parent, hosts):
+    a, b, c = ({"hostname": f"{name}.example.org", "port": 8443 if name == "b" else 443} for name in "abc")
+    spec = {"parentRefs": [{"name": "front", **parent}], "rules": [{"backendRefs": [{"name": "web"}]}]}
+    objects = snapshot(
+        made("Gateway", "front", spec={"listeners": [a, b]}),
+        made("ListenerSet", "front", spec={"listeners": [c]}),
+        made("HTTPRoute", "web", spec=spec),
+    )
+    assert [found["hostname"] for found in (a, b, c) if routes_of(objects, found["hostname"])] == hosts
