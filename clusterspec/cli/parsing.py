@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import argparse
 import difflib
-import re
 import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NoReturn, TypeAlias
 
+from clusterspec import durations
 from clusterspec.cli.answer import Answer, Handler, Status, document
 from clusterspec.suites import INVENTORY, names
 
@@ -18,6 +18,9 @@ if TYPE_CHECKING:
     Commands: TypeAlias = argparse._SubParsersAction["Parser"]  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
 else:
     Commands = Any
+
+_LONGEST_SECONDS = 2**31
+"""Clocks and timers overflow beyond it."""
 
 
 def path(text: str) -> Path:
@@ -32,11 +35,10 @@ def path(text: str) -> Path:
 
 def seconds(text: str) -> float:
     """A time of the command line."""
-    from clusterspec.probes.jsonobjects import duration
-
-    if not re.fullmatch(r"(?:\d{1,5}[hms]){1,3}", text):
+    found = durations.parse(text)
+    if found is None or found > _LONGEST_SECONDS:
         raise argparse.ArgumentTypeError(f"{text!r} is not a time like 90s, 20m or 1h30m")
-    return duration(text).total_seconds()
+    return found
 
 
 SHARED: Mapping[str, Mapping[str, Any]] = {

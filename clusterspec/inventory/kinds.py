@@ -6,7 +6,6 @@ Each description completes "allowed: …" in an error, and is part of the refere
 from __future__ import annotations
 
 import os
-import re
 import uuid
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -27,13 +26,11 @@ from pydantic import (
 )
 from pydantic_core import PydanticCustomError
 
+from clusterspec import durations
 from clusterspec.health.nodes import optional_nodes
 
 _LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 _LONGEST_NAME = 253  # RFC 1035, without the root's dot
-_UNIT_SECONDS = {"ms": Decimal("0.001"), "s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800}
-_PART = re.compile(rf"([0-9]{{1,1000}}(?:\.[0-9]{{1,1000}})?)({'|'.join(_UNIT_SECONDS)})")
-_DURATION = re.compile(rf"(?:{_PART.pattern}){{1,{len(_UNIT_SECONDS)}}}")
 _MONTH = 31 * 86400
 _DECADE = 3653 * 86400
 
@@ -117,10 +114,9 @@ def _uuid(text: str) -> str:
 
 def _seconds(raw: object) -> float:
     """As Go and Kubernetes write a duration, and with the days and weeks of Prometheus and of zone files."""
-    text = _text(raw).strip()
-    if not _DURATION.fullmatch(text):
+    if (seconds := durations.parse(_text(raw).strip())) is None:
         raise ValueError
-    return float(sum(Decimal(number) * _UNIT_SECONDS[unit] for number, unit in _PART.findall(text)))
+    return seconds
 
 
 def _duration(raw: object) -> float:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import ssl
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future, wait
@@ -11,12 +10,12 @@ from io import BytesIO
 from typing import Any, TypeVar
 from urllib.parse import urljoin, urlsplit
 
-import certifi
 import requests
 import urllib3
 from urllib3.util import Retry
 
 from clusterspec.inventory.problem import Problem
+from clusterspec.probes.pki.authorities import trusted
 from clusterspec.probes.waiting import SYSTEM
 
 T = TypeVar("T")
@@ -110,9 +109,9 @@ def retried(attempt: Callable[[], T]) -> T:
 
 
 def authorities() -> str:
-    """The file with the trusted certificates: that of a variable, else the system's, else Mozilla's."""
+    """The file with the trusted certificates: that of a variable of requests or curl, else what all clients trust."""
     named = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
-    return named or ssl.get_default_verify_paths().cafile or certifi.where()
+    return named or str(trusted())
 
 
 def unanswered(error: Exception) -> NotDelivered:

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterator
-from datetime import timedelta
 from types import UnionType
 from typing import Any, cast
 
@@ -13,9 +11,6 @@ JsonObject = dict[str, Any]
 Shape = type | UnionType | list[Any] | dict[Any, Any]
 """A type; `[item]`; `{"key": shape, …}`, where a missing key is None; or `{str: shape}` for one or more of any name."""
 ANY: Shape = object
-
-_SPAN = re.compile(r"(\d+(?:\.\d+)?)(ms|h|m|s)")
-_SECONDS = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0}
 
 
 def parsed(data: bytes) -> JsonObject | None:
@@ -82,8 +77,3 @@ def table(found: object, *keys: str) -> JsonObject:
     for key in keys:
         found = cast("JsonObject", found).get(key) if isinstance(found, dict) else None
     return cast("JsonObject", found) if isinstance(found, dict) else {}
-
-
-def duration(text: object) -> timedelta:
-    """Return a duration in Go's form ("1m30s"); nothing is zero."""
-    return timedelta(seconds=sum(float(n) * _SECONDS[unit] for n, unit in _SPAN.findall(str(text or ""))))

@@ -7,18 +7,17 @@ import re
 from collections.abc import Callable
 from dataclasses import replace
 from http import HTTPStatus
-from urllib.parse import urljoin, urlsplit
+from urllib.parse import urlsplit
 
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
-from clusterspec.probes.web import exchange
+from clusterspec.probes.web import exchange, redirects
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
-from clusterspec.probes.web.pages import Page
+from clusterspec.probes.web.pages import MOST_REDIRECTS, Page
 
 Answer = Page | NetworkFailure
 AddressOf = Callable[[str], str]
 """Returns an address of another published host; "" for any other name."""
-_MOST_REDIRECTS = 10
 _COOKIE = re.compile(r"(?m)^([!-:<>-~]+)=([ -:<-~]*)")
 _OWN_PAGE = re.compile(
     rb"\A(?:404 page not found\n|default backend - 404|response 404 \(backend NotFound\).*|)\Z"
@@ -33,38 +32,59 @@ _LEAST_SIMILARITY = 0.4
 
 def browse(endpoint: Endpoint, path: str, address_of: AddressOf) -> Answer:
     """Request a path, and follow its redirects up to a sign-in, a foreign host, or a request that was made before."""
-    cookies: dict[str, dict[str, str]] = {}
-    requests = set[tuple[str, str]]()
-    redirects: tuple[str, ...] = ()
-    page: Page | None = None
-    while True:
-        url, own = endpoint.url(path), cookies.setdefault(endpoint.name, {})
+    browser = _Browser(endpoint, path, address_of)
+    last = redirects.last_hop(endpoint.url(path), browser.ask, browser.turn_to, requests=MOST_REDIRECTS + 1)
+    if not isinstance(last, NetworkFailure):
+        page = replace(Page.at(last), url=browser.url)
+        return replace(page, repeats=True) if last.target and (browser.repeats or page.loops) else page
+    if last is redirects.NO_URL or browser.page is None:
+        return last
+    # Another host that does not answer is judged by itself.
+    if urlsplit(browser.page.url).hostname != browser.endpoint.name:
+        return browser.page
+    return Malformed(f"it redirects to {bare(browser.url)}: {last}")
+
+
+class _Browser:
+    """Keeps the cookies of each host, and the place of its next request: it resolves no name by itself.
+
+    page: the last one that redirected. repeats: the last request was made before, with the same cookies.
+    """
+
+    def __init__(self, endpoint: Endpoint, path: str, address_of: AddressOf) -> None:
+        self.endpoint, self._path, self._address_of = endpoint, path, address_of
+        self.page: Page | None = None
+        self.repeats = False
+        self._cookies: dict[str, dict[str, str]] = {}
+        self._requests = set[tuple[str, str]]()
+
+    @property
+    def url(self) -> str:
+        return self.endpoint.url(self._path)
+
+    def ask(self, _url: str) -> Response | NetworkFailure:
+        own = self._cookies.setdefault(self.endpoint.name, {})
         sent = "; ".join(f"{name}={value}" for name, value in own.items())
-        is_repeated = (url, sent) in requests
-        requests.add((url, sent))
-        response = exchange.ask(endpoint, path, {"Cookie": sent} if sent else {})
-        if not isinstance(response, Response):
-            # Another host that does not answer is judged by itself.
-            if page and urlsplit(page.url).hostname != endpoint.name:
-                return page
-            return Malformed(f"it redirects to {bare(url)}: {response}") if redirects else response
-        if response.status not in REDIRECTS or "location" not in response.headers:
-            return Page(url, response, redirects)
-        own.update(_COOKIE.findall(response.headers.get("set-cookie", "")))
-        try:
-            location = urlsplit(urljoin(url, response.headers["location"]))
-            port = location.port or (443 if location.scheme == "https" else 80)
-        except ValueError:
-            return Malformed("it redirects to something that is no URL")
-        redirects = (*redirects, location.geturl())
-        page, name = Page(url, response, redirects), location.hostname or ""
-        if is_repeated or len(redirects) > _MOST_REDIRECTS:
-            return replace(page, repeats=True)
-        address = endpoint.address if name == endpoint.name else "" if page.asks else address_of(name)
-        if not address or location.scheme not in {"http", "https"}:
-            return page
-        endpoint = Endpoint(endpoint.vantage, name, address, port, tls=location.scheme == "https")
-        path = location._replace(scheme="", netloc="", fragment="", path=location.path or "/").geturl()
+        self.repeats = (self.url, sent) in self._requests
+        self._requests.add((self.url, sent))
+        response = exchange.ask(self.endpoint, self._path, {"Cookie": sent} if sent else {})
+        if isinstance(response, Response):
+            own.update(_COOKIE.findall(response.headers.get("set-cookie", "")))
+        return response
+
+    def turn_to(self, hop: redirects.Hop[Response]) -> bool:
+        """Aim the next request at the target of a redirect; return whether that may be asked."""
+        self.page, target, here = replace(Page.at(hop), url=self.url), urlsplit(hop.target), self.endpoint
+        if self.repeats or self.page.loops:
+            return False
+        name, is_secure = target.hostname or "", target.scheme == "https"
+        address = here.address if name == here.name else "" if self.page.asks else self._address_of(name)
+        if not address or target.scheme not in {"http", "https"}:
+            return False
+        port = target.port or (443 if is_secure else 80)
+        self.endpoint = Endpoint(here.vantage, name, address, port, tls=is_secure)
+        self._path = target._replace(scheme="", netloc="", fragment="", path=target.path or "/").geturl()
+        return True
 
 
 def bare(url: str) -> str:

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from clusterspec.durations import duration
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import cron_jobs, longhorn, postgres, velero
 from clusterspec.health.backups.model import CLAIM, Backup
@@ -23,7 +24,7 @@ from clusterspec.health.backups.objects import (
 from clusterspec.health.fields import containers, labels, selects, template
 from clusterspec.health.operators.descriptions import values_at
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, duration, table, tables
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 CONTINUOUSLY = "continuously"
 """In place of a schedule: one run follows the other."""

@@ -11,13 +11,14 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from clusterspec import text
+from clusterspec.durations import duration
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.certificates.rules import REISSUED_OFTEN, RENEWAL_LOOP
 from clusterspec.health.fields import created
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, duration, table
+from clusterspec.probes.jsonobjects import JsonObject, table
 
 _HOUR = 3600
 _DAY = 24 * _HOUR

@@ -12,10 +12,10 @@ from functools import cache
 from pathlib import Path
 from typing import Any, cast
 
-from clusterspec import userfiles
+from clusterspec import durations, userfiles
 from clusterspec.health.fields import labels
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, duration, table
+from clusterspec.probes.jsonobjects import JsonObject, table
 
 SHIPPED = Path(__file__).with_name("operators.toml")
 MEANINGS = ("problem", "warning", "idle", "transient")
@@ -28,8 +28,6 @@ _NO_CONDITION = re.compile(r"^-?\d+$|[*?=\"']")
 _GROUP = re.compile(r"(?!(?:v\d+|core)$)[a-z0-9.*?\[\]!-]*")
 _KIND = re.compile(r"[A-Za-z0-9*?\[\]!-]+")
 _LONGEST_QUOTE = 60
-# 1h30m
-_DURATION = re.compile(r"(?:\d{1,6}[hms])+")
 _TEXT_KEYS = ("name", "source", "group", "means", "why", "since", "after", "schedule", "last_success")
 _LIST_KEYS = ("kinds", "quote", "ignore", "repeats", "balances")
 _TABLE_KEYS = ("when", "labels", "annotations")
@@ -75,7 +73,7 @@ class Entry:
             all(_fits(values_at(item, path), patterns) for path, patterns in self.when.items())
             and all(_fits([labels(item).get(key)], patterns) for key, patterns in self.labels.items())
             and all(_fits([annotations.get(key)], patterns) for key, patterns in self.annotations.items())
-            and (not self.after or snapshot.age(self.began(item)) >= duration(self.after).total_seconds())
+            and (not self.after or snapshot.age(self.began(item)) >= durations.seconds(self.after))
         )
 
     def began(self, item: JsonObject) -> str:
@@ -209,7 +207,7 @@ def _validate(entry: Entry) -> None:
         "means needs a why": entry.means and not entry.why,
         "a problem or a warning needs when, labels or annotations": entry.means in {"problem", "warning"}
         and not selective,
-        'after must be like "1h30m"': entry.after and not _DURATION.fullmatch(entry.after),
+        'after must be like "1h30m"': entry.after and durations.parse(entry.after) is None,
         "since needs after": entry.since and not entry.after,
         "schedule and last_success need each other": bool(entry.schedule) != bool(entry.last_success),
         "ignore takes only paths below status": not all(path.startswith("status.") for path in entry.ignore),

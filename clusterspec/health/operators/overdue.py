@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
+from clusterspec.durations import duration
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
@@ -12,7 +13,7 @@ from clusterspec.health.fields import Pods, created
 from clusterspec.health.operators import descriptions, reconciliation
 from clusterspec.health.snapshot import Snapshot, moment
 from clusterspec.health.workloads import schedules
-from clusterspec.probes.jsonobjects import JsonObject, duration, table
+from clusterspec.probes.jsonobjects import JsonObject, table
 
 OVERDUE = Rule(
     "Overdue",

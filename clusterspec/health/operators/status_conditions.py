@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from clusterspec.durations import duration
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Level, Rule
@@ -16,7 +17,7 @@ from clusterspec.health.operators.failure_words import names_failure
 from clusterspec.health.operators.status_parts import Part, Status, truth_of, type_of
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.probes.jsonobjects import JsonObject, duration, table, tables
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 CONDITION_FAILED = Rule(
     "ConditionFailed",

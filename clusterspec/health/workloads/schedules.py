@@ -12,6 +12,7 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from cronsim import CronSim, CronSimError
 
+from clusterspec import durations
 from clusterspec.health.snapshot import Snapshot, moment
 
 _MACROS = {
@@ -27,7 +28,6 @@ _MACROS = {
 _ZONE_PREFIX = re.compile(r"(?:CRON_)?TZ=(\S+)\s+(.*)")
 # @every 1h30m
 _INTERVAL = re.compile(r"@every\s+((?:\d{1,9}(?:\.\d{1,9})?[hms]){1,3})")
-_UNIT_SECONDS = {"h": 3600, "m": 60, "s": 1}
 _FIELDS_WITHOUT_SECONDS = 5
 _OFFSET_HOURS = (*range(-12, 15), -9.5, -3.5, -2.5, 3.5, 4.5, 5.5, 5.75, 6.5, 8.75, 9.5, 10.5, 12.75, 13.75)
 _ALL_ZONES = tuple(timezone(timedelta(hours=hours)) for hours in sorted(_OFFSET_HOURS, key=abs))
@@ -147,8 +147,7 @@ def _places() -> list[ZoneInfo]:
 def _starts_after(expression: str, since: datetime, zone: tzinfo, count: int) -> list[datetime]:
     """Return them in UTC: Python adds to and compares the times of a place by its wall clock."""
     if interval := _INTERVAL.fullmatch(expression):
-        amounts = re.findall(r"([\d.]+)([hms])", interval[1])
-        seconds = max(1, sum(float(amount) * _UNIT_SECONDS[unit] for amount, unit in amounts))
+        seconds = max(1, durations.seconds(interval[1]))
         return [since.astimezone(UTC) + timedelta(seconds=seconds * (number + 1)) for number in range(count)]
     cron = _without_hashes(_MACROS.get(expression.removesuffix("-random"), expression).replace("?", "*"))
     # Without seconds, CronSim makes up for a start that summer time leaves out, as Debian's cron does and Go's not.

@@ -6,7 +6,6 @@ the given roots only, by a TLS handshake of its own.
 
 from __future__ import annotations
 
-import re
 import shutil
 import subprocess
 from functools import cache
@@ -21,7 +20,6 @@ if TYPE_CHECKING:
 
 STORES = (Path(".pki/nssdb"), Path(".local/share/pki/nssdb"))
 """Chromium's databases below its HOME: the first is the old one, and has precedence."""
-_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----\n?", re.DOTALL)
 _SECONDS = 20.0
 _TLS = 443
 
@@ -40,8 +38,10 @@ def establish(home: Path, roots: Path | None) -> None:
     store = home / STORES[0]
     store.mkdir(parents=True)
     _certutil(store, "-N", "--empty-password")
-    for number, each in enumerate(_CERTIFICATE.findall(roots.read_text(encoding="ascii", errors="replace"))):
-        _certutil(store, "-A", "-n", f"root {number}", "-t", "C,,", "-a", stdin=each)
+    for number, root in enumerate(authorities.certificates(roots).values()):
+        _certutil(
+            store, "-A", "-n", f"root {number}", "-t", "C,,", "-a", stdin=root.decode("ascii", "replace")
+        )
 
 
 def added_to_this_machine(folder: Path) -> Path | None:

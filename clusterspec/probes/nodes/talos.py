@@ -13,6 +13,7 @@ from datetime import timedelta
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
+from clusterspec import durations
 from clusterspec.probes.cluster.etcd import EtcdRefused, Member, Status
 from clusterspec.probes.jsonobjects import parsed, part
 from clusterspec.probes.network import tcp
@@ -31,8 +32,6 @@ API_PORT = 50000
 _HEADER = ["NODE", "SERVICE", "STATE", "HEALTH", "LAST CHANGE", "LAST EVENT"]
 _GAP = re.compile(r" {3,}")
 _ROW = re.compile(r"^(\S+) {3,}(\S+) {3,}(\S+) {3,}(\S+) {3,}((?:\S+)? ago) {3,}(.*)$")
-_DURATION = re.compile(r"(\d+)([hms])")
-_SECONDS = {"h": 3600, "m": 60, "s": 1}
 _STATES = {
     "Initialized": ServiceState.STARTING,
     "Preparing": ServiceState.STARTING,
@@ -93,10 +92,9 @@ def _service(row: tuple[str, ...], now: datetime) -> NodeService:
     state = _STATES.get(word, ServiceState.UNKNOWN)
     if state is ServiceState.RUNNING and health == "Fail":
         state = ServiceState.UNHEALTHY
-    parts = _DURATION.findall(changed)
-    ago = sum(int(number) * _SECONDS[unit] for number, unit in parts)
+    ago = durations.parse_go(changed.removesuffix(" ago").removeprefix("-"))
     detail = event.strip() if word in _STATES else f"{word}: {event.strip()}"
-    return NodeService(name, state, now - timedelta(seconds=ago) if parts else None, None, detail)
+    return NodeService(name, state, None if ago is None else now - timedelta(seconds=ago), None, detail)
 
 
 def dns_servers(

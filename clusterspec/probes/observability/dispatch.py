@@ -11,12 +11,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TypeAlias
 
+from clusterspec.durations import seconds
 from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability import alertmanager, prometheus, promql, relabelling, routing, rules
 from clusterspec.probes.observability.intervals import WEEK_MINUTES, Week
 from clusterspec.probes.observability.relabelling import Dropped
-from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, seconds, unix
+from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, unix
 
 Labels: TypeAlias = Mapping[str, str]
 _LONGEST_WAIT_SECONDS = 3600

@@ -10,8 +10,9 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Protocol
 
+from clusterspec.durations import seconds
 from clusterspec.probes.jsonobjects import part, parts
-from clusterspec.probes.observability.servers import Server, loaded, seconds, total, unix
+from clusterspec.probes.observability.servers import Server, loaded, total, unix
 from clusterspec.probes.outcomes import CannotObserve
 
 _NANO = 10**9

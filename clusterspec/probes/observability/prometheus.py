@@ -7,9 +7,10 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
+from clusterspec.durations import seconds
 from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
-from clusterspec.probes.observability.servers import SCENARIOS, Sample, Server, custom, loaded, seconds, span
+from clusterspec.probes.observability.servers import SCENARIOS, Sample, Server, custom, loaded, span
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

@@ -11,11 +11,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
+from clusterspec.durations import seconds
 from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.logs import Loki, Question, Store, VictoriaLogs
-from clusterspec.probes.observability.servers import Server, seconds, span, total
+from clusterspec.probes.observability.servers import Server, span, total
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

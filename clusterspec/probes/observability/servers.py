@@ -13,6 +13,7 @@ from urllib.parse import urlencode
 
 import yaml
 
+from clusterspec import durations
 from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
@@ -29,8 +30,6 @@ SCENARIOS = re.compile(r"clusterspec-[0-9a-f]{8}-.*")
 _TIMEOUT = 30.0
 _SAMPLE = re.compile(r"^([A-Za-z_:][\w:]*)(?:\{(.*)\})? (\S+)", re.MULTILINE)
 _LABEL = re.compile(r'(\w+)="((?:[^"\\]|\\.)*)"')
-_UNITS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800, "M": 2678400, "y": 31536000}
-_DURATION = re.compile(rf"([0-9.]+)({'|'.join(_UNITS)})(?![a-zB])")
 
 
 class Failed(Exception):
@@ -221,15 +220,10 @@ def unix(text: str) -> float:
     return datetime.fromisoformat(text).timestamp()
 
 
-def seconds(text: object) -> float:
-    """Return the duration in a text, as Prometheus writes it ("1w2d"); 0 without one."""
-    return sum(float(number) * _UNITS[unit] for number, unit in _DURATION.findall(str(text)))
-
-
 def span(duration: float) -> str:
     """Return seconds as text, in the largest unit of which they are at least two."""
-    unit = next((each for each in "dhm" if duration >= 2 * _UNITS[each]), "s")
-    return f"{round(duration / _UNITS[unit], 1):g} {'min' if unit == 'm' else unit}"
+    unit = next((each for each in "dhm" if duration >= 2 * durations.UNITS[each]), "s")
+    return f"{round(duration / float(durations.UNITS[unit]), 1):g} {'min' if unit == 'm' else unit}"
 
 
 def _port(pod: JsonObject, target: int | str) -> int | None:

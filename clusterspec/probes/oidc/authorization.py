@@ -16,7 +16,8 @@ from clusterspec.probes.oidc import codes, offers, pages
 from clusterspec.probes.oidc.entrances import AS_A_BROWSER, MOST_REDIRECTS, is_outage, onward
 from clusterspec.probes.oidc.relying_party import start_of
 from clusterspec.probes.oidc.walk import Page, bare, host_of
-from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.web import redirects
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -104,20 +105,28 @@ def reply(stranger: Stranger, login: str, session: Mapping[str, str] | None = No
         CannotObserve: as `Vantage.dial`; or a filter in front of the provider turns programs away.
 
     """
-    walker, url, error = stranger.walker(), login, ""
-    back = bare(start_of(login).redirect_uri)
-    for _ in range(MOST_REDIRECTS):
+    walker, back = stranger.walker(), bare(start_of(login).redirect_uri)
+
+    def ask(url: str) -> Page | NetworkFailure:
         page = walker.get(url, {**AS_A_BROWSER, **(session or {})})
-        if isinstance(page, NetworkFailure):
-            return Reply(page)
-        if page.status == HTTPStatus.TOO_MANY_REQUESTS or "cf-mitigated" in page.headers:
+        if isinstance(page, Page) and (
+            page.status == HTTPStatus.TOO_MANY_REQUESTS or "cf-mitigated" in page.headers
+        ):
             raise CannotObserve(f"a login at {page.host}", stranger.vantage.name, str(page))
-        url = onward(page)
-        parts = urlsplit(url)
-        error = error or parse_qs(f"{parts.query}&{parts.fragment}").get("error", [""])[0]
-        if parts[:2] != urlsplit(page.url)[:2] or bare(url) == back:
-            return Reply(page, error, url)
-    return Reply(Malformed(f"more than {MOST_REDIRECTS} redirects"))
+        return page
+
+    last = redirects.follow(
+        login,
+        ask,
+        lambda hop: urlsplit(hop.target)[:2] == urlsplit(hop.url)[:2] and bare(hop.target) != back,
+        requests=MOST_REDIRECTS,
+        target=lambda _, page: onward(page),
+    )
+    if isinstance(last, NetworkFailure):
+        return Reply(last)
+    parameters = (parse_qs(f"{url.query}&{url.fragment}") for url in map(urlsplit, last.locations))
+    error = next((given["error"][0] for given in parameters if "error" in given), "")
+    return Reply(last.answer, error, last.target)
 
 
 def foreign_redirect(

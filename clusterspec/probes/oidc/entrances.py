@@ -17,8 +17,9 @@ from clusterspec.probes.oidc import offers
 from clusterspec.probes.oidc.offers import Offer, Outline
 from clusterspec.probes.oidc.relying_party import Start, start_of
 from clusterspec.probes.oidc.walk import Page, Walker, bare, host_of
-from clusterspec.probes.outcomes import Malformed, NetworkFailure
+from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import authorities
+from clusterspec.probes.web import redirects
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -202,14 +203,14 @@ def is_outage(answer: Page | NetworkFailure) -> bool:
 
 
 def _within_host(walker: Walker, url: str, headers: Mapping[str, str]) -> Page | NetworkFailure:
-    for _ in range(MOST_REDIRECTS):
-        answer = walker.get(url, {**AS_A_BROWSER, **headers})
-        if isinstance(answer, NetworkFailure):
-            return answer
-        url = onward(answer)
-        if host_of(url) != answer.host or is_authorization_request(url):
-            return answer
-    return Malformed(f"more than {MOST_REDIRECTS} redirects")
+    last = redirects.follow(
+        url,
+        lambda url: walker.get(url, {**AS_A_BROWSER, **headers}),
+        lambda hop: host_of(hop.target) == hop.answer.host and not is_authorization_request(hop.target),
+        requests=MOST_REDIRECTS,
+        target=lambda _, page: onward(page),
+    )
+    return last if isinstance(last, NetworkFailure) else last.answer
 
 
 def _links(page: Outline, host: str) -> list[Offer]:

@@ -6,7 +6,7 @@ import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
-from urllib.parse import urlencode, urljoin, urlsplit
+from urllib.parse import urlencode, urlsplit
 
 from requests.cookies import RequestsCookieJar
 
@@ -14,7 +14,7 @@ from clusterspec.probes.describe import describe
 from clusterspec.probes.jsonobjects import JsonObject, parsed
 from clusterspec.probes.oidc.pages import written
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
-from clusterspec.probes.web import http
+from clusterspec.probes.web import http, redirects
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -40,8 +40,7 @@ class Page:
     @property
     def location(self) -> str:
         """The absolute URL of a redirect; "" if it is none."""
-        where = self.headers.get("location", "")
-        return urljoin(self.url, where) if where and self.status in http.REDIRECTS else ""
+        return redirects.location(self.url, self) if self.headers.get("location") else ""
 
     @property
     def host(self) -> str:
@@ -103,11 +102,16 @@ class Walker:
 
     def follow(self, page: Page | NetworkFailure, stop: Callable[[str], bool]) -> Page | NetworkFailure:
         """Follow redirects; one whose URL `stop` accepts is returned, not followed."""
-        for _ in range(_HOPS):
-            if isinstance(page, NetworkFailure) or not page.location or stop(page.location):
-                return page
-            page = self.get(page.location)
-        return page if isinstance(page, NetworkFailure) else Malformed(f"more than {_HOPS} redirects")
+        if isinstance(page, NetworkFailure) or not page.location or stop(page.location):
+            return page
+        last = redirects.follow(
+            page.location,
+            self.get,
+            lambda hop: not stop(hop.target),
+            requests=_HOPS,
+            target=lambda _, led: led.location,
+        )
+        return last if isinstance(last, NetworkFailure) else last.answer
 
     def _send(
         self, method: str, url: str, headers: Mapping[str, str], body: bytes | None = None

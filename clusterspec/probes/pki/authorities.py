@@ -1,4 +1,4 @@
-"""The authorities that a client trusts. Requests, handshakes, the browser and programs all ask `trusted`."""
+"""The authorities that clients trust. Requests, handshakes, notifications, the browser and programs ask `trusted`."""
 
 from __future__ import annotations
 
@@ -50,8 +50,8 @@ def trusting(file: Path) -> Generator[None]:
 
 def added(roots: Path | None = None) -> bytes:
     """Return in PEM what a program with built-in public authorities must be given: `roots`, or the private ones."""
-    public = {} if roots else _certificates(Path(certifi.where()))
-    return b"".join(text for key, text in _certificates(trusted(roots)).items() if key not in public)
+    public = {} if roots else certificates(Path(certifi.where()))
+    return b"".join(text for key, text in certificates(trusted(roots)).items() if key not in public)
 
 
 def for_git(roots: Path | None = None) -> tuple[str, ...]:
@@ -66,15 +66,16 @@ def for_git(roots: Path | None = None) -> tuple[str, ...]:
 
 @lru_cache(maxsize=4)
 def _of_this_machine(file: str | None, folder: str | None, _changed: tuple[int, ...]) -> Path:
-    in_file, in_folder = _certificates(Path(file)) if file else {}, Certificates()
+    in_file, in_folder = certificates(Path(file)) if file else {}, Certificates()
     for entry in sorted(Path(folder).glob("*")) if folder else ():
         # As OpenSSL does, pass over a link that is left of a removed certificate.
         with contextlib.suppress(OSError):
-            in_folder |= _certificates(entry) if _HASHED.fullmatch(entry.name) else {}
+            in_folder |= certificates(entry) if _HASHED.fullmatch(entry.name) else {}
     if in_folder.keys() - in_file.keys():
         return memory.kept("authorities", b"".join((in_file | in_folder).values()))
     return Path(file if file and in_file else certifi.where())
 
 
-def _certificates(file: Path) -> Certificates:
+def certificates(file: Path) -> Certificates:
+    """Return those of a PEM file. Raises OSError."""
     return {b"".join(text.split()): text + b"\n" for text in _CERTIFICATE.findall(memory.read(file))}

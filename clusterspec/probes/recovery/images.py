@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from http import HTTPStatus
 from pathlib import Path
-from urllib.parse import urlencode, urljoin, urlsplit
+from urllib.parse import urlencode, urlsplit
 
 from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.listing import Listing, name_of, values_of
@@ -23,7 +23,7 @@ from clusterspec.probes.recovery import scheduler
 from clusterspec.probes.recovery.templates import Template, containers_of
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.web import anonymous, http
+from clusterspec.probes.web import anonymous, http, redirects
 
 _HUB, _HUB_API = "docker.io", "registry-1.docker.io"
 _TYPES = (
@@ -104,10 +104,11 @@ class Registries:
 
         host = _HUB_API if image.registry == _HUB else image.registry
         url = f"https://{host}/v2/{image.repository}/manifests/{image.version}"
-        reply = send("HEAD", url)
-        if isinstance(reply, http.Response) and reply.status in http.REDIRECTS:
-            reply = send("HEAD", url := urljoin(url, reply.headers.get("location", "")))
-        if isinstance(reply, NetworkFailure) or reply.status != HTTPStatus.UNAUTHORIZED:
+        last = redirects.last_hop(url, lambda url: send("HEAD", url), lambda _: True, requests=2)
+        if isinstance(last, NetworkFailure):
+            return last
+        url, reply = last.url, last.answer
+        if reply.status != HTTPStatus.UNAUTHORIZED:
             return reply
         challenge = dict(re.findall(r'(\w+)="([^"]*)"', reply.headers.get("www-authenticate", "")))
         basic = login and f"Basic {login}"

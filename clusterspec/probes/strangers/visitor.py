@@ -11,7 +11,7 @@ from functools import partial
 from http import HTTPStatus
 from pathlib import Path
 from typing import Any
-from urllib.parse import urljoin, urlsplit
+from urllib.parse import urlsplit
 
 from requests.cookies import RequestsCookieJar
 
@@ -20,7 +20,7 @@ from clusterspec.probes import refusals
 from clusterspec.probes.jsonobjects import ANY, Shape, shaped
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.web import http
+from clusterspec.probes.web import http, redirects
 
 _HOPS = 5
 _INTERNALS = {
@@ -73,19 +73,29 @@ class Visitor:
         if login:
             headers["Authorization"] = f"Basic {b64encode(':'.join(login).encode()).decode()}"
         data = body if form or body is None else json.dumps(body).encode()
-        url, jar = f"https://{self.host}{path}", RequestsCookieJar()
-        for _ in range(_HOPS):
-            method, verify = "GET" if data is None else "POST", self.roots
+        method, jar = "GET" if data is None else "POST", RequestsCookieJar()
+
+        def send(url: str) -> http.Response:
             reply = http.request(
-                self.vantage, method, url, verify=verify, headers=headers, body=data, timeout=20.0, jar=jar
+                self.vantage,
+                method,
+                url,
+                verify=self.roots,
+                headers=headers,
+                body=data,
+                timeout=20.0,
+                jar=jar,
             )
             if isinstance(reply, NetworkFailure) or reply.status > HTTPStatus.NOT_IMPLEMENTED:
                 raise CannotObserve(url, self.vantage.name, str(reply))
-            url = urljoin(url, reply.headers.get("location", ""))
-            stays = urlsplit(url).netloc == self.host and (login is None or urlsplit(url).scheme == "https")
-            if body is not None or reply.status not in http.REDIRECTS or not stays:
-                return reply
-        return http.Response(HTTPStatus.FOUND)
+            return reply
+
+        def may_follow(hop: redirects.Hop[http.Response]) -> bool:
+            target = urlsplit(hop.target)
+            return body is None and target.netloc == self.host and (login is None or target.scheme == "https")
+
+        last = redirects.follow(f"https://{self.host}{path}", send, may_follow, requests=_HOPS)
+        return http.Response(HTTPStatus.FOUND) if isinstance(last, NetworkFailure) else last.answer
 
     def data(
         self, path: str, body: object = None, *, login: tuple[str, str] | None = None, shape: Shape = ANY

@@ -6,11 +6,11 @@ import re
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING
-from urllib.parse import urljoin, urlsplit
+from urllib.parse import urlsplit
 
-from clusterspec.probes.outcomes import Malformed, NetworkFailure
-from clusterspec.probes.web import anonymous
-from clusterspec.probes.web.http import REDIRECTS, Response
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.web import anonymous, redirects
+from clusterspec.probes.web.http import Response
 
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
@@ -50,17 +50,16 @@ def visit(vantage: Vantage, host: str, path: str) -> Visit | NetworkFailure:
     A redirect to another host is a demand for a login: the identity provider's, or one that leads there. It shows
     nothing of the application.
     """
-    url = f"https://{host}{path}"
-    for _ in range(_HOPS):
-        answer = anonymous.get(vantage, url, timeout=5.0)
-        if not isinstance(answer, Response):
-            return answer
-        if answer.status not in REDIRECTS or "location" not in answer.headers:
-            return Visit(host, path, answer.status, asks(url, answer))
-        url = urljoin(url, answer.headers["location"])
-        if (other := urlsplit(url).hostname) != host:
-            return Visit(host, path, answer.status, f"a redirect to {other}")
-    return Malformed(f"more than {_HOPS} redirects")
+    last = redirects.follow(
+        f"https://{host}{path}",
+        lambda url: anonymous.get(vantage, url, timeout=5.0),
+        lambda hop: urlsplit(hop.target).hostname == host,
+        requests=_HOPS,
+    )
+    if isinstance(last, NetworkFailure):
+        return last
+    how = f"a redirect to {urlsplit(last.target).hostname}" if last.target else asks(last.url, last.answer)
+    return Visit(host, path, last.answer.status, how)
 
 
 def asks(url: str, answer: Response) -> str:

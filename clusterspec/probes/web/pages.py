@@ -8,18 +8,19 @@ from email.message import Message
 from http import HTTPStatus
 from pathlib import Path
 from typing import TYPE_CHECKING
-from urllib.parse import parse_qs, urljoin, urlsplit
+from urllib.parse import parse_qs, urlsplit
 
 from requests.cookies import RequestsCookieJar
 
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import exposure, http
-from clusterspec.probes.web.http import REDIRECTS, Response
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.web.redirects import Hop, last_hop
 
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
-_HOPS = 10
+MOST_REDIRECTS = 10
 _SIGN_IN = ({"client_id", "response_type"}, {"SAMLRequest"})
 """The parameters of a request to an identity provider: OAuth 2.0 and OpenID Connect, SAML."""
 
@@ -36,6 +37,11 @@ class Page:
     redirects: tuple[str, ...] = ()
     repeats: bool = False
 
+    @classmethod
+    def at(cls, hop: Hop[Response]) -> Page:
+        """Return the page of a visitor who has come so far."""
+        return cls(hop.url, hop.answer, hop.locations)
+
     @property
     def served(self) -> bool:
         """Whether its status is one of success."""
@@ -44,7 +50,7 @@ class Page:
     @property
     def loops(self) -> bool:
         """Whether its redirects do not end."""
-        return self.repeats or len(self.redirects) > _HOPS
+        return self.repeats or len(self.redirects) > MOST_REDIRECTS
 
     @property
     def dead_end(self) -> bool:
@@ -86,7 +92,9 @@ def visit(
     but not a request to an identity provider.
     """
     page = follow(vantage, url, roots, abroad=abroad)
-    return Malformed(f"more than {_HOPS} redirects") if isinstance(page, Page) and page.loops else page
+    return (
+        Malformed(f"more than {MOST_REDIRECTS} redirects") if isinstance(page, Page) and page.loops else page
+    )
 
 
 def follow(
@@ -94,21 +102,14 @@ def follow(
 ) -> Page | NetworkFailure:
     """As `visit`, in 11 timeouts at most, but a loop of redirects is a page too."""
     jar, host = RequestsCookieJar(), urlsplit(url).hostname
-    redirects: tuple[str, ...] = ()
-    while True:
-        answer = http.request(vantage, "GET", url, verify=roots, jar=jar, timeout=timeout)
-        if not isinstance(answer, Response):
-            return answer
-        if answer.status not in REDIRECTS or "location" not in answer.headers:
-            return Page(url, answer, redirects)
-        try:
-            location = urljoin(url, answer.headers["location"])
-            parts = urlsplit(location)
-        except ValueError:
-            return Malformed(f"a redirect to {answer.headers['location']!r}, which is no URL")
-        redirects = (*redirects, location)
-        page = Page(url, answer, redirects)
-        leaves = parts.hostname != host and (not abroad or bool(page.asks))
-        if leaves or page.loops or parts.scheme not in {"http", "https"}:
-            return page
-        url = location
+
+    def ask(url: str) -> Response | NetworkFailure:
+        return http.request(vantage, "GET", url, verify=roots, jar=jar, timeout=timeout)
+
+    def may_follow(hop: Hop[Response]) -> bool:
+        target = urlsplit(hop.target)
+        is_permitted = target.hostname == host or (abroad and not Page.at(hop).asks)
+        return is_permitted and target.scheme in {"http", "https"}
+
+    last = last_hop(url, ask, may_follow, requests=MOST_REDIRECTS + 1)
+    return Page.at(last) if isinstance(last, Hop) else last

@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
 
+from clusterspec.durations import parse_go
 from clusterspec.repository.values import Object, Place, get, maps
 
 GROUP = "kustomize.toolkit.fluxcd.io"
-_PART = re.compile(r"(\d+(?:\.\d+)?)(ms|s|m|h)")
-_LONGEST = 64
-_UNIT = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0}
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,17 +101,6 @@ def is_kustomization(one: Object) -> bool:
     return one.kind == "Kustomization" and one.group == GROUP
 
 
-def seconds(duration: Any) -> float | None:
-    """A duration of Go ("1h30m") in seconds; None for anything else."""
-    if (
-        not isinstance(duration, str)
-        or len(duration) > _LONGEST
-        or not re.fullmatch(f"(?:{_PART.pattern})+", duration)
-    ):
-        return None
-    return sum(float(number) * _UNIT[unit] for number, unit in _PART.findall(duration))
-
-
 def kustomization(one: Object, path: str | None, *, rooted: bool) -> FluxKustomization:
     """The typed form of an object."""
     source = one.get("spec", "sourceRef", default={})
@@ -124,8 +110,8 @@ def kustomization(one: Object, path: str | None, *, rooted: bool) -> FluxKustomi
         source=_reference(one, source, "spec", "sourceRef") if source else None,
         depends_on=_references(one, "dependsOn", "Kustomization"),
         health_checks=_references(one, "healthChecks", ""),
-        timeout=seconds(one.get("spec", "timeout")),
-        interval=seconds(one.get("spec", "interval")),
+        timeout=parse_go(one.get("spec", "timeout")),
+        interval=parse_go(one.get("spec", "interval")),
         wait=one.get("spec", "wait") is True,
         target_namespace=str(one.get("spec", "targetNamespace", default="")),
         rooted=rooted,

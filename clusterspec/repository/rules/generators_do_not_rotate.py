@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.repository.reading.flux import seconds
+from clusterspec.durations import parse_go
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _parked, _secrets
@@ -25,7 +25,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
         if not random or one.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
             continue
         given = one.get(*spec, "refreshInterval")
-        interval = DEFAULT if given is None else 0.0 if str(given) == "0" else seconds(str(given))
+        interval = DEFAULT if given is None else 0.0 if str(given) == "0" else parse_go(str(given))
         place = one.at(*spec, "refreshInterval")
         if interval is None:
             yield Unsure(place, str(one), f"how long {given} is")

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.repository.reading.flux import Cluster, FluxKustomization, seconds
+from clusterspec.durations import parse_go
+from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, kinds
@@ -37,7 +38,7 @@ def _cause(one: FluxKustomization, own: float, patience: float) -> str:
     if own == patience:
         return "equal"
     written = one.object.source and get(one.object.source.body, "spec", "timeout")
-    return str(one.object.at()) if written and seconds(written) == own else f"{own} {patience}"
+    return str(one.object.at()) if written and parse_go(written) == own else f"{own} {patience}"
 
 
 def _awaited(
@@ -68,8 +69,8 @@ def _of_release(release: HelmRelease) -> float | None:
     """The longest that one action of a release may take; None when it is not literal."""
     given = [release.object.get("spec", *path) for path in (("install", "timeout"), ("upgrade", "timeout"))]
     own = release.object.get("spec", "timeout")
-    default = HELM if own is None else seconds(own)
-    parts = [default if each is None else seconds(each) for each in given]
+    default = HELM if own is None else parse_go(own)
+    parts = [default if each is None else parse_go(each) for each in given]
     known = [each for each in parts if each is not None]
     return max(known) if len(known) == len(parts) else None
 

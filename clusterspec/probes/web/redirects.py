@@ -1,0 +1,94 @@
+"""Follows redirects. Each caller sends the requests with its own cookies, and says where they may lead."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Generic, Protocol, TypeVar
+from urllib.parse import urljoin, urlsplit
+
+from clusterspec.probes.outcomes import Malformed, NetworkFailure
+from clusterspec.probes.web.http import REDIRECTS
+
+
+class _Answer(Protocol):
+    @property
+    def status(self) -> int: ...
+    @property
+    def headers(self) -> Mapping[str, str]: ...
+
+
+A = TypeVar("A", bound=_Answer)
+NO_URL = Malformed("it redirects to something that is no URL")
+
+
+@dataclass(frozen=True, slots=True)
+class Hop(Generic[A]):
+    """An answer, and the way to it. URLs may hold codes and tokens, and are not shown.
+
+    Attributes:
+        url: what was requested.
+        answer: to that request.
+        target: where the answer leads; "" if it is no redirect.
+        locations: of all redirects so far, with the target.
+        is_endless: the target would have been followed, but for the limit.
+
+    """
+
+    url: str = field(repr=False)
+    answer: A = field(repr=False)
+    target: str = field(default="", repr=False)
+    locations: tuple[str, ...] = field(default=(), repr=False)
+    is_endless: bool = False
+
+
+def location(url: str, answer: _Answer) -> str:
+    """Return the absolute URL to which the answer for a URL redirects; "" if it does not. Raises ValueError."""
+    is_redirect = answer.status in REDIRECTS and "location" in answer.headers
+    return urljoin(url, answer.headers["location"]) if is_redirect else ""
+
+
+def last_hop(
+    url: str,
+    ask: Callable[[str], A | NetworkFailure],
+    may_follow: Callable[[Hop[A]], bool],
+    *,
+    requests: int,
+    target: Callable[[str, A], str] = location,
+) -> Hop[A] | NetworkFailure:
+    """Request a URL, and then each target that `may_follow` accepts.
+
+    requests: the most that are sent. target: like `location`, for a caller that knows further kinds of redirect.
+    """
+    locations: tuple[str, ...] = ()
+    while True:
+        answer = ask(url)
+        if isinstance(answer, NetworkFailure):
+            return answer
+        try:
+            found = target(url, answer)
+            _ = urlsplit(found).port
+        except ValueError:
+            return NO_URL
+        if not found:
+            return Hop(url, answer, "", locations)
+        locations = (*locations, found)
+        hop = Hop(url, answer, found, locations)
+        if not may_follow(hop):
+            return hop
+        if len(locations) >= requests:
+            return replace(hop, is_endless=True)
+        url = found
+
+
+def follow(
+    url: str,
+    ask: Callable[[str], A | NetworkFailure],
+    may_follow: Callable[[Hop[A]], bool],
+    *,
+    requests: int,
+    target: Callable[[str, A], str] = location,
+) -> Hop[A] | NetworkFailure:
+    """Like `last_hop`, but redirects without an end are a failure."""
+    hop = last_hop(url, ask, may_follow, requests=requests, target=target)
+    return Malformed(f"more than {requests} redirects") if isinstance(hop, Hop) and hop.is_endless else hop

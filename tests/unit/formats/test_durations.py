@@ -1,0 +1,34 @@
+"""A duration means the same wherever it is written."""
+
+from __future__ import annotations
+
+import argparse
+
+import pytest
+
+from clusterspec import durations
+from clusterspec.cli import parsing
+
+
+@pytest.mark.parametrize(
+    ("written", "seconds"), [("7d", 604800), ("1w1d", 691200), ("1h0m0.5s", 3600.5), ("5ms", 0.005)]
+)
+def test_a_file_an_option_and_an_object_agree(written, seconds):
+    assert durations.parse(written) == parsing.seconds(written) == durations.seconds(written) == seconds
+
+
+@pytest.mark.parametrize("written", ["", "90", "1M", "1y", "1h30", "-1s", "1 day", "9" * 30 + "h"])
+def test_an_option_refuses_what_is_no_time(written):
+    with pytest.raises(argparse.ArgumentTypeError):
+        parsing.seconds(written)
+
+
+def test_go_has_no_days():
+    assert [*map(durations.parse_go, ("24h", "1d", 24, None))] == [86400, None, None, None]
+
+
+@pytest.mark.parametrize(
+    ("said", "days"), [("15d or 512MiB", 15), ("512MB", 0), ("1y", 365), ("2M", 62), ("", 0), (None, 0)]
+)
+def test_a_duration_is_found_in_a_products_words(said, days):
+    assert durations.duration(said).days == days
