@@ -7,6 +7,9 @@ from typing import Protocol
 
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.health.workloads.rules import JOB_FAILED
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn
@@ -15,6 +18,7 @@ from clusterspec.steps.vocabulary.people import People
 from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, Pushed
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import Attempt, GetParty, SignIn
+from clusterspec.steps.vocabulary.rules import CONDITION_NOT_MET, LOGIN_NOT_COMPLETED
 from clusterspec.steps.wiring import Wait
 
 scenarios("bootstrap/backup.feature")
@@ -41,7 +45,8 @@ def user_has_pushed(
 
 def _push(attempt: Attempt, new_repository: NewRepository) -> Pushed:
     outcome = attempt.returns()
-    assert isinstance(outcome, SignedIn), f"Gitea does not sign the user in: {outcome}"
+    with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
+        assert isinstance(outcome, SignedIn), f"Gitea does not sign the user in: {outcome}"
     repository = new_repository(attempt.visitor, attempt.party.host)
     return Pushed(outcome.name, repository.url, repository.push(1))
 
@@ -49,15 +54,17 @@ def _push(attempt: Attempt, new_repository: NewRepository) -> Pushed:
 @when("Gitea's backup runs", target_fixture="job")
 def backup_runs(gitea_data: GiteaData, api: Api, eventually: Wait) -> backups.Job:
     name = gitea_data.back_up()
-    return eventually(
-        lambda: backups.job(api, gitea_data.namespace, name),
-        lambda job: bool(job.succeeded or job.over),
-        expected="the Job of the backup has ended",
-        timeouts="snapshot_taken",
-    )
+    with blaming(CONDITION_NOT_MET, Ref("Job", gitea_data.namespace, name)):
+        return eventually(
+            lambda: backups.job(api, gitea_data.namespace, name),
+            lambda job: bool(job.succeeded or job.over),
+            expected="the Job of the backup has ended",
+            timeouts="snapshot_taken",
+        )
 
 
 @then("the backup succeeds")
 def backup_succeeds(job: backups.Job, gitea_data: GiteaData, pushed: Pushed) -> None:
-    assert job.succeeded, str(job)
+    with blaming(JOB_FAILED, Ref("Job", gitea_data.namespace, job.name)):
+        assert job.succeeded, str(job)
     gitea_data.note_backed_up(pushed)

@@ -8,15 +8,24 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes import kubernetes, refusals
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.leftovers import Leftovers
 from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.secret_stores.secrets import SecretDigests
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.bootstrap.rules import (
+    DESTROY_INCOMPLETE,
+    SEALED_SECRET_NOT_OPENED,
+    TEST_OBJECT_NOT_CREATED,
+)
 from clusterspec.steps.vocabulary import sealed
 from clusterspec.steps.vocabulary.persistent_auth import Layer00
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS
+from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last, first_differing, first_named
 from clusterspec.steps.wiring import Provider, Target, Wait
 
 scenarios("bootstrap/destroy.feature")
@@ -56,7 +65,8 @@ def operator_creates_config_map(
     target: Target, workstation: Vantage, api: Api, nonce: str, layer_00_before: Layer00, record: Recorder
 ) -> OldCluster:
     done = workstation.run(_create(target, f"note-{nonce}"))
-    assert done.returncode == 0, done
+    with blaming(TEST_OBJECT_NOT_CREATED, Ref("ConfigMap", NAMESPACE, f"note-{nonce}")):
+        assert done.returncode == 0, done
     return record(
         "the cluster", OldCluster(target.identity, f"note-{nonce}", layer_00_before.pair, sealed.opened(api))
     )
@@ -75,7 +85,8 @@ def destroy(provider: Provider, built_again: None) -> None:  # noqa: ARG001 - fo
 @then("only layer 00 is left of it on this machine")
 def nothing_is_left(leftovers: Callable[[], Leftovers], record: Recorder) -> None:
     found = record("what is left", leftovers(), "this machine")
-    assert found.nothing, str(found)
+    with blaming(DESTROY_INCOMPLETE, CLUSTER):
+        assert found.nothing, str(found)
 
 
 @when("the platform is bootstrapped from scratch", target_fixture="rebuilt")
@@ -90,8 +101,14 @@ def bootstrap_from_scratch(provider: Provider) -> Api:
 def another_cluster(rebuilt: Api, before: OldCluster, record: Recorder) -> None:
     identity, names = record("the new cluster", (kubernetes.identity(rebuilt), _config_maps(rebuilt)))
     # Every namespace has a ConfigMap of its own: an empty list would mean that none can be read.
-    assert names != []
-    assert (identity == before.identity, before.config_map in names) == (False, False)
+    with blaming(
+        NONE_EXISTS,
+        Ref("ConfigMap", NAMESPACE, "kube-root-ca.crt"),
+        "Read the log of the controller manager, which creates it.",
+    ):
+        assert names != []
+    with blaming(DESTROY_INCOMPLETE, CLUSTER):
+        assert (identity == before.identity, before.config_map in names) == (False, False)
 
 
 def _config_maps(api: Api) -> list[str]:
@@ -101,11 +118,19 @@ def _config_maps(api: Api) -> list[str]:
 
 @then("every SealedSecret of the old cluster is decrypted to the same values")
 def sealed_secrets_open(rebuilt: Api, before: OldCluster, eventually: Wait) -> None:
-    assert before.opened, "the old cluster had no SealedSecret"
-    assert None not in before.opened.values(), before.opened
-    eventually(
-        lambda: sealed.opened(rebuilt),
-        lambda now: now == before.opened,
-        expected="every SealedSecret has a Secret with the values of the old cluster",
-        timeouts="sealed_secret",
-    )
+    with blaming(NONE_EXISTS, Ref("SealedSecret", "", "")):
+        assert before.opened, "the old cluster had no SealedSecret"
+    with blaming(
+        SEALED_SECRET_NOT_OPENED,
+        first_named("SealedSecret", (name for name, secret in before.opened.items() if secret is None)),
+    ):
+        assert None not in before.opened.values(), before.opened
+    with blaming_last(
+        SEALED_SECRET_NOT_OPENED, lambda now: first_differing("SealedSecret", now, before.opened)
+    ):
+        eventually(
+            lambda: sealed.opened(rebuilt),
+            lambda now: now == before.opened,
+            expected="every SealedSecret has a Secret with the values of the old cluster",
+            timeouts="sealed_secret",
+        )

@@ -8,12 +8,18 @@ from itertools import pairwise
 
 from pytest_bdd import parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
-from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.workloads import restarts
+from clusterspec.steps.bootstrap.rules import START_NOT_CLEAN, UNIT_OUT_OF_ORDER
+from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP
 from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS, WORKLOAD_INCOMPLETE
 from clusterspec.steps.vocabulary.services import NamespacesOf
+from clusterspec.steps.vocabulary.subjects import first, first_named
 from clusterspec.steps.wiring import Bootstrap, Phase
 
 scenarios("bootstrap/order.feature")
@@ -25,24 +31,32 @@ TICK = 0.05
 @then("no unit started before the units that it needs were ready")
 def needs_came_first(bootstrap: Bootstrap, record: Recorder) -> None:
     pairs = [(need, unit) for unit, needs in bootstrap.needs.items() for need in needs]
-    assert pairs, "no unit of the plan needs another one"
-    assert _too_early(bootstrap, pairs, record) == []
+    with blaming(UNIT_OUT_OF_ORDER, BOOTSTRAP):
+        assert pairs, "no unit of the plan needs another one"
+    with blaming(UNIT_OUT_OF_ORDER, _unit(early := _too_early(bootstrap, pairs, record))):
+        assert early == []
 
 
 @then(parsers.parse("these units started in order: {units}"))
 def started_in_order(bootstrap: Bootstrap, record: Recorder, units: str) -> None:
-    assert _too_early(bootstrap, list(pairwise(units.split(", "))), record) == []
+    early = _too_early(bootstrap, list(pairwise(units.split(", "))), record)
+    with blaming(UNIT_OUT_OF_ORDER, _unit(early)):
+        assert early == []
 
 
-@then(parsers.parse("the unit of every application with single sign-on started after {first}"))
+@then(parsers.parse("the unit of every application with single sign-on started after {earlier}"))
 def applications_started_after(
-    bootstrap: Bootstrap, inventory: Planned, record: Recorder, first: str
+    bootstrap: Bootstrap, inventory: Planned, record: Recorder, earlier: str
 ) -> None:
     units = record(
-        "the units of applications", [unit for unit, needs in bootstrap.needs.items() if first in needs]
+        "the units of applications", [unit for unit, needs in bootstrap.needs.items() if earlier in needs]
     )
-    assert len(units) == len(inventory.relying_parties), f"{units} are not those of the relying parties"
-    assert _too_early(bootstrap, [(first, unit) for unit in units], record) == []
+    with blaming(UNIT_OUT_OF_ORDER, Ref("Unit", "", earlier)):
+        assert len(units) == len(inventory.relying_parties), f"{units} are not those of the relying parties"
+    with blaming(
+        UNIT_OUT_OF_ORDER, _unit(early := _too_early(bootstrap, [(earlier, unit) for unit in units], record))
+    ):
+        assert early == []
 
 
 def _too_early(bootstrap: Bootstrap, pairs: list[tuple[str, str]], record: Recorder) -> list[tuple[str, str]]:
@@ -54,37 +68,54 @@ def _too_early(bootstrap: Bootstrap, pairs: list[tuple[str, str]], record: Recor
     return [pair for pair, seconds in record("seconds between", waited).items() if seconds < -TICK]
 
 
-def _later(first: Phase | None, then: Phase | None) -> float:
-    if first is None or then is None:
+def _unit(early: list[tuple[str, str]]) -> Ref:
+    return next((Ref("Unit", "", unit) for _, unit in early), BOOTSTRAP)
+
+
+def _later(earlier: Phase | None, then: Phase | None) -> float:
+    if earlier is None or then is None:
         return float("-inf")
-    return round(then.started - first.started - first.seconds, 2)
+    return round(then.started - earlier.started - earlier.seconds, 2)
 
 
 @then("no pod of Vault, the identity provider or an application lacked a Secret or ConfigMap")
 def nothing_was_missing(api: Api, inventory: Planned, namespaces_of: NamespacesOf, record: Recorder) -> None:
     namespaces = _with_pods(api, set(namespaces_of("identity", "vault", *inventory.relying_parties).values()))
     waited = record("what pods lacked", {one: restarts.waited_for(api, one) for one in namespaces})
-    assert waited == dict.fromkeys(namespaces, ())
+    with blaming(START_NOT_CLEAN, first_named("Namespace", (name for name in waited if waited[name]))):
+        assert waited == dict.fromkeys(namespaces, ())
 
 
 def _with_pods(api: Api, namespaces: set[str]) -> list[str]:
     """The witness: a pod that was never created lacks nothing."""
     empty = namespaces - {pod.namespace for pod in kubernetes.pods(api)}
-    assert not empty, f"no pod has started in {', '.join(sorted(empty))}"
+    with blaming(WORKLOAD_INCOMPLETE, first_named("Namespace", sorted(empty))):
+        assert not empty, f"no pod has started in {', '.join(sorted(empty))}"
     return sorted(namespaces)
 
 
 @then("no container has restarted, init containers included")
 def no_container_restarted(api: Api, record: Recorder) -> None:
     found = record("the containers' restarts", restarts.containers(api))
-    assert found
-    assert [str(one) for one in found if one.restarts] == []
+    with blaming(NONE_EXISTS, Ref("Pod", "", "")):
+        assert found, "there is no container"
+    with blaming(
+        START_NOT_CLEAN,
+        first_named(
+            "Pod", (f"{container.namespace}/{container.pod}" for container in found if container.restarts)
+        ),
+    ):
+        assert [str(one) for one in found if one.restarts] == []
 
 
 @then("no pod has failed or had a BackOff event")
 def no_pod_failed(api: Api, bootstrap: Bootstrap, record: Recorder) -> None:
     begun = datetime.fromtimestamp(min(phase.started for phase in bootstrap.phases), UTC)
-    assert record("BackOff events since the bootstrap began", restarts.backed_off(api, begun)) == ()
-    assert [
-        str(pod) for pod in existing("pod", record("the pods", kubernetes.pods(api))) if pod.phase == "Failed"
-    ] == []
+    with blaming(START_NOT_CLEAN, BOOTSTRAP):
+        assert record("BackOff events since the bootstrap began", restarts.backed_off(api, begun)) == ()
+    with blaming(START_NOT_CLEAN, first("Pod", failed := _failed(api, record))):
+        assert [str(pod) for pod in failed] == []
+
+
+def _failed(api: Api, record: Recorder) -> list[Pod]:
+    return [pod for pod in existing("pod", record("the pods", kubernetes.pods(api))) if pod.phase == "Failed"]

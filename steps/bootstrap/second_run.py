@@ -7,6 +7,8 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import refusals
 from clusterspec.probes.cluster import objects
@@ -16,9 +18,12 @@ from clusterspec.probes.describe import describe
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.pki.certificates import Pair
-from clusterspec.steps.vocabulary.bootstraps import troubles
+from clusterspec.steps.bootstrap.rules import SECOND_BOOTSTRAP_CHANGES, UNIT_NOT_READY
+from clusterspec.steps.vocabulary.bootstraps import troubled_unit, troubles
 from clusterspec.steps.vocabulary.persistent_auth import Layer00
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import TEST_OBJECTS_REMAIN
+from clusterspec.steps.vocabulary.subjects import CLUSTER, first, first_differing, first_named
 from clusterspec.steps.wiring import BeingRemoved, Bootstrap, Provider, ServicesOn, Wait
 
 scenarios("bootstrap/second_run.feature")
@@ -49,12 +54,13 @@ def state_of_the_platform(
     eventually: Wait,
     record: Recorder,
 ) -> Platform:
-    eventually(
-        being_removed,
-        lambda left: not left,
-        expected="what earlier scenarios have created is gone",
-        timeouts="pod_ready",
-    )
+    with blaming(TEST_OBJECTS_REMAIN, CLUSTER):
+        eventually(
+            being_removed,
+            lambda left: not left,
+            expected="what earlier scenarios have created is gone",
+            timeouts="pod_ready",
+        )
     services = {node.name: services_on(node.name) for node in inventory.nodes}
     return record("the platform", Platform(_of_the_platform(api), services, layer_00_before.pair))
 
@@ -74,22 +80,35 @@ def bootstrap_again(provider: Provider) -> None:
 def every_unit_is_ready(bootstrap_runs: Sequence[Bootstrap], record: Recorder) -> None:
     second = bootstrap_runs[-1]
     record("the units", sorted((phase.unit, str(phase.outcome)) for phase in second.phases))
-    assert (second.from_nothing, troubles(second)) == (False, [])
+    with blaming(UNIT_NOT_READY, troubled_unit(second)):
+        assert (second.from_nothing, troubles(second)) == (False, [])
 
 
 @then("no object was created, changed, replaced or deleted")
 def no_object_has_changed(before: Platform, api: Api, record: Recorder) -> None:
-    changes = record("the objects of the cluster", objects.changes(before.objects, _of_the_platform(api)))
-    assert changes == Changes()
+    after = _of_the_platform(api)
+    changes = record("the objects of the cluster", objects.changes(before.objects, after))
+    with blaming(SECOND_BOOTSTRAP_CHANGES, _changed(changes, {**before.objects, **after})):
+        assert changes == Changes()
+
+
+def _changed(changes: Changes, known: Mapping[str, Object]) -> Ref:
+    keys = (*changes.changed, *changes.replaced, *changes.created, *changes.deleted)
+    return first("Object", (known[key] for key in keys if key in known))
 
 
 @then("no service of a node was restarted")
 def no_service_was_restarted(before: Platform, services_on: ServicesOn, record: Recorder) -> None:
     after = record("the nodes' services", {name: services_on(name) for name in before.services})
-    assert after == before.services
-    assert {name: _younger(before.services[name], found) for name, found in after.items()} == {
-        name: [] for name in after
-    }
+    with blaming(SECOND_BOOTSTRAP_CHANGES, first_differing("Node", after, before.services)):
+        assert after == before.services
+    with blaming(
+        SECOND_BOOTSTRAP_CHANGES,
+        first_named("Node", (name for name in after if _younger(before.services[name], after[name]))),
+    ):
+        assert {name: _younger(before.services[name], found) for name, found in after.items()} == {
+            name: [] for name in after
+        }
 
 
 def _younger(before: tuple[NodeService, ...], after: tuple[NodeService, ...]) -> list[str]:

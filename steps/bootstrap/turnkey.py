@@ -7,15 +7,26 @@ from collections.abc import Mapping
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.gitops import settling
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn, Start
-from clusterspec.steps.vocabulary.bootstraps import troubles
+from clusterspec.steps.bootstrap.rules import (
+    BOOTSTRAP_TOO_SLOW,
+    FLUX_NOT_SETTLED,
+    START_NOT_CLEAN,
+    UNIT_NOT_READY,
+    UNIT_OUT_OF_ORDER,
+)
+from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP, troubled_unit, troubles
 from clusterspec.steps.vocabulary.people import People
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED, LOGIN_NOT_STARTED, NONE_EXISTS
+from clusterspec.steps.vocabulary.subjects import first, first_named
 from clusterspec.steps.wiring import Bootstrap, ServicesOn, Wait
 
 scenarios("bootstrap/turnkey.feature")
@@ -24,7 +35,8 @@ scenarios("bootstrap/turnkey.feature")
 @then(parsers.parse("the layers {layers} completed in this order"))
 def layers_completed(bootstrap: Bootstrap, record: Recorder, layers: str) -> None:
     completed = record("seconds until each layer was complete", _completed(bootstrap))
-    assert sorted(completed, key=lambda layer: completed[layer]) == layers.split(", ")
+    with blaming(UNIT_OUT_OF_ORDER, BOOTSTRAP):
+        assert sorted(completed, key=lambda layer: completed[layer]) == layers.split(", ")
 
 
 def _completed(bootstrap: Bootstrap) -> Mapping[str, float]:
@@ -37,19 +49,21 @@ def _completed(bootstrap: Bootstrap) -> Mapping[str, float]:
 @then("every unit of the plan was ready at the first attempt")
 def every_unit_was_ready(bootstrap: Bootstrap, record: Recorder) -> None:
     record("the units", sorted((phase.unit, str(phase.outcome)) for phase in bootstrap.phases))
-    assert bootstrap.phases
-    assert not (found := troubles(bootstrap)), "\n".join(found)
+    with blaming(UNIT_NOT_READY, troubled_unit(bootstrap)):
+        assert bootstrap.phases, "no unit has run"
+        assert not (found := troubles(bootstrap)), "\n".join(found)
 
 
 @then("all that Flux applies is Ready")
 def flux_has_finished(api: Api, inventory: Planned, eventually: Wait) -> None:
     gitops = inventory.gitops
-    eventually(
-        lambda: settling.observe(api, f"{gitops.namespace}/{gitops.kustomization}", helm=gitops.helm),
-        lambda found: not found.pending,
-        expected="all that Flux applies is Ready, and every workload has its pods",
-        timeouts="workload",
-    )
+    with blaming(FLUX_NOT_SETTLED, Ref("Kustomization", gitops.namespace, gitops.kustomization)):
+        eventually(
+            lambda: settling.observe(api, f"{gitops.namespace}/{gitops.kustomization}", helm=gitops.helm),
+            lambda found: not found.pending,
+            expected="all that Flux applies is Ready, and every workload has its pods",
+            timeouts="workload",
+        )
 
 
 @then(parsers.parse("a new user can sign in to {name:w}"))
@@ -58,18 +72,20 @@ def new_user_signs_in(
 ) -> None:
     party, person = _reachable(relying_party(name), eventually), people.make()
     outcome = record(f"the login to {name}", sign_in(party, person).returns(), party.internet)
-    assert outcome == SignedIn(party.username_of(person)), str(outcome)
+    with blaming(LOGIN_NOT_COMPLETED, party.ref):
+        assert outcome == SignedIn(party.username_of(person)), str(outcome)
 
 
 def _reachable(party: Party, eventually: Wait) -> Party:
     """A new cluster gets its names and certificates after Flux has finished."""
-    eventually(
-        lambda: party.begin(party.visitor()),
-        lambda start: isinstance(start, Start),
-        expected=f"a login to {party.name} redirects to the provider",
-        timeouts="certificate_issued",
-        vantage=party.internet.name,
-    )
+    with blaming(LOGIN_NOT_STARTED, party.ref):
+        eventually(
+            lambda: party.begin(party.visitor()),
+            lambda start: isinstance(start, Start),
+            expected=f"a login to {party.name} redirects to the provider",
+            timeouts="certificate_issued",
+            vantage=party.internet.name,
+        )
     return party
 
 
@@ -77,14 +93,17 @@ def _reachable(party: Party, eventually: Wait) -> Party:
 def no_service_died(inventory: Planned, services_on: ServicesOn, record: Recorder) -> None:
     services = record("the nodes' services", {node.name: services_on(node.name) for node in inventory.nodes})
     died = {name: [one for one in found if one.restarts or not one.well] for name, found in services.items()}
-    assert died == {name: [] for name in services}
+    with blaming(START_NOT_CLEAN, first_named("Node", (name for name in died if died[name]))):
+        assert died == {name: [] for name in services}
 
 
 @then("no container has restarted")
 def no_container_restarted(api: Api, record: Recorder) -> None:
     pods = record("the pods", kubernetes.pods(api))
-    assert pods
-    assert [str(pod) for pod in pods if pod.restarts] == []
+    with blaming(NONE_EXISTS, Ref("Pod", "", "")):
+        assert pods, "there is no pod"
+    with blaming(START_NOT_CLEAN, first("Pod", (pod for pod in pods if pod.restarts))):
+        assert [str(pod) for pod in pods if pod.restarts] == []
 
 
 @pytest.fixture
@@ -96,4 +115,5 @@ def minutes(inventory: Planned) -> float:
 @then("the bootstrap ended in time")
 def bootstrap_in_time(bootstrap: Bootstrap, record: Recorder, minutes: float) -> None:
     seconds = record("seconds until the last gate held", max(_completed(bootstrap).values()))
-    assert seconds <= minutes * 60
+    with blaming(BOOTSTRAP_TOO_SLOW, BOOTSTRAP):
+        assert seconds <= minutes * 60

@@ -6,10 +6,15 @@ import re
 
 from pytest_bdd import given, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.objects import Object
 from clusterspec.probes.kubernetes import Api
+from clusterspec.steps.decisions.rules import CNI_MANAGED_BY_GITOPS
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS
+from clusterspec.steps.vocabulary.subjects import first
 
 scenarios("decisions/cni_is_infrastructure.feature")
 
@@ -27,5 +32,7 @@ def objects_of_the_cni(api: Api, record: Recorder) -> tuple[Object, ...]:
 
 @then("at least one exists, and GitOps tracks none of them by a label or annotation")
 def none_is_owned_by_gitops(cni_objects: tuple[Object, ...]) -> None:
-    assert cni_objects != (), "no object has the name of Calico, Cilium or flannel"
-    assert {one.key: one.gitops for one in cni_objects if one.gitops} == {}
+    with blaming(NONE_EXISTS, Ref("CNI", "", ""), "Install one of these CNIs, or leave out this scenario."):
+        assert cni_objects != (), "no object has the name of Calico, Cilium or flannel"
+    with blaming(CNI_MANAGED_BY_GITOPS, first("Object", (item for item in cni_objects if item.gitops))):
+        assert {one.key: one.gitops for one in cni_objects if one.gitops} == {}

@@ -8,7 +8,9 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned, signin
 from clusterspec.inventory.planned import as_written
 from clusterspec.probes.browser import any_login
@@ -19,10 +21,13 @@ from clusterspec.probes.oidc import authorization, forgeries
 from clusterspec.probes.oidc.forgeries import Cookies
 from clusterspec.probes.oidc.walk import bare, host_of
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.steps.identity.rules import FORGED_IDENTITY_ACCEPTED, TEST_ACCOUNT_REFUSED
 from clusterspec.steps.vocabulary.entrances import FollowLogins, Logins, Website
 from clusterspec.steps.vocabulary.people import People, Windows
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.relying_parties import Kept
+from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
+from clusterspec.steps.vocabulary.subjects import first_named
 from clusterspec.steps.wiring import CredentialFile
 from clusterspec.websites import entrances
 
@@ -113,19 +118,21 @@ def account_arrives(sessions: Sequence[Session], account: Account) -> None:
 def _refusals(sessions: Sequence[Session], account: Account) -> Iterator[Finding]:
     for session in sessions:
         if isinstance(session.outcome, Refused) and session.outcome.by == THE_PROVIDER:
-            yield Finding(
-                f"IdentityProvider {account.provider}",
-                "TestAccountRefused",
+            yield Finding.of(
+                TEST_ACCOUNT_REFUSED,
+                Ref("IdentityProvider", "", account.provider),
                 f"it refuses the test account at the login of {session.website.entrance.host}, which is not tried "
                 f"again in this run: {session.outcome.message!r}",
-                "Sign in by hand with the account's name and password.",
             )
 
 
 def _all_arrived(sessions: Sequence[Session]) -> None:
     """A failure on the way is no finding, so that its cause is traced."""
-    failed = [repr(session) for session in sessions if not isinstance(session.outcome, Arrived | NeedsPerson)]
-    assert not failed, "\n".join(failed)
+    failed = [session for session in sessions if not isinstance(session.outcome, Arrived | NeedsPerson)]
+    with blaming(
+        LOGIN_NOT_COMPLETED, first_named("Host", (session.website.entrance.host for session in failed))
+    ):
+        assert not failed, "\n".join(map(repr, failed))
     for session in sessions:
         if isinstance(session.outcome, NeedsPerson):
             why = f"{session.outcome}; name a test account that needs only its password"
@@ -148,7 +155,12 @@ def _altered(session: Session, record: Recorder) -> Iterator[Finding]:
         altered = forgeries.present(stranger, url, forgeries.COOKIE, headers)
         record(f"the altered cookies for {bare(url)}", str(altered), stranger.vantage)
         if altered.opens:
-            yield Finding(session.website.object, "ForgedIdentityAccepted", str(altered), altered.remediation)
+            yield Finding.of(
+                FORGED_IDENTITY_ACCEPTED,
+                session.website.object,
+                str(altered),
+                remediation=altered.remediation,
+            )
 
 
 @then("its provider redirects to no foreign address now that it is signed in")

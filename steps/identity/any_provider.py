@@ -9,7 +9,9 @@ from typing import TypeVar
 from pytest_bdd import scenarios, then, when
 
 from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Inventory
 from clusterspec.probes import refusals
 from clusterspec.probes.oidc import authorization, forgeries, issuers
@@ -20,8 +22,18 @@ from clusterspec.probes.oidc.issuers import Provider
 from clusterspec.probes.oidc.walk import bare, host_of
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once
+from clusterspec.steps.identity.rules import (
+    FORGED_IDENTITY_ACCEPTED,
+    LOGIN_ADDRESS_INTERNAL,
+    LOGIN_AT_OTHER_PROVIDER,
+    LOGIN_MISSING,
+    LOGIN_REJECTED,
+    LOGIN_UNAVAILABLE,
+)
 from clusterspec.steps.vocabulary.entrances import AT_ONCE, FollowLogins, Logins, Website
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
+from clusterspec.steps.vocabulary.rules import PROVIDER_ENDPOINT_FAILS
+from clusterspec.steps.vocabulary.subjects import first_named
 
 scenarios("identity/any_provider.feature")
 
@@ -61,9 +73,9 @@ def _all_seen(results: Sequence[tuple[Website, object]]) -> None:
             raise result
 
 
-def _client(entrance: Entrance) -> str:
+def _client(entrance: Entrance) -> Ref:
     request = entrance.request
-    return f"Client {request.client_id}" if request else f"IdentityProvider {entrance.provider}"
+    return Ref("Client", "", request.client_id) if request else Ref("IdentityProvider", "", entrance.provider)
 
 
 @when("a visitor without a cookie follows the login of every website", target_fixture="followed")
@@ -90,15 +102,18 @@ def _recorded(followed: Followed, record: Recorder) -> Followed:
 @then("every website and every provider answers")
 def logins_are_answered(followed: Followed) -> None:
     outages = list(_outages(followed))
-    assert not outages, "\n".join(outages)
+    with blaming(LOGIN_UNAVAILABLE, first_named("Host", (host for host, _ in outages))):
+        assert not outages, "\n".join(text for _, text in outages)
 
 
-def _outages(followed: Followed) -> Iterator[str]:
-    """They are no findings, so that their cause is traced."""
-    yield from (str(website.entrance) for website in followed.logins.websites if website.is_broken)
+def _outages(followed: Followed) -> Iterator[tuple[str, str]]:
+    """Yield each with the host at which it shows. They are no findings, so that their cause is traced."""
+    for website in followed.logins.websites:
+        if website.is_broken:
+            yield website.entrance.host, str(website.entrance)
     for website, reply in followed.replies:
         if reply.is_outage:
-            yield f"a login at {website.entrance.provider} ends with {reply}"
+            yield website.entrance.provider, f"a login at {website.entrance.provider} ends with {reply}"
 
 
 @then("each login is at a public HTTPS address, and its provider does not reject it")
@@ -116,25 +131,22 @@ def _login_findings(followed: Followed) -> Iterator[Finding]:
                 (f"redirect_uri={request.redirect_uri} scope={' '.join(request.scopes)}",) if request else ()
             )
             message = f"{entrance.provider} rejects the login of {bare(entrance.url)} with {reply}"
-            yield Finding(
-                _client(entrance), "LoginRejected", message, evidence=sent, affects=(entrance.host,)
-            )
+            yield Finding.of(LOGIN_REJECTED, _client(entrance), message, *sent, affects=(entrance.host,))
 
 
 def _of_entrance(website: Website, provider: str) -> Iterator[Finding]:
     entrance = website.entrance
     is_internal = is_of_a_cluster(entrance.provider) or not entrance.login.startswith("https://")
     if entrance.login and is_internal and (entrance.request or website.promised):
-        advice = "Give the application or its proxy the provider's public address for browsers."
-        yield Finding(
-            website.object, "LoginAddressInternal", f"{entrance}, which is no public HTTPS address", advice
+        yield Finding.of(
+            LOGIN_ADDRESS_INTERNAL, website.object, f"{entrance}, which is no public HTTPS address"
         )
     elif not website.promised or entrance.outage is not None:
         return
     elif not entrance.login and not entrance.needs_browser:
-        yield Finding(website.object, "LoginMissing", f"{entrance}, although sign_in.websites has it")
+        yield Finding.of(LOGIN_MISSING, website.object, f"{entrance}, although sign_in.websites has it")
     elif entrance.request and provider and entrance.provider != provider:
-        yield Finding(website.object, "LoginAtOtherProvider", f"{entrance}, and not to {provider}")
+        yield Finding.of(LOGIN_AT_OTHER_PROVIDER, website.object, f"{entrance}, and not to {provider}")
 
 
 @when("the discovery document and the keys of every provider are requested", target_fixture="providers")
@@ -172,8 +184,12 @@ def _providers(logins: Logins) -> list[Provider]:
 
 @then("every provider answers")
 def providers_answer(providers: Sequence[Provider]) -> None:
-    outages = [provider.outage for provider in providers if provider.outage]
-    assert not outages, "\n".join(outages)
+    failing = [provider for provider in providers if provider.outage]
+    with blaming(
+        PROVIDER_ENDPOINT_FAILS,
+        first_named("IdentityProvider", (host_of(provider.issuer) for provider in failing)),
+    ):
+        assert not failing, "\n".join(provider.outage for provider in failing)
 
 
 @then("each document is complete, and sends browsers to a public HTTPS address")
@@ -266,7 +282,7 @@ def _username(inventory: Inventory, host: str) -> str:
 @then("none of them opens it")
 def forgeries_are_refused(tried: Forgeries) -> None:
     no_findings(
-        Finding(website.object, "ForgedIdentityAccepted", str(answer), answer.remediation)
+        Finding.of(FORGED_IDENTITY_ACCEPTED, website.object, str(answer), remediation=answer.remediation)
         for website, result in tried
         if not isinstance(result, CannotObserve)
         for answer in result

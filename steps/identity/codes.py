@@ -2,10 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from dataclasses import dataclass
+
 from pytest_bdd import parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.oidc import tokens
 from clusterspec.probes.oidc.tokens import RefusedExchange, Tokens
+from clusterspec.steps.identity.rules import CODE_EXCHANGE_DIFFERS
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.provider import AsClient, Exchanged, GetClient, Given
 from clusterspec.steps.vocabulary.record import Recorder
@@ -13,7 +19,18 @@ from clusterspec.steps.vocabulary.relying_parties import Expire
 
 scenarios("identity/codes.feature")
 
-Exchanges = dict[str, Exchanged]
+
+@dataclass(frozen=True, slots=True)
+class Exchanges:
+    """The answers of the token endpoint to one client, by what distinguishes the requests."""
+
+    client: Ref
+    answers: Mapping[str, Exchanged]
+
+    @property
+    def results(self) -> dict[str, str]:
+        """For each request "tokens", or the error code."""
+        return {request: _result(answer) for request, answer in self.answers.items()}
 
 
 def _result(exchanged: Exchanged) -> str:
@@ -30,7 +47,7 @@ def _result(exchanged: Exchanged) -> str:
 def exchanged_with_verifiers(as_client: GetClient, name: str, person: Person, record: Recorder) -> Exchanges:
     client = as_client(name)
     found = {verifier: _exchange(client, person, verifier) for verifier in ("another", "none", "right")}
-    return record("the exchange by code_verifier", found, client.internet)
+    return Exchanges(client.ref, record("the exchange by code_verifier", found, client.internet))
 
 
 def _exchange(client: AsClient, person: Person, verifier: str) -> Exchanged:
@@ -41,35 +58,39 @@ def _exchange(client: AsClient, person: Person, verifier: str) -> Exchanged:
 
 @then("only the right code_verifier succeeds, and the others fail with invalid_grant")
 def only_right_verifier_succeeds(exchanges: Exchanges) -> None:
-    found = {verifier: _result(each) for verifier, each in exchanges.items()}
-    assert found == {"another": "invalid_grant", "none": "invalid_grant", "right": "tokens"}
+    with blaming(CODE_EXCHANGE_DIFFERS, exchanges.client):
+        assert exchanges.results == {"another": "invalid_grant", "none": "invalid_grant", "right": "tokens"}
 
 
 @when(parsers.parse("the user's code for {name:w} is exchanged twice"), target_fixture="exchanges")
 def exchanged_twice(as_client: GetClient, name: str, person: Person, record: Recorder) -> Exchanges:
     client = as_client(name)
+    return Exchanges(client.ref, record("each exchange", _twice(client, person), client.internet))
+
+
+def _twice(client: AsClient, person: Person) -> dict[str, Exchanged]:
     callback = client.code(person).callback
-    return record(
-        "each exchange", {time: client.exchange(callback) for time in ("first", "second")}, client.internet
-    )
+    return {time: client.exchange(callback) for time in ("first", "second")}
 
 
 @then("the first exchange succeeds, and the second fails with invalid_grant")
 def only_first_exchange_succeeds(exchanges: Exchanges) -> None:
-    found = {time: _result(each) for time, each in exchanges.items()}
-    assert found == {"first": "tokens", "second": "invalid_grant"}
+    with blaming(CODE_EXCHANGE_DIFFERS, exchanges.client):
+        assert exchanges.results == {"first": "tokens", "second": "invalid_grant"}
 
 
 @when(
     parsers.parse("the user's code for {name:w} is exchanged after the code lifetime in the inventory"),
-    target_fixture="late",
+    target_fixture="exchanges",
 )
 def exchanged_late(
     as_client: GetClient, name: str, person: Person, expire: Expire, record: Recorder
-) -> Exchanged:
+) -> Exchanges:
     client = as_client(name)
     given = client.code(person)
-    return record("the late exchange", _late(client, given, expire), client.internet)
+    return Exchanges(
+        client.ref, {"late": record("the late exchange", _late(client, given, expire), client.internet)}
+    )
 
 
 def _late(client: AsClient, given: Given, expire: Expire) -> Exchanged:
@@ -78,5 +99,6 @@ def _late(client: AsClient, given: Given, expire: Expire) -> Exchanged:
 
 
 @then("the exchange fails with invalid_grant")
-def late_exchange_fails(late: Exchanged) -> None:
-    assert _result(late) == "invalid_grant"
+def late_exchange_fails(exchanges: Exchanges) -> None:
+    with blaming(CODE_EXCHANGE_DIFFERS, exchanges.client):
+        assert exchanges.results["late"] == "invalid_grant"

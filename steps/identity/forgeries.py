@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from dataclasses import dataclass
 from urllib.parse import urlsplit
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Identity, Planned
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.relying_party import AUDIENCE, CODE, STATE, Refusal, SignedIn, Start
@@ -17,6 +20,11 @@ from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.provider import GetClient
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import Attempt, Expire, GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.rules import (
+    INVALID_LOGIN_NOT_REJECTED,
+    LOGIN_NOT_COMPLETED,
+    LOGIN_NOT_STARTED,
+)
 from clusterspec.steps.wiring import SayUnsupported
 
 scenarios("identity/forgeries.feature")
@@ -31,7 +39,18 @@ ALTERATIONS: Mapping[str, Callable[[str], str]] = {
     "no TLS": lambda uri: uri.replace("https:", "http:", 1),
     "a longer path": lambda uri: f"{uri}/more",
 }
+_EXACT_URIS = (
+    "Check that the client has only exact redirect URIs at the provider, and read the provider's log."
+)
 Answers = Mapping[str, LoginPage | Callback | Denied | NetworkFailure]
+
+
+@dataclass(frozen=True, slots=True)
+class AlteredLogins:
+    """The provider's answers to logins of one client, by the alteration of their redirect URI."""
+
+    client: Ref
+    answers: Answers
 
 
 def _host(uri: str) -> str:
@@ -54,7 +73,8 @@ def code_is_stolen(sign_in: SignIn, relying_party: GetParty, name: str, person: 
 def wrong_secret_is_rejected(attempt: Attempt, as_client: GetClient, record: Recorder) -> None:
     thief = as_client.with_wrong_secret(attempt.party.name)
     answer = record("the exchange with a wrong secret", thief.exchange(attempt.callback), thief.internet)
-    assert _is_unknown_client(answer), str(answer)
+    with blaming(INVALID_LOGIN_NOT_REJECTED, thief.ref):
+        assert _is_unknown_client(answer), str(answer)
 
 
 def _is_unknown_client(answer: object) -> bool:
@@ -64,21 +84,24 @@ def _is_unknown_client(answer: object) -> bool:
 
 @then(parsers.parse("the same code still signs the user in to {name:w}"))
 def code_still_works(attempt: Attempt, person: Person, record: Recorder) -> None:
-    assert _return(attempt, record) == SignedIn(attempt.party.username_of(person))
+    with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
+        assert _return(attempt, record) == SignedIn(attempt.party.username_of(person))
 
 
 @when(
     parsers.parse(
         "a login to {name:w} names a redirect URI with another host, another path, no TLS or a longer path"
     ),
-    target_fixture="answers",
+    target_fixture="altered",
 )
 def redirect_uri_is_altered(
     relying_party: GetParty, inventory: Planned, name: str, record: Recorder
-) -> Answers:
+) -> AlteredLogins:
     party = relying_party(name)
     found = {how: _altered_login(party, inventory.identity, alter) for how, alter in ALTERATIONS.items()}
-    return record("the provider's answer by alteration", found, party.internet)
+    return AlteredLogins(
+        party.client_ref, record("the provider's answer by alteration", found, party.internet)
+    )
 
 
 def _altered_login(
@@ -86,19 +109,21 @@ def _altered_login(
 ) -> LoginPage | Callback | Denied | NetworkFailure:
     visitor = party.visitor()
     start = party.begin(visitor)
-    assert isinstance(start, Start), f"a login to {party.name} does not redirect to the provider: {start}"
+    with blaming(LOGIN_NOT_STARTED, party.ref):
+        assert isinstance(start, Start), f"a login to {party.name} does not redirect to the provider: {start}"
     altered = codes.altered(start.location, redirect_uri=alter(start.redirect_uri))
     return codes.arrive(visitor, identity.kind, altered)
 
 
 @then("the provider rejects each of them and does not redirect")
-def altered_redirect_uris_are_rejected(answers: Answers) -> None:
+def altered_redirect_uris_are_rejected(altered: AlteredLogins) -> None:
     accepted = {
         how: str(answer)
-        for how, answer in answers.items()
+        for how, answer in altered.answers.items()
         if not isinstance(answer, Denied) or answer.why != REDIRECT_URI
     }
-    assert accepted == {}
+    with blaming(INVALID_LOGIN_NOT_REJECTED, altered.client, _EXACT_URIS):
+        assert accepted == {}
 
 
 @when(
@@ -135,8 +160,9 @@ def returns_with_foreign_code(sign_in: SignIn, relying_party: GetParty, name: st
 @then(parsers.parse("{name:w} rejects the login because of {what}"))
 def party_rejects(attempt: Attempt, name: str, what: str, record: Recorder) -> None:
     answer = record(f"the answer of {name}", attempt.outcome, attempt.party.internet)
-    assert isinstance(answer, Refusal), f"{name} does not reject the login: {answer}"
-    assert (answer.session, answer.why) == ("", REASONS[what]), f"{name}: {answer}"
+    with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.ref):
+        assert isinstance(answer, Refusal), f"{name} does not reject the login: {answer}"
+        assert (answer.session, answer.why) == ("", REASONS[what]), f"{name}: {answer}"
 
 
 @given("a scope that makes the provider issue ID tokens for another audience", target_fixture="scope")
@@ -156,4 +182,5 @@ def returns_with_foreign_audience(
 @then(parsers.parse("without that scope {name:w} signs the user in"))
 def own_audience_is_accepted(sign_in: SignIn, attempt: Attempt, person: Person, record: Recorder) -> None:
     again = sign_in(attempt.party, person)
-    assert _return(again, record) == SignedIn(attempt.party.username_of(person))
+    with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
+        assert _return(again, record) == SignedIn(attempt.party.username_of(person))

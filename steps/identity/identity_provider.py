@@ -9,19 +9,31 @@ from urllib.parse import urlsplit
 
 from pytest_bdd import parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes.oidc import keys, tokens
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.keys import Keys, Signed
 from clusterspec.probes.oidc.tokens import Tokens
+from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web.http import Response
+from clusterspec.steps.identity.rules import (
+    CODE_EXCHANGE_DIFFERS,
+    DISCOVERY_UNUSABLE,
+    SIGNING_KEYS_UNUSABLE,
+    TOKEN_CLAIMS_DIFFER,
+    TOKEN_TIMES_WRONG,
+)
 from clusterspec.steps.vocabulary.certificates import PORT, verified
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.provider import AsClient, GetClient, Given
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS, PROVIDER_ENDPOINT_FAILS, UNEXPECTED_CERTIFICATE
+from clusterspec.steps.vocabulary.subjects import first_named
 
 scenarios("identity/identity_provider.feature")
 
@@ -50,32 +62,47 @@ class SignedIn:
         """The provider's published keys."""
         uri = self.as_client.described.url("jwks_uri")
         found = keys.keys(self.as_client.internet, uri, self.as_client.roots)
-        assert isinstance(found, Keys), f"the provider publishes no keys: {found}"
+        with blaming(PROVIDER_ENDPOINT_FAILS, self.as_client.provider):
+            assert isinstance(found, Keys), f"the provider publishes no keys: {found}"
         return found
 
 
 @when("the discovery document of every relying party's issuer is requested", target_fixture="described")
 def documents_are_requested(as_client: GetClient, inventory: Planned) -> Descriptions:
     found = {name: as_client.describe(party) for name, party in inventory.relying_parties.items()}
-    assert found, "the inventory has no relying party"
-    return _all_described(found)
+    with blaming(
+        NONE_EXISTS, Ref("Client", "", ""), "Add the applications to [relying_parties] in the inventory."
+    ):
+        assert found, "the inventory has no relying party"
+    return _all_described(found, inventory)
 
 
-def _all_described(found: Mapping[str, Discovery | Response | NetworkFailure]) -> Descriptions:
+def _all_described(
+    found: Mapping[str, Discovery | Response | NetworkFailure], inventory: Planned
+) -> Descriptions:
     described = {name: one for name, one in found.items() if isinstance(one, Discovery)}
-    assert {name: str(one) for name, one in found.items() if name not in described} == {}
+    issuers = (inventory.identity.issuer_of(party.client_id) for party in inventory.relying_parties.values())
+    with blaming(PROVIDER_ENDPOINT_FAILS, first_named("IdentityProvider", map(host_of, issuers))):
+        assert {name: str(one) for name, one in found.items() if name not in described} == {}
     return described
+
+
+def _provider(described: Descriptions) -> Ref:
+    """The issuers of all relying parties are at one provider."""
+    return first_named("IdentityProvider", (host_of(document.asked) for document in described.values()))
 
 
 @then("each has the required metadata")
 def documents_are_complete(described: Descriptions) -> None:
-    assert {name: one.missing for name, one in described.items() if one.missing} == {}
+    with blaming(DISCOVERY_UNUSABLE, _provider(described)):
+        assert {name: one.missing for name, one in described.items() if one.missing} == {}
 
 
 @then("each names the requested issuer")
 def issuers_are_equal(described: Descriptions) -> None:
     wrong = {name: (one.asked, one.issuer) for name, one in described.items() if one.issuer != one.asked}
-    assert wrong == {}
+    with blaming(DISCOVERY_UNUSABLE, _provider(described)):
+        assert wrong == {}
 
 
 @then("each supports authorization codes, and PKCE with S256")
@@ -87,7 +114,8 @@ def codes_are_supported(described: Descriptions) -> None:
         )
         for name, one in described.items()
     }
-    assert supported == dict.fromkeys(described, (True, True))
+    with blaming(DISCOVERY_UNUSABLE, _provider(described)):
+        assert supported == dict.fromkeys(described, (True, True))
 
 
 @then("every endpoint has an HTTPS URL on the issuer's host")
@@ -98,18 +126,22 @@ def endpoints_are_public(described: Descriptions) -> None:
         for endpoint, url in one.endpoints.items()
         if urlsplit(url)[:2] != ("https", urlsplit(one.asked).netloc)
     }
-    assert elsewhere == {}
+    with blaming(DISCOVERY_UNUSABLE, _provider(described)):
+        assert elsewhere == {}
 
 
 @then("the host has a certificate of the configured ACME environment")
 def certificate_is_trusted(described: Descriptions, internet: Vantage, acme: Acme, record: Recorder) -> None:
     hosts = {urlsplit(one.asked).hostname or "" for one in described.values()}
     found = {host: tls.handshake(internet, host, PORT, host, acme.chosen.roots) for host in sorted(hosts)}
-    assert {
-        host: str(one)
-        for host, one in record("the certificate", found, internet).items()
-        if not verified(one)
-    } == {}
+    with blaming(
+        UNEXPECTED_CERTIFICATE, first_named("Host", (host for host in found if not verified(found[host])))
+    ):
+        assert {
+            host: str(shown)
+            for host, shown in record("the certificate", found, internet).items()
+            if not verified(shown)
+        } == {}
 
 
 @when(parsers.parse("the user's code for {name:w} is exchanged"), target_fixture="signed_in")
@@ -125,33 +157,37 @@ def _now() -> float:
 
 def _signed_in(client: AsClient, given: Given, record: Recorder) -> SignedIn:
     exchanged = record("the exchange of the code", client.exchange(given.callback), client.internet)
-    assert isinstance(exchanged, Tokens), f"the code is not exchanged: {exchanged}"
+    with blaming(CODE_EXCHANGE_DIFFERS, client.ref):
+        assert isinstance(exchanged, Tokens), f"the code is not exchanged: {exchanged}"
     return SignedIn(client, given, exchanged, _now())
 
 
 @then("the provider publishes signing keys, and none is symmetric")
 def keys_are_published(signed_in: SignedIn, record: Recorder) -> None:
     published = record("the provider's keys", signed_in.published, signed_in.as_client.internet)
-    assert published.signing, "the provider publishes no signing key"
-    assert [str(key) for key in published.found if key.kty in SYMMETRIC] == []
+    with blaming(SIGNING_KEYS_UNUSABLE, signed_in.as_client.ref):
+        assert published.signing, "the provider publishes no signing key"
+        assert [str(key) for key in published.found if key.kty in SYMMETRIC] == []
 
 
 @then("one of them signed the ID token with RS256")
 def token_is_signed(signed_in: SignedIn, record: Recorder) -> None:
     signed = record("the ID token", signed_in.signed, signed_in.as_client.internet)
-    assert (signed.alg, signed.why_not) == ("RS256", ""), str(signed)
-    assert signed.kid in {key.kid for key in signed_in.published.signing}
+    with blaming(SIGNING_KEYS_UNUSABLE, signed_in.as_client.ref):
+        assert (signed.alg, signed.why_not) == ("RS256", ""), str(signed)
+        assert signed.kid in {key.kid for key in signed_in.published.signing}
 
 
 @then("the ID token names the issuer, only this client, and the user")
 def token_is_for_the_client(signed_in: SignedIn, person: Person) -> None:
     claims, client = signed_in.signed.claims, signed_in.as_client
     audience = claims.get("aud") if isinstance(claims.get("aud"), list) else [claims.get("aud")]
-    assert (claims.get("iss"), audience, _user(signed_in)) == (
-        client.described.asked,
-        [client.client.client_id],
-        (True, person.email),
-    )
+    with blaming(TOKEN_CLAIMS_DIFFER, client.ref):
+        assert (claims.get("iss"), audience, _user(signed_in)) == (
+            client.described.asked,
+            [client.client.client_id],
+            (True, person.email),
+        )
 
 
 def _user(signed_in: SignedIn) -> tuple[bool, object]:
@@ -163,7 +199,8 @@ def _user(signed_in: SignedIn) -> tuple[bool, object]:
         signed_in.tokens.access_token,
         client.roots,
     )
-    assert isinstance(info, dict), f"the userinfo endpoint does not answer with claims: {info}"
+    with blaming(PROVIDER_ENDPOINT_FAILS, client.provider):
+        assert isinstance(info, dict), f"the userinfo endpoint does not answer with claims: {info}"
     return bool(info.get("sub")) and info["sub"] == signed_in.signed.claims.get("sub"), info.get("email")
 
 
@@ -171,25 +208,29 @@ def _user(signed_in: SignedIn) -> tuple[bool, object]:
 def state_is_unchanged(signed_in: SignedIn) -> None:
     # Not compared in the assertion itself: a failure would show both.
     same = signed_in.given.callback.state == signed_in.given.request.state
-    assert same, "the callback has another state"
+    with blaming(TOKEN_CLAIMS_DIFFER, signed_in.as_client.ref):
+        assert same, "the callback has another state"
 
 
 @then("the ID token has the nonce of the request")
 def nonce_is_unchanged(signed_in: SignedIn) -> None:
     same = signed_in.signed.claims.get("nonce") == signed_in.given.request.nonce
-    assert same, "the ID token has another nonce, or none"
+    with blaming(TOKEN_CLAIMS_DIFFER, signed_in.as_client.ref):
+        assert same, "the ID token has another nonce, or none"
 
 
 @then(parsers.parse("the ID token was issued at most {seconds:d} seconds from now"))
 def issued_now(signed_in: SignedIn, seconds: int, record: Recorder) -> None:
     ahead = round(float(signed_in.signed.claims.get("iat", 0)) - signed_in.at, 1)
     record("how far the provider's clock is ahead, in seconds", ahead, signed_in.as_client.internet)
-    assert abs(ahead) <= seconds
+    with blaming(TOKEN_TIMES_WRONG, signed_in.as_client.provider):
+        assert abs(ahead) <= seconds
 
 
 @then("it has not expired, and has no time in the future")
 def times_are_valid(signed_in: SignedIn) -> None:
     claims, now = signed_in.signed.claims, _now()
-    assert float(claims.get("exp", 0)) > now, "the ID token has expired"
-    # A second of rounding.
-    assert [name for name in TIMES if float(claims.get(name, 0)) > now + 1] == []
+    with blaming(TOKEN_TIMES_WRONG, signed_in.as_client.provider):
+        assert float(claims.get("exp", 0)) > now, "the ID token has expired"
+        # A second of rounding.
+        assert [name for name in TIMES if float(claims.get(name, 0)) > now + 1] == []

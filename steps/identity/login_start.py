@@ -6,14 +6,21 @@ from dataclasses import dataclass
 
 from pytest_bdd import parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Planned
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.relying_party import Start
 from clusterspec.probes.oidc.signin import LoginPage
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.identity.rules import (
+    AUTHORIZATION_REQUEST_DIFFERS,
+    LOGIN_PAGE_NOT_SHOWN,
+    STATE_PREDICTABLE,
+)
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
+from clusterspec.steps.vocabulary.rules import LOGIN_NOT_STARTED
 
 scenarios("identity/login_start.feature")
 
@@ -31,9 +38,10 @@ class Begun:
     @property
     def start(self) -> Start:
         """The authorization request."""
-        assert isinstance(self.answer, Start), (
-            f"{self.party.name} does not redirect to a provider: {self.answer}"
-        )
+        with blaming(LOGIN_NOT_STARTED, self.party.ref):
+            assert isinstance(self.answer, Start), (
+                f"{self.party.name} does not redirect to a provider: {self.answer}"
+            )
         return self.answer
 
 
@@ -51,8 +59,9 @@ def client_starts_login(relying_party: GetParty, name: str, record: Recorder) ->
 @then("it is redirected to the issuer's public host over HTTPS")
 def redirected_to_issuer(begun: Begun, inventory: Planned) -> None:
     issuer = inventory.identity.issuer_of(begun.party.planned.client_id)
-    assert (begun.start.host, begun.start.location.partition(":")[0]) == (host_of(issuer), "https")
-    assert not _internal(begun.start.host)
+    with blaming(AUTHORIZATION_REQUEST_DIFFERS, begun.party.ref):
+        assert (begun.start.host, begun.start.location.partition(":")[0]) == (host_of(issuer), "https")
+        assert not _internal(begun.start.host)
 
 
 def _internal(host: str) -> bool:
@@ -64,14 +73,16 @@ def _internal(host: str) -> bool:
 def request_is_as_planned(begun: Begun) -> None:
     planned, start = begun.party.planned, begun.start
     sent = (start.client_id, start.redirect_uri, set(start.scopes), start.response_type)
-    assert sent == (planned.client_id, planned.redirect_uri, set(planned.scopes), "code")
+    with blaming(AUTHORIZATION_REQUEST_DIFFERS, begun.party.ref):
+        assert sent == (planned.client_id, planned.redirect_uri, set(planned.scopes), "code")
 
 
 @then("the provider shows its login page")
 def provider_shows_login_page(begun: Begun, inventory: Planned, record: Recorder) -> None:
     page = codes.arrive(begun.visitor, inventory.identity.kind, begun.start.location)
     record("the provider's page", page, begun.party.internet)
-    assert isinstance(page, LoginPage), f"the provider shows no login page: {page}"
+    with blaming(LOGIN_PAGE_NOT_SHOWN, begun.party.client_ref):
+        assert isinstance(page, LoginPage), f"the provider shows no login page: {page}"
 
 
 @when(parsers.parse("two anonymous clients start a login to {name:w}"), target_fixture="both")
@@ -84,4 +95,5 @@ def two_clients_start_login(relying_party: GetParty, name: str, record: Recorder
 def states_differ(both: tuple[Begun, Begun], size: int) -> None:
     states = {each.start.state for each in both}
     # Only lengths are compared, so that a failure shows no state.
-    assert (len(states), min(map(len, states)) >= size) == (2, True)
+    with blaming(STATE_PREDICTABLE, both[0].party.ref):
+        assert (len(states), min(map(len, states)) >= size) == (2, True)

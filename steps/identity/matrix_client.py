@@ -8,6 +8,7 @@ from functools import partial
 from pytest_bdd import scenarios, then, when
 
 from clusterspec.applications.matrix import api
+from clusterspec.findings.blame import blaming
 from clusterspec.probes.oidc.relying_party import CODE, Refusal, SignedIn
 from clusterspec.probes.oidc.walk import Page
 from clusterspec.probes.outcomes import NetworkFailure
@@ -15,6 +16,11 @@ from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.rules import (
+    INVALID_LOGIN_NOT_REJECTED,
+    LOGIN_NOT_COMPLETED,
+    LOGIN_NOT_STARTED,
+)
 
 scenarios("identity/matrix_client.feature")
 
@@ -32,7 +38,8 @@ class Client:
 
     def exchange(self) -> SignedIn | Refusal | NetworkFailure:
         """Exchange the login token for a session."""
-        assert isinstance(self.answer, str), f"the client has no login token: {self.answer}"
+        with blaming(LOGIN_NOT_COMPLETED, self.party.ref):
+            assert isinstance(self.answer, str), f"the client has no login token: {self.answer}"
         return api.exchange(self.party.visitor(), self.party.host, self.answer)
 
 
@@ -45,8 +52,9 @@ def login_flows(relying_party: GetParty, record: Recorder) -> Offered:
 @then("they include single sign-on by the identity provider")
 def provider_is_offered(offered: Offered, relying_party: GetParty) -> None:
     provider = relying_party(MATRIX).planned.login_start.rpartition("/")[2]
-    assert isinstance(offered, tuple), f"Matrix does not answer with login flows: {offered}"
-    assert provider in offered
+    with blaming(LOGIN_NOT_STARTED, relying_party(MATRIX).ref):
+        assert isinstance(offered, tuple), f"Matrix does not answer with login flows: {offered}"
+        assert provider in offered
 
 
 @when("the user signs in to Matrix by a client", target_fixture="client")
@@ -70,16 +78,19 @@ def _client(sign_in: SignIn, party: Party, person: Person) -> Client:
 def client_has_login_token(client: Client) -> None:
     # Not compared in the assertion itself: a failure would show the token.
     has_token = isinstance(client.answer, str) and bool(client.answer)
-    assert has_token, "the client has no login token"
+    with blaming(LOGIN_NOT_COMPLETED, client.party.ref):
+        assert has_token, "the client has no login token"
 
 
 @then("Matrix exchanges it for a session of the user")
 def token_opens_session(client: Client, person: Person, record: Recorder) -> None:
     session = record("the session of the login token", client.exchanges[0], client.party.internet)
-    assert session == SignedIn(client.party.username_of(person))
+    with blaming(LOGIN_NOT_COMPLETED, client.party.ref):
+        assert session == SignedIn(client.party.username_of(person))
 
 
 @then("Matrix rejects a second exchange")
 def second_exchange_is_rejected(client: Client, record: Recorder) -> None:
     answer = record("the second exchange", client.exchanges[1], client.party.internet)
-    assert isinstance(answer, Refusal) and answer.why == CODE, str(answer)  # noqa: PT018 - one claim
+    with blaming(INVALID_LOGIN_NOT_REJECTED, client.party.ref):
+        assert isinstance(answer, Refusal) and answer.why == CODE, str(answer)  # noqa: PT018 - one claim

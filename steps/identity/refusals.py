@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from pytest_bdd import parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Planned
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.signin import CREDENTIALS, DISABLED, FORBIDDEN, Denied
 from clusterspec.steps.vocabulary.people import People, Person
 from clusterspec.steps.vocabulary.relying_parties import Attempt, GetParty, SignIn
+from clusterspec.steps.vocabulary.rules import CODE_NOT_ISSUED, INVALID_LOGIN_NOT_REJECTED
 
 scenarios("identity/refusals.feature")
 
@@ -28,11 +30,14 @@ def right_password(sign_in: SignIn, relying_party: GetParty, name: str, person: 
 @then(parsers.parse("the provider rejects the {reason}"))
 def provider_rejects(attempt: Attempt, inventory: Planned, reason: str) -> None:
     why = codes.REPORTED_AS.get((inventory.identity.kind, REASONS[reason]), REASONS[reason])
-    assert isinstance(attempt.ended, Denied), f"the provider does not reject the login: {attempt.ended}"
-    assert attempt.ended.why == why, f"the provider rejects it for another reason: {attempt.ended}"
+    with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.client_ref):
+        assert isinstance(attempt.ended, Denied), f"the provider does not reject the login: {attempt.ended}"
+        assert attempt.ended.why == why, f"the provider rejects it for another reason: {attempt.ended}"
 
 
 @then(parsers.parse("the provider accepts a user in the allowed group for {name:w}"))
 def allowed_user_is_accepted(sign_in: SignIn, relying_party: GetParty, name: str, people: People) -> None:
     # A provider may give the same reason where all users are refused.
-    assert sign_in(relying_party(name), people.make()).callback.code
+    party = relying_party(name)
+    with blaming(CODE_NOT_ISSUED, party.client_ref):
+        assert sign_in(party, people.make()).callback.code

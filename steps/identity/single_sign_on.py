@@ -10,6 +10,7 @@ from pytest_bdd import given, parsers, scenarios, then, when
 
 from clusterspec.applications.application import EMAIL, ROLE, SOURCE
 from clusterspec.applications.support import lacking
+from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Identity, Planned
 from clusterspec.probes.browser import login
 from clusterspec.probes.browser.login import Outcome, SignedOut
@@ -20,6 +21,7 @@ from clusterspec.probes.browser.site import Site
 from clusterspec.probes.oidc.relying_party import Account
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.identity.rules import ACCOUNT_DIFFERS, ROLE_DIFFERS, SESSION_NOT_ENDED
 from clusterspec.steps.vocabulary.people import People, Person, Windows
 from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder
@@ -112,7 +114,8 @@ def admin_group(inventory: Planned, unsupported: SayUnsupported) -> AdminGroup:
 
 def _new(party: Party, person: Person) -> Member:
     account = party.account(person)
-    assert account is None, f"{party.name} has an account before the first login: {account}"
+    with blaming(ACCOUNT_DIFFERS, party.ref):
+        assert account is None, f"{party.name} has an account before the first login: {account}"
     return Member(person, party)
 
 
@@ -130,13 +133,15 @@ def new_user(relying_party: GetParty, people: People, name: str) -> Member:
 @given("the user has signed in as an administrator")
 def was_administrator(browse: Browse, member: Member) -> None:
     session = browse.sign_in(member)
-    assert session.is_of(administrator=True), str(session.outcome)
+    with blaming(ROLE_DIFFERS, member.party.ref):
+        assert session.is_of(administrator=True), str(session.outcome)
 
 
 @given("the user has signed in without admin rights", target_fixture="session")
 def was_no_administrator(browse: Browse, member: Member) -> Session:
     session = browse.sign_in(member)
-    assert session.is_of(administrator=False), str(session.outcome)
+    with blaming(ROLE_DIFFERS, member.party.ref):
+        assert session.is_of(administrator=False), str(session.outcome)
     return session
 
 
@@ -166,23 +171,27 @@ def signs_out(browse: Browse, session: Session) -> SignedOut | Stuck | NetworkFa
 
 @then(parsers.parse("the user is an administrator of {name:w}"))
 def is_administrator(session: Session) -> None:
-    assert session.is_of(administrator=True), str(session.outcome)
+    with blaming(ROLE_DIFFERS, session.member.party.ref):
+        assert session.is_of(administrator=True), str(session.outcome)
 
 
 @then(parsers.parse("the user is not an administrator of {name:w}"))
 def is_no_administrator(session: Session) -> None:
-    assert session.is_of(administrator=False), str(session.outcome)
+    with blaming(ROLE_DIFFERS, session.member.party.ref):
+        assert session.is_of(administrator=False), str(session.outcome)
 
 
 @then(parsers.parse("the account record of {name:w} matches the user"))
 def account_matches(session: Session) -> None:
     party, person = session.member.party, session.member.person
-    assert _recorded(party.account(person), party) == _expected(session)
+    with blaming(ACCOUNT_DIFFERS, party.ref):
+        assert _recorded(party.account(person), party) == _expected(session)
 
 
 def _recorded(account: Account | None, party: Party) -> dict[str, object]:
     """Return what the application records of a user."""
-    assert account is not None, f"{party.name} has no account for the user"
+    with blaming(ACCOUNT_DIFFERS, party.ref):
+        assert account is not None, f"{party.name} has no account for the user"
     found = {EMAIL: account.email, ROLE: account.administrator, SOURCE: bool(account.source)}
     return {"username": account.username, **{key: found[key] for key in party.application.records}}
 
@@ -201,5 +210,6 @@ def _expected(session: Session) -> dict[str, object]:
 @then(
     parsers.parse("{name:w} rejects the old session, and the identity provider asks for the password"),
 )
-def session_has_ended(signed_out: SignedOut | Stuck | NetworkFailure) -> None:
-    assert signed_out == SignedOut(known=False, good=False, asked=True)
+def session_has_ended(signed_out: SignedOut | Stuck | NetworkFailure, member: Member) -> None:
+    with blaming(SESSION_NOT_ENDED, member.party.ref):
+        assert signed_out == SignedOut(known=False, good=False, asked=True)

@@ -9,6 +9,8 @@ from pathlib import Path
 
 from pytest_bdd import parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Inventory, Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import access, leadership
@@ -20,8 +22,16 @@ from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
+from clusterspec.steps.nodes.rules import (
+    ACCESS_DIFFERS,
+    API_NOT_READY,
+    BOOTSTRAP_TOKEN_PERMANENT,
+    ETCD_STATE_DIFFERS,
+    LEASE_NOT_RENEWED,
+)
 from clusterspec.steps.vocabulary import etcd
 from clusterspec.steps.vocabulary.record import Recorder, Some
+from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last, first_differing, first_named
 from clusterspec.steps.wiring import Target, Wait
 
 scenarios("nodes/control_plane.feature")
@@ -30,6 +40,8 @@ API_PORT, KUBELET_PORT = 6443, 10250
 NOBODY = "clusterspec-nobody"
 """A service account that no binding names; it need not exist to be impersonated."""
 KUBELETS = "the kubelet of every node"
+_CLOSED = (Refused, True)
+"""A kubelet that refuses the connection, and answers the API server."""
 PATHS = {"the cluster's secrets": "/api/v1/secrets", "its own health": "/readyz", "its pods": "/pods"}
 
 
@@ -41,19 +53,25 @@ class Requested:
     path: str
     answers: Mapping[str, Response | NetworkFailure]
 
+    @property
+    def kind(self) -> str:
+        """The kind of what the keys of its answers name."""
+        return "Node" if self.endpoint == KUBELETS else "Host"
+
 
 @then("every control-plane node has a healthy voting etcd member, and all name one leader")
 def etcd_is_healthy(
     eventually: Wait, workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access
 ) -> None:
     # During an election the members do not agree.
-    eventually(
-        lambda: etcd.states(workstation, inventory, etcd_certificates),
-        etcd.healthy,
-        expected="a healthy voting member of etcd on every control-plane node, and one leader",
-        timeouts="etcd",
-        vantage=workstation.name,
-    )
+    with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
+        eventually(
+            lambda: etcd.states(workstation, inventory, etcd_certificates),
+            etcd.healthy,
+            expected="a healthy voting member of etcd on every control-plane node, and one leader",
+            timeouts="etcd",
+            vantage=workstation.name,
+        )
 
 
 @then(parsers.parse("the API is ready at {where}"))
@@ -62,13 +80,17 @@ def api_is_ready(
 ) -> None:
     addresses = _api_addresses(inventory, where)
     # /readyz fails for a moment when a busy machine reaches etcd too late.
-    eventually(
-        lambda: {one: kubernetes.api_health(workstation, target.kubeconfig, one) for one in addresses},
-        lambda found: all(one.answering for one in found.values()),
-        expected=f"the API is ready at {', '.join(addresses)}",
-        timeouts="service_answers",
-        vantage=workstation.name,
-    )
+    with blaming_last(
+        API_NOT_READY,
+        lambda found: first_named("Host", (address for address in found if not found[address].answering)),
+    ):
+        eventually(
+            lambda: {one: kubernetes.api_health(workstation, target.kubeconfig, one) for one in addresses},
+            lambda found: all(one.answering for one in found.values()),
+            expected=f"the API is ready at {', '.join(addresses)}",
+            timeouts="service_answers",
+            vantage=workstation.name,
+        )
 
 
 def _api_addresses(inventory: Planned, where: str) -> tuple[str, ...]:
@@ -103,21 +125,32 @@ def only_the_operator_is_authorized(
     eventually: Wait, workstation: Vantage, target: Target, requested: Requested, status: int, ok: int
 ) -> None:
     got = {name: one.status if isinstance(one, Response) else one for name, one in requested.answers.items()}
-    assert got == {name: _refusal(answer, status, target.inventory) for name, answer in got.items()}
-    eventually(
-        lambda: at_once(
-            lambda name: _operator_requests(workstation, target.kubeconfig, requested, name), got
-        ),
-        lambda statuses: statuses == dict.fromkeys(got, ok),
-        expected=f"{requested.endpoint} answers the operator's request for {requested.path} with {ok}",
-        timeouts="service_answers",
-        vantage=workstation.name,
-    )
+    with blaming(
+        ACCESS_DIFFERS, first_differing(requested.kind, got, _refusals(got, status, target.inventory))
+    ):
+        assert got == _refusals(got, status, target.inventory)
+    with blaming_last(
+        ACCESS_DIFFERS, lambda statuses: first_differing(requested.kind, statuses, dict.fromkeys(got, ok))
+    ):
+        eventually(
+            lambda: at_once(
+                lambda name: _operator_requests(workstation, target.kubeconfig, requested, name), got
+            ),
+            lambda statuses: statuses == dict.fromkeys(got, ok),
+            expected=f"{requested.endpoint} answers the operator's request for {requested.path} with {ok}",
+            timeouts="service_answers",
+            vantage=workstation.name,
+        )
 
 
-def _refusal(answer: int | NetworkFailure, status: int, inventory: Inventory) -> int:
-    """Return the status that is expected of a server with this answer."""
-    return HTTPStatus.FORBIDDEN if answer == HTTPStatus.FORBIDDEN and not inventory.conventions else status
+def _refusals(
+    answers: Mapping[str, int | NetworkFailure], status: int, inventory: Inventory
+) -> dict[str, int]:
+    """Return the status that is expected of each server with these answers."""
+    forbidding = [
+        name for name in answers if answers[name] == HTTPStatus.FORBIDDEN and not inventory.conventions
+    ]
+    return {name: HTTPStatus.FORBIDDEN if name in forbidding else status for name in answers}
 
 
 def _operator_requests(
@@ -134,19 +167,20 @@ def _operator_requests(
 
 @then(parsers.parse("a control-plane node renews the lease of the {component}"))
 def component_has_leader(eventually: Wait, api: Api, inventory: Planned, some: Some, component: str) -> None:
-    first = some(f"lease of the {component}", leadership.of(api, component))
-    assert first is not None
-    # The lease of a dead leader stays; only a live one renews it.
-    eventually(
-        lambda: leadership.of(api, component),
-        lambda now: (
-            now is not None
-            and now.renewed != first.renewed
-            and now.host in {node.name for node in inventory.controlplanes}
-        ),
-        expected=f"a control-plane node renews the lease of the {component}",
-        timeouts="leader",
-    )
+    before = some(f"lease of the {component}", leadership.of(api, component))
+    with blaming(LEASE_NOT_RENEWED, Ref("Lease", "kube-system", component)):
+        assert before is not None
+        # The lease of a dead leader stays; only a live one renews it.
+        eventually(
+            lambda: leadership.of(api, component),
+            lambda now: (
+                now is not None
+                and now.renewed != before.renewed
+                and now.host in {node.name for node in inventory.controlplanes}
+            ),
+            expected=f"a control-plane node renews the lease of the {component}",
+            timeouts="leader",
+        )
 
 
 @when("a worker's kubelet tries to annotate every node", target_fixture="annotating")
@@ -162,7 +196,8 @@ def only_its_own_node(
 ) -> None:
     own = inventory.workers[0].name
     some(f"node that the user system:node:{own} may change", Allowed() in annotating.values())
-    assert annotating == {name: Allowed() if name == own else Denied(status) for name in annotating}
+    with blaming(ACCESS_DIFFERS, Ref("User", "", f"system:node:{own}")):
+        assert annotating == {name: Allowed() if name == own else Denied(status) for name in annotating}
 
 
 @when("a service account without rights lists all Secrets", target_fixture="account_answer")
@@ -173,8 +208,10 @@ def account_lists_secrets(api: Api, record: Recorder) -> Allowed | Denied:
 
 @then(parsers.parse('the answer is "{status:d} Forbidden", but the operator may list them'))
 def only_the_operator_may(api: Api, account_answer: Allowed | Denied, status: int) -> None:
-    assert account_answer == Denied(status)
-    assert access.may_read_secrets(api) == Allowed()
+    with blaming(ACCESS_DIFFERS, Ref("ServiceAccount", "default", NOBODY)):
+        assert account_answer == Denied(status)
+    with blaming(ACCESS_DIFFERS, CLUSTER):
+        assert access.may_read_secrets(api) == Allowed()
 
 
 @then(parsers.parse("every kubelet refuses connections on port {port:d}, but answers the API server"))
@@ -186,9 +223,14 @@ def kubelets_have_no_port(
         f"way to port {port} of every node",
         _is_decided(record(f"connections to port {port}", found, workstation)),
     )
-    assert {name: (type(each), _is_healthy(api, name)) for name, each in found.items()} == dict.fromkeys(
-        found, (Refused, True)
-    )
+    with blaming(
+        ACCESS_DIFFERS, first_differing("Node", states := _states(api, found), dict.fromkeys(found, _CLOSED))
+    ):
+        assert states == dict.fromkeys(found, _CLOSED)
+
+
+def _states(api: Api, answers: Mapping[str, object]) -> dict[str, tuple[type, bool]]:
+    return {name: (type(answer), _is_healthy(api, name)) for name, answer in answers.items()}
 
 
 def _is_decided(answers: Mapping[str, tcp.Connected | NetworkFailure]) -> bool:
@@ -205,4 +247,9 @@ def _is_healthy(api: Api, node: str) -> bool:
 @then("every token that lets a node join has an expiration")
 def tokens_expire(api: Api, record: Recorder) -> None:
     found = record("the bootstrap tokens", access.bootstrap_tokens(api))
-    assert [str(one) for one in access.needlessly_permanent(found)] == []
+    permanent = list(access.needlessly_permanent(found))
+    with blaming(
+        BOOTSTRAP_TOKEN_PERMANENT,
+        first_named("Secret", (f"kube-system/{token.secret}" for token in permanent)),
+    ):
+        assert [str(token) for token in permanent] == []

@@ -6,12 +6,14 @@ from collections.abc import Mapping
 
 from pytest_bdd import scenarios, then
 
+from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Planned
 from clusterspec.probes.cluster.etcd import Member, Status, endpoint
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
+from clusterspec.steps.nodes.rules import ACCESS_DIFFERS, ETCD_STATE_DIFFERS
 from clusterspec.steps.vocabulary import etcd
 from clusterspec.steps.vocabulary.record import Recorder
 
@@ -25,8 +27,9 @@ def members_are_planned(
     found = record(
         "the members of etcd", etcd.members(workstation, inventory, etcd_certificates), workstation
     )
-    assert isinstance(found, tuple), str(found)
-    assert sorted(map(_started, found)) == sorted(str(node.address) for node in inventory.controlplanes)
+    with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
+        assert isinstance(found, tuple), str(found)
+        assert sorted(map(_started, found)) == sorted(str(node.address) for node in inventory.controlplanes)
 
 
 def _started(member: Member) -> str:
@@ -40,10 +43,11 @@ def clients_need_a_certificate(
 ) -> None:
     answers = record("etcd's answers without a certificate", _anonymous(workstation, inventory), workstation)
     operator = etcd.states(workstation, inventory, etcd_certificates)
-    assert {
-        name: (isinstance(each, Response), isinstance(operator[name], Status))
-        for name, each in answers.items()
-    } == dict.fromkeys(operator, (False, True))
+    with blaming(ACCESS_DIFFERS, etcd.ETCD):
+        assert {
+            name: (isinstance(each, Response), isinstance(operator[name], Status))
+            for name, each in answers.items()
+        } == dict.fromkeys(operator, (False, True))
 
 
 def _anonymous(workstation: Vantage, inventory: Planned) -> Mapping[str, Response | NetworkFailure]:

@@ -7,6 +7,8 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Node, Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.etcd import Status
@@ -15,10 +17,13 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.nodes.rules import API_NOT_READY, ETCD_STATE_DIFFERS, WRITE_WITHOUT_QUORUM
 from clusterspec.steps.vocabulary import etcd, platform
 from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.nodes import present_nodes
 from clusterspec.steps.vocabulary.power import Outages
+from clusterspec.steps.vocabulary.rules import NODE_STATE_DIFFERS
+from clusterspec.steps.vocabulary.subjects import blaming_last, first_differing
 from clusterspec.steps.wiring import Scratch, Target, Wait
 
 scenarios("nodes/high_availability.feature")
@@ -58,29 +63,32 @@ def lease_for_writes(scratch: Scratch, workstation: Vantage, target: Target) -> 
 @then("the API VIP answers and accepts writes in time")
 def vip_answers(eventually: Wait, writer: LeaseWriter, inventory: Planned, timeouts: Table) -> None:
     vip, kubeconfig = str(inventory.vips.api), writer.target.kubeconfig
-    eventually(
-        lambda: kubernetes.api_health(writer.workstation, kubeconfig, vip, timeout=2.0),
-        lambda health: health.answering,
-        expected="the API is ready at its VIP",
-        timeouts=Timeouts(within=timeouts["vip_moves"].within, every=0.25, hold=HOLD),
-        vantage=writer.workstation.name,
-    )
+    with blaming(API_NOT_READY, Ref("Host", "", vip)):
+        eventually(
+            lambda: kubernetes.api_health(writer.workstation, kubeconfig, vip, timeout=2.0),
+            lambda health: health.answering,
+            expected="the API is ready at its VIP",
+            timeouts=Timeouts(within=timeouts["vip_moves"].within, every=0.25, hold=HOLD),
+            vantage=writer.workstation.name,
+        )
     vip_accepts_writes(eventually, writer, inventory, timeouts["vip_moves"].within)
 
 
 @then("the API VIP accepts writes again in time")
 def quorum_returns(eventually: Wait, writer: LeaseWriter, inventory: Planned, timeouts: Table) -> None:
-    assert vip_accepts_writes(eventually, writer, inventory, timeouts["quorum_returns"].within)
+    with blaming(API_NOT_READY, Ref("Host", "", str(inventory.vips.api))):
+        assert vip_accepts_writes(eventually, writer, inventory, timeouts["quorum_returns"].within)
 
 
 def vip_accepts_writes(eventually: Wait, writer: LeaseWriter, inventory: Planned, seconds: float) -> object:
-    return eventually(
-        lambda: writer.write(str(inventory.vips.api)),
-        lambda outcome: isinstance(outcome, Written),
-        expected="the API accepts a write at its VIP",
-        timeouts=Timeouts(within=seconds, every=0.5, hold=HOLD),
-        vantage=writer.workstation.name,
-    )
+    with blaming(API_NOT_READY, Ref("Host", "", str(inventory.vips.api))):
+        return eventually(
+            lambda: writer.write(str(inventory.vips.api)),
+            lambda outcome: isinstance(outcome, Written),
+            expected="the API accepts a write at its VIP",
+            timeouts=Timeouts(within=seconds, every=0.5, hold=HOLD),
+            vantage=writer.workstation.name,
+        )
 
 
 @then("all nodes and etcd members are healthy again")
@@ -93,13 +101,14 @@ def control_plane_is_whole_again(
     etcd_certificates: etcd.Access,
 ) -> None:
     platform.every_node_is_ready_again(eventually, api, inventory, power)
-    eventually(
-        lambda: etcd.states(workstation, inventory, etcd_certificates),
-        etcd.healthy,
-        expected="a healthy voting member of etcd on every control-plane node, and one leader",
-        timeouts="etcd",
-        vantage=workstation.name,
-    )
+    with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
+        eventually(
+            lambda: etcd.states(workstation, inventory, etcd_certificates),
+            etcd.healthy,
+            expected="a healthy voting member of etcd on every control-plane node, and one leader",
+            timeouts="etcd",
+            vantage=workstation.name,
+        )
 
 
 @then(parsers.parse("{alive:d} of {all_:d} etcd members answers, without a leader"))
@@ -111,13 +120,14 @@ def quorum_is_lost(
     alive: int,
     all_: int,
 ) -> None:
-    eventually(
-        lambda: etcd.states(workstation, inventory, etcd_certificates),
-        lambda found: len(found) == all_ and _leaders(found) == [""] * alive,
-        expected=f"{alive} of {all_} members of etcd answers, and names no leader",
-        timeouts="etcd",
-        vantage=workstation.name,
-    )
+    with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
+        eventually(
+            lambda: etcd.states(workstation, inventory, etcd_certificates),
+            lambda found: len(found) == all_ and _leaders(found) == [""] * alive,
+            expected=f"{alive} of {all_} members of etcd answers, and names no leader",
+            timeouts="etcd",
+            vantage=workstation.name,
+        )
 
 
 def _leaders(found: etcd.States) -> list[str]:
@@ -131,13 +141,14 @@ def no_write_is_accepted(
 ) -> None:
     address = {node.name: str(node.address) for node in inventory.controlplanes}
     alive = [node.name for node in inventory.controlplanes if node not in switched]
-    holds(
-        lambda: at_once(lambda name: writer.write(address[name]), address),
-        lambda outcomes: _refusing(outcomes) == alive,
-        expected=f"{', '.join(alive)} refuses writes, and the other API servers do not answer",
-        timeouts="no_writes",
-        vantage=writer.workstation.name,
-    )
+    with blaming(WRITE_WITHOUT_QUORUM, etcd.ETCD):
+        holds(
+            lambda: at_once(lambda name: writer.write(address[name]), address),
+            lambda outcomes: _refusing(outcomes) == alive,
+            expected=f"{', '.join(alive)} refuses writes, and the other API servers do not answer",
+            timeouts="no_writes",
+            vantage=writer.workstation.name,
+        )
 
 
 def _refusing(outcomes: Mapping[str, Outcome]) -> list[str]:
@@ -152,9 +163,10 @@ def only_this_one_is_not_ready(
     eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...], timeouts: Table
 ) -> None:
     wanted = {node.name: node not in switched for node in inventory.nodes}
-    eventually(
-        lambda: {node.name: node.ready for node in present_nodes(api, inventory)},
-        lambda ready: ready == wanted,
-        expected=f"only {', '.join(node.name for node in switched)} is NotReady",
-        timeouts=Timeouts(within=timeouts["node_missed"].within, every=1.0, hold=HOLD),
-    )
+    with blaming_last(NODE_STATE_DIFFERS, lambda ready: first_differing("Node", ready, wanted)):
+        eventually(
+            lambda: {node.name: node.ready for node in present_nodes(api, inventory)},
+            lambda ready: ready == wanted,
+            expected=f"only {', '.join(node.name for node in switched)} is NotReady",
+            timeouts=Timeouts(within=timeouts["node_missed"].within, every=1.0, hold=HOLD),
+        )

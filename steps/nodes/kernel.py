@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from pytest_bdd import parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod
@@ -13,7 +15,15 @@ from clusterspec.probes.nodes import node
 from clusterspec.probes.nodes.node import ClockOffset, Interface
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.steps.nodes.rules import (
+    CLOCK_DIFFERS,
+    NODE_ADDRESS_DIFFERS,
+    NODE_SERVICE_DOWN,
+    SYSCTLS_DIFFER,
+)
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS, TEST_POD_NOT_READY
+from clusterspec.steps.vocabulary.subjects import blaming_last, first_differing, first_named
 from clusterspec.steps.wiring import InPod, OnNode, Scratch, ServicesOn, Wait
 
 scenarios("nodes/kernel.feature")
@@ -57,21 +67,35 @@ def first_runs(
     settings: tuple[Setting, Setting],
 ) -> None:
     sysctl, value = settings[0]
-    pods = eventually(
-        lambda: _pods(api, scratch, sysctl),
-        lambda found: (
-            {name for name, pod in found.items() if pod.ready} == {one.name for one in inventory.nodes}
+    with blaming_last(
+        TEST_POD_NOT_READY,
+        lambda found: first_named(
+            "Node",
+            (
+                machine.name
+                for machine in inventory.nodes
+                if machine.name not in found or not found[machine.name].ready
+            ),
         ),
-        expected=f"a ready pod with {sysctl} on every node",
-        timeouts="pod_ready",
-    )
-    assert {name: _value(pod, in_pod, sysctl) for name, pod in pods.items()} == dict.fromkeys(pods, value)
+    ):
+        pods = eventually(
+            lambda: _pods(api, scratch, sysctl),
+            lambda found: (
+                {name for name, pod in found.items() if pod.ready} == {one.name for one in inventory.nodes}
+            ),
+            expected=f"a ready pod with {sysctl} on every node",
+            timeouts="pod_ready",
+        )
+    _require_value(pods, in_pod, sysctl, value)
 
 
-def _value(pod: Pod, in_pod: InPod, sysctl: str) -> str:
-    """Return the value of a sysctl in the pod's kernel."""
-    file = f"/proc/sys/{sysctl.replace('.', '/')}"
-    return in_pod(pod.namespace, pod.name).run(["cat", file]).stdout.strip()
+def _require_value(pods: Mapping[str, Pod], in_pod: InPod, sysctl: str, value: str) -> None:
+    """Require the value of a sysctl in the kernel of each pod."""
+    read = ["cat", f"/proc/sys/{sysctl.replace('.', '/')}"]
+    found = {name: in_pod(pod.namespace, pod.name).run(read).stdout.strip() for name, pod in pods.items()}
+    expected = dict.fromkeys(pods, value)
+    with blaming(SYSCTLS_DIFFER, first_differing("Node", found, expected)):
+        assert found == expected
 
 
 @then(parsers.parse("the other fails with {reason}"))
@@ -85,32 +109,40 @@ def other_fails(
 ) -> None:
     sysctl, _ = settings[1]
     refused = {one.name: ("Failed", reason) for one in inventory.nodes}
-    eventually(
-        lambda: _pods(api, scratch, sysctl),
-        lambda found: {name: (pod.phase, pod.reason) for name, pod in found.items()} == refused,
-        expected=f"the pods with {sysctl} are Failed with {reason} on every node",
-        timeouts="pod_ready",
-    )
+    with blaming_last(SYSCTLS_DIFFER, lambda found: first_differing("Node", _phases(found), refused)):
+        eventually(
+            lambda: _pods(api, scratch, sysctl),
+            lambda found: _phases(found) == refused,
+            expected=f"the pods with {sysctl} are Failed with {reason} on every node",
+            timeouts="pod_ready",
+        )
+
+
+def _phases(pods: Mapping[str, Pod]) -> dict[str, tuple[str, str]]:
+    return {name: (pod.phase, pod.reason) for name, pod in pods.items()}
 
 
 @then("every kubelet allows exactly the planned unsafe sysctls")
 def sysctls_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     allowed = {one.name: node.unsafe_sysctls(api, one.name) for one in inventory.nodes}
-    assert record("the unsafe sysctls that the kubelets allow", allowed) == dict.fromkeys(
-        allowed, frozenset(inventory.node.unsafe_sysctls)
-    )
+    planned = dict.fromkeys(allowed, frozenset(inventory.node.unsafe_sysctls))
+    with blaming(SYSCTLS_DIFFER, first_differing("Node", allowed, planned)):
+        assert record("the unsafe sysctls that the kubelets allow", allowed) == planned
 
 
 @then(parsers.parse("every node's clock is within {seconds:d} second of the operator's workstation"))
 def clocks_agree(eventually: Wait, inventory: Planned, api: Api, seconds: int) -> None:
     # The uncertainty is the time of two answers: a busy node is asked again, until it does not matter.
-    offsets = eventually(
-        lambda: _offsets(inventory, api, seconds),
-        bool,
-        expected="every node answers quickly enough to compare its clock",
-        timeouts="pod_ready",
-    )
-    assert {name: str(one) for name, one in offsets.items() if abs(one.seconds) > seconds} == {}
+    with blaming(NONE_EXISTS, Ref("Node", "", "")):
+        offsets = eventually(
+            lambda: _offsets(inventory, api, seconds),
+            bool,
+            expected="every node answers quickly enough to compare its clock",
+            timeouts="pod_ready",
+        )
+    wrong = {name: str(offset) for name, offset in offsets.items() if abs(offset.seconds) > seconds}
+    with blaming(CLOCK_DIFFERS, first_named("Node", wrong)):
+        assert wrong == {}
 
 
 def _offsets(inventory: Planned, api: Api, seconds: int) -> Mapping[str, ClockOffset]:
@@ -131,10 +163,20 @@ def undecided(offset: ClockOffset, seconds: int) -> bool:
 @then("containerd, the kubelet and all other services run on every node")
 def services_run(inventory: Planned, services_on: ServicesOn, record: Recorder) -> None:
     services = record("the nodes' services", {one.name: services_on(one.name) for one in inventory.nodes})
-    assert {
-        name: _without(found, inventory.node.services) for name, found in services.items()
-    } == dict.fromkeys(services, frozenset())
-    assert [f"{name}: {one}" for name, found in services.items() for one in found if not one.well] == []
+    with blaming(NODE_SERVICE_DOWN, first_named("Node", _ailing(services, inventory.node.services))):
+        assert {
+            name: _without(found, inventory.node.services) for name, found in services.items()
+        } == dict.fromkeys(services, frozenset())
+        assert [
+            f"{name}: {service}" for name in services for service in services[name] if not service.well
+        ] == []
+
+
+def _ailing(services: Mapping[str, tuple[NodeService, ...]], init: str) -> Iterator[str]:
+    """Yield the nodes on which a vital service does not run, or any service is not well."""
+    for name, found in services.items():
+        if _without(found, init) or not all(service.well for service in found):
+            yield name
 
 
 def _without(services: tuple[NodeService, ...], init: str) -> frozenset[str]:
@@ -144,15 +186,18 @@ def _without(services: tuple[NodeService, ...], init: str) -> frozenset[str]:
 
 @then("the interface of every node has only its planned IPv4 address, besides the API VIP")
 def one_address_a_node(inventory: Planned, on_node: OnNode, record: Recorder) -> None:
-    found = {one.name: node.interfaces(on_node(one.name)) for one in inventory.nodes}
-    own = record(
-        f"the IPv4 addresses of {inventory.node.interface}",
-        {
-            name: addresses_of(each, inventory.node.interface, but=str(inventory.vips.api))
-            for name, each in found.items()
-        },
-    )
-    assert own == {one.name: (str(one.address),) for one in inventory.nodes}
+    own = record(f"the IPv4 addresses of {inventory.node.interface}", _own_addresses(inventory, on_node))
+    planned = {machine.name: (str(machine.address),) for machine in inventory.nodes}
+    with blaming(NODE_ADDRESS_DIFFERS, first_differing("Node", own, planned)):
+        assert own == planned
+
+
+def _own_addresses(inventory: Planned, on_node: OnNode) -> dict[str, tuple[str, ...]]:
+    found = {machine.name: node.interfaces(on_node(machine.name)) for machine in inventory.nodes}
+    return {
+        name: addresses_of(interfaces, inventory.node.interface, but=str(inventory.vips.api))
+        for name, interfaces in found.items()
+    }
 
 
 def addresses_of(interfaces: tuple[Interface, ...], name: str, *, but: str) -> tuple[str, ...]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from ipaddress import IPv4Network
 from itertools import combinations
 from pathlib import Path
@@ -10,10 +10,13 @@ from pathlib import Path
 import pytest
 from pytest_bdd import scenarios, then
 
+from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.health import Snapshot
 from clusterspec.health.nodes import conditions as node_risks
 from clusterspec.health.nodes.optional_nodes import may_be_away
+from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.inventory import Acme, Planned
 from clusterspec.inventory.planned import as_written
 from clusterspec.probes import kubernetes
@@ -23,9 +26,18 @@ from clusterspec.probes.network.pod_ranges import pod_ranges
 from clusterspec.probes.nodes import node, skew, talos
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.nodes.rules import (
+    KUBERNETES_VERSION_DIFFERS,
+    NODE_ADDRESS_DIFFERS,
+    NODE_RESOLVER_UNFIT,
+    NODE_ROLE_DIFFERS,
+    POD_HOSTNAME_DIFFERS,
+    POD_RANGE_DIFFERS,
+)
 from clusterspec.steps.vocabulary.nodes import present_nodes
 from clusterspec.steps.vocabulary.pods import Greeters
-from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings, nothing_found
+from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last, first_differing, first_named
 from clusterspec.steps.wiring import At, InPod, JudgedObjects, OnNode, Unhealthy, Wait
 
 scenarios("nodes/nodes.feature")
@@ -55,16 +67,11 @@ def _hold(holds: Wait, api: Api, inventory: Planned, snapshot: Snapshot) -> None
     if inventory.patience["stays_ready"].hold:
         holds(
             lambda: [
-                Finding(
-                    f"Node {node.name}",
-                    "NotReady",
-                    node.reason,
-                    "Read its conditions, and the log of its kubelet.",
-                )
+                Finding.of(NODE_UNHEALTHY, Ref("Node", "", node.name), node.reason, reason="NotReady")
                 for node in kubernetes.nodes(api)
                 if node.name in steady and not node.ready
             ],
-            lambda found: not found,
+            nothing_found,
             expected=f"{', '.join(steady)} are Ready the whole time",
             timeouts="stays_ready",
         )
@@ -76,14 +83,26 @@ def pods_say_their_names(greeters: Greeters, in_pod: InPod, record: Recorder) ->
         one.name: in_pod(one.namespace, one.name).run(["hostname"]).stdout.strip()
         for one in greeters.pods.values()
     }
-    assert record("the pods' hostnames", hostnames) == {name: name for name in hostnames}
+    with blaming(
+        POD_HOSTNAME_DIFFERS,
+        first_named("Node", (name for name, pod in greeters.pods.items() if hostnames[pod.name] != pod.name)),
+    ):
+        assert record("the pods' hostnames", hostnames) == {name: name for name in hostnames}
 
 
 @then("every node has the planned InternalIP", target_fixture="addresses")
 def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> Addresses:
     found = record("the nodes' addresses", {one.name: one.ipv4 for one in present_nodes(api, inventory)})
-    assert _with_planned_address(found, inventory) == {one.name: True for one in inventory.nodes}
+    with blaming(
+        NODE_ADDRESS_DIFFERS,
+        first_differing("Node", _with_planned_address(found, inventory), _all(inventory)),
+    ):
+        assert _with_planned_address(found, inventory) == _all(inventory)
     return found
+
+
+def _all(inventory: Planned) -> dict[str, bool]:
+    return {machine.name: True for machine in inventory.nodes}
 
 
 def _with_planned_address(addresses: Addresses, inventory: Planned) -> Mapping[str, bool]:
@@ -94,23 +113,27 @@ def _with_planned_address(addresses: Addresses, inventory: Planned) -> Mapping[s
 @then("on the roadmap's platform, no node has a second IPv4 InternalIP")
 def no_second_address(addresses: Addresses, inventory: Planned) -> None:
     if inventory.conventions:
-        assert {name: has for name, has in addresses.items() if len(has) > 1} == {}
+        several = {name: own for name, own in addresses.items() if len(own) > 1}
+        with blaming(NODE_ADDRESS_DIFFERS, first_named("Node", several)):
+            assert several == {}
 
 
 @then("every network card has only its planned address, and one the API VIP too")
 def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record: Recorder) -> None:
     cards = record("the addresses of the network cards", _cards(inventory, on_node))
-    assert [one.name for one in inventory.nodes if str(one.address) not in cards[one.name]] == []
+    with blaming(NODE_ADDRESS_DIFFERS, first_named("Node", _without_own_address(cards, inventory))):
+        assert _without_own_address(cards, inventory) == []
     # The nodes are asked one after another: while the VIP moves, none of them may have it, or two.
-    eventually(
-        lambda: _more(_cards(inventory, on_node), inventory),
-        lambda more: (
-            list(more.values()) == [{str(inventory.vips.api)}]
-            and more.keys() <= {one.name for one in inventory.controlplanes}
-        ),
-        expected=f"one control-plane node also has {inventory.vips.api}, and there is no other address",
-        timeouts="leader",
-    )
+    with blaming_last(NODE_ADDRESS_DIFFERS, lambda more: _with_stray_address(more, str(inventory.vips.api))):
+        eventually(
+            lambda: _more(_cards(inventory, on_node), inventory),
+            lambda more: (
+                list(more.values()) == [{str(inventory.vips.api)}]
+                and more.keys() <= {one.name for one in inventory.controlplanes}
+            ),
+            expected=f"one control-plane node also has {inventory.vips.api}, and there is no other address",
+            timeouts="leader",
+        )
 
 
 def _cards(inventory: Planned, on_node: OnNode) -> Mapping[str, tuple[str, ...]]:
@@ -120,6 +143,15 @@ def _cards(inventory: Planned, on_node: OnNode) -> Mapping[str, tuple[str, ...]]
         name: next((one.ipv4 for one in found if one.name == inventory.node.interface), ())
         for name, found in interfaces.items()
     }
+
+
+def _without_own_address(cards: Addresses, inventory: Planned) -> list[str]:
+    return [machine.name for machine in inventory.nodes if str(machine.address) not in cards[machine.name]]
+
+
+def _with_stray_address(more: Mapping[str, set[str]], vip: str) -> Ref:
+    """Return a node with a further address; if there is only the VIP, that is on the wrong nodes."""
+    return next((Ref("Node", "", name) for name in more if more[name] - {vip}), Ref("Host", "", vip))
 
 
 def _more(cards: Mapping[str, tuple[str, ...]], inventory: Planned) -> Mapping[str, set[str]]:
@@ -134,9 +166,16 @@ def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
         "the nodes' roles and taints",
         {one.name: (one.roles, one.taints) for one in present_nodes(api, inventory)},
     )
-    assert {name: (CONTROL_PLANE in roles, taints) for name, (roles, taints) in nodes.items()} == {
-        one.name: (True, (TAINT,)) if one in inventory.controlplanes else (False, ())
-        for one in inventory.nodes
+    found = {name: (CONTROL_PLANE in roles, taints) for name, (roles, taints) in nodes.items()}
+    with blaming(NODE_ROLE_DIFFERS, first_differing("Node", found, _roles(inventory))):
+        assert found == _roles(inventory)
+
+
+def _roles(inventory: Planned) -> dict[str, tuple[bool, tuple[str, ...]]]:
+    """Return whether each node is of the control plane, and its taints."""
+    return {
+        machine.name: (True, (TAINT,)) if machine in inventory.controlplanes else (False, ())
+        for machine in inventory.nodes
     }
 
 
@@ -145,13 +184,22 @@ def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
 )
 def planned_versions(api: Api, inventory: Planned, record: Recorder) -> Mapping[str, str]:
     found = record("the Kubernetes versions", _versions(api, inventory))
-    assert (found[API], _unsupported(found)) == (inventory.cluster.kubernetes_version, {})
+    with blaming(
+        KUBERNETES_VERSION_DIFFERS,
+        _other_version(found, inventory.cluster.kubernetes_version, _unsupported(found)),
+    ):
+        assert (found[API], _unsupported(found)) == (inventory.cluster.kubernetes_version, {})
     return found
 
 
 def _versions(api: Api, inventory: Planned) -> Mapping[str, str]:
     server = str((api.get("the API's version", "/version") or {}).get("gitVersion"))
     return {API: server, **{one.name: one.kubelet_version for one in present_nodes(api, inventory)}}
+
+
+def _other_version(versions: Mapping[str, str], planned: str, kubelets: Iterable[str]) -> Ref:
+    """Return the cluster if its API has another version than planned; else the first of these nodes."""
+    return first_named("Node", kubelets) if versions[API] == planned else CLUSTER
 
 
 def _unsupported(versions: Mapping[str, str]) -> Mapping[str, str]:
@@ -161,17 +209,26 @@ def _unsupported(versions: Mapping[str, str]) -> Mapping[str, str]:
 @then("on the roadmap's platform, every kubelet has the planned version too")
 def no_version_skew(versions: Mapping[str, str], inventory: Planned) -> None:
     if inventory.conventions:
-        names = (API, *(one.name for one in inventory.nodes))
-        assert versions == dict.fromkeys(names, inventory.cluster.kubernetes_version)
+        names = (API, *(machine.name for machine in inventory.nodes))
+        planned = dict.fromkeys(names, inventory.cluster.kubernetes_version)
+        with blaming(KUBERNETES_VERSION_DIFFERS, first_differing("Node", versions, planned)):
+            assert versions == planned
 
 
 @then("all pod CIDRs are in the pod network, without overlap")
 def planned_pod_cidrs(api: Api, inventory: Planned, record: Recorder, some: Some) -> None:
     cidrs = some("node with a pod CIDR", _given(record("the pod CIDRs", pod_ranges(api))))
-    assert {
+    _require_inside(cidrs, api, inventory)
+    with blaming(POD_RANGE_DIFFERS, first_named("Node", (name for (name, _), _ in _overlapping(cidrs)))):
+        assert _overlapping(cidrs) == []
+
+
+def _require_inside(cidrs: Mapping[str, tuple[str, ...]], api: Api, inventory: Planned) -> None:
+    inside = {
         node.name: _inside(cidrs.get(node.name, ()), inventory) for node in present_nodes(api, inventory)
-    } == {node.name: True for node in inventory.nodes}
-    assert _overlapping(cidrs) == []
+    }
+    with blaming(POD_RANGE_DIFFERS, first_differing("Node", inside, _all(inventory))):
+        assert inside == _all(inventory)
 
 
 def _given(cidrs: Mapping[str, tuple[str, ...]]) -> Mapping[str, tuple[str, ...]]:
@@ -199,7 +256,10 @@ def nodes_report_no_problem(unhealthy: Unhealthy) -> None:
 def workers_announce_addresses(api: Api, inventory: Planned, record: Recorder) -> None:
     workers = {one.name for one in inventory.workers}
     found = [one for one in record("the nodes", present_nodes(api, inventory)) if one.name in workers]
-    assert [one.name for one in existing("worker", found) if not one.balanced] == []
+    with blaming(
+        NODE_ROLE_DIFFERS, first_named("Node", (worker.name for worker in found if not worker.balanced))
+    ):
+        assert [one.name for one in existing("worker", found) if not one.balanced] == []
 
 
 @pytest.fixture
@@ -226,13 +286,16 @@ def node_resolvers(
 @then("every resolver of every node resolves the ACME directory's host")
 def nodes_resolve_public_names(node_resolvers: Resolvers) -> None:
     works = {name: bool(each) and all(one.works for one in each) for name, each in node_resolvers.items()}
-    assert works == dict.fromkeys(node_resolvers, True)
+    with blaming(NODE_RESOLVER_UNFIT, first_named("Node", (name for name in works if not works[name]))):
+        assert works == dict.fromkeys(node_resolvers, True)
 
 
 @then("every node has a resolver outside the cluster")
 def resolvers_are_outside(node_resolvers: Resolvers, inventory: Planned) -> None:
     own = inventory.own_networks
-    assert [name for name, each in node_resolvers.items() if only_in(own, name, each)] == []
+    dependent = [name for name, found in node_resolvers.items() if only_in(own, name, found)]
+    with blaming(NODE_RESOLVER_UNFIT, first_named("Node", dependent)):
+        assert dependent == []
 
 
 def only_in(networks: tuple[IPv4Network, ...], name: str, found: tuple[resolvers.Resolver, ...]) -> bool:

@@ -7,6 +7,8 @@ import time
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.inventory.observability import WATCHDOG
 from clusterspec.probes import kubernetes
@@ -18,6 +20,7 @@ from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Requires, Settles
 from clusterspec.steps.vocabulary.names import Table
+from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 
 scenarios("observability/alerts.feature")
@@ -52,12 +55,13 @@ def _followed(monitoring: Monitoring, namespace: str, workstation: Vantage) -> F
 @when("a pod fails again and again")
 def pod_fails(scratch: Scratch, pod_image: str, api: Api, eventually: Wait, timeouts: Table) -> None:
     scratch.apply("failing.yaml", name=POD, image=pod_image, seconds=_lifetime(timeouts))
-    eventually(
-        lambda: kubernetes.pods(api, scratch.namespace),
-        lambda pods: any(pod.phase == "Running" for pod in pods),
-        expected=f"the pod {POD} has started",
-        timeouts="pod_ready",
-    )
+    with blaming(TEST_POD_NOT_READY, Ref("Pod", scratch.namespace, POD)):
+        eventually(
+            lambda: kubernetes.pods(api, scratch.namespace),
+            lambda pods: any(pod.phase == "Running" for pod in pods),
+            expected=f"the pod {POD} has started",
+            timeouts="pod_ready",
+        )
 
 
 def _lifetime(timeouts: Table) -> int:

@@ -9,7 +9,9 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.inventory.needs import lacking
 from clusterspec.probes import kubernetes
@@ -20,6 +22,7 @@ from clusterspec.probes.observability.servers import span
 from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
 from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Requires, Settles
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.wiring import SayUnsupported, Scratch
 
 scenarios("observability/logs.feature")
@@ -49,12 +52,13 @@ class Printers:
         self.settles(lambda: dropped.update(self.pipeline().store.dropped()) or (), "the log store answers")
         printed = Printed(self.scratch.namespace, pods, time.time(), dropped)
         self.scratch.apply("printers.yaml", pods=pods, image=self.image, command=command)
-        self.settles.eventually(
-            lambda: kubernetes.pods(self.api, printed.namespace),
-            lambda found: {pod.node for pod in found if pod.ready} == set(pods),
-            expected=f"a pod has started on {', '.join(pods)}",
-            timeouts="pod_ready",
-        )
+        with blaming(TEST_POD_NOT_READY, Ref("Namespace", "", printed.namespace)):
+            self.settles.eventually(
+                lambda: kubernetes.pods(self.api, printed.namespace),
+                lambda found: {pod.node for pod in found if pod.ready} == set(pods),
+                expected=f"a pod has started on {', '.join(pods)}",
+                timeouts="pod_ready",
+            )
         return printed
 
 

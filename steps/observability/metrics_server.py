@@ -4,15 +4,20 @@ from __future__ import annotations
 
 from pytest_bdd import scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import usage
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.observability.rules import USAGE_NOT_REPORTED
 from clusterspec.steps.vocabulary.pods import Greeters
 from clusterspec.steps.wiring import Target, Wait
 
 scenarios("observability/metrics_server.feature")
+
+METRICS_API = Ref("APIService", "", "v1beta1.metrics.k8s.io")
 
 
 @then('the Metrics API and "kubectl top nodes" list every node of the inventory')
@@ -20,28 +25,32 @@ def nodes_have_metrics(
     eventually: Wait, api: Api, workstation: Vantage, target: Target, inventory: Planned
 ) -> None:
     planned = sorted(node.name for node in inventory.nodes)
-    eventually(
-        lambda: kubernetes.node_metrics(api),
-        lambda found: [one.name for one in found if one.cpu_cores > 0 and one.memory_bytes > 0] == planned,
-        expected=f"CPU and memory use of {', '.join(planned)}",
-        timeouts="metrics",
-    )
-    # metrics-server leaves out a node whose kubelet answered late, until its next scrape.
-    eventually(
-        lambda: usage.top_nodes(workstation, target.kubeconfig),
-        lambda found: list(found) == planned,
-        expected=f"kubectl top nodes lists {', '.join(planned)}",
-        timeouts="metrics",
-        vantage=workstation.name,
-    )
+    with blaming(USAGE_NOT_REPORTED, METRICS_API):
+        eventually(
+            lambda: kubernetes.node_metrics(api),
+            lambda found: (
+                [one.name for one in found if one.cpu_cores > 0 and one.memory_bytes > 0] == planned
+            ),
+            expected=f"CPU and memory use of {', '.join(planned)}",
+            timeouts="metrics",
+        )
+        # metrics-server leaves out a node whose kubelet answered late, until its next scrape.
+        eventually(
+            lambda: usage.top_nodes(workstation, target.kubeconfig),
+            lambda found: list(found) == planned,
+            expected=f"kubectl top nodes lists {', '.join(planned)}",
+            timeouts="metrics",
+            vantage=workstation.name,
+        )
 
 
 @then("the Metrics API has the memory use of these pods")
 def pods_have_metrics(eventually: Wait, api: Api, greeters: Greeters) -> None:
     started = {pod.name for pod in greeters.pods.values()}
-    eventually(
-        lambda: usage.of_pods(api, greeters.namespace),
-        lambda found: {one.name for one in found if one.memory_bytes > 0} >= started,
-        expected=f"memory use of {', '.join(sorted(started))}",
-        timeouts="metrics",
-    )
+    with blaming(USAGE_NOT_REPORTED, METRICS_API):
+        eventually(
+            lambda: usage.of_pods(api, greeters.namespace),
+            lambda found: {one.name for one in found if one.memory_bytes > 0} >= started,
+            expected=f"memory use of {', '.join(sorted(started))}",
+            timeouts="metrics",
+        )

@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING, cast
 
 from pytest_bdd import given, parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import planned
 from clusterspec.probes.kubernetes import Api
@@ -15,8 +17,10 @@ from clusterspec.probes.nodes import talos
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.planned.rules import NOT_YET_BUILT
 from clusterspec.steps.vocabulary.certificates import PORT
 from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.subjects import CLUSTER, first_named
 
 if TYPE_CHECKING:
     from clusterspec.inventory.rebuild import Rebuild
@@ -28,11 +32,15 @@ scenarios("planned/machines.feature")
 def has_extension(
     workstation: Vantage, inventory: Planned, talosconfig: Path | None, record: Recorder, extension: str
 ) -> None:
-    assert inventory.node.services == "talos", "the nodes do not run Talos"
+    with blaming(NOT_YET_BUILT, CLUSTER):
+        assert inventory.node.services == "talos", "the nodes do not run Talos"
     found = {
         one.name: talos.extensions(workstation, str(one.address), talosconfig) for one in inventory.workers
     }
-    assert [name for name, has in record("the extensions", found).items() if extension not in has] == []
+    with blaming(
+        NOT_YET_BUILT, first_named("Node", (name for name in found if extension not in found[name]))
+    ):
+        assert [name for name, has in record("the extensions", found).items() if extension not in has] == []
 
 
 @given("the volumes on the hypervisor", target_fixture="disks")
@@ -45,18 +53,26 @@ def volumes_on_hypervisor(workstation: Vantage, inventory: Planned, record: Reco
 @then("each of them belongs to a PersistentVolume")
 def no_orphan(api: Api, record: Recorder, disks: tuple[str, ...]) -> None:
     names = record("the PersistentVolumes", planned.volume_names(api))
-    assert [each for each in disks if not any(name in each for name in names)] == []
+    orphans = [disk for disk in disks if not any(name in disk for name in names)]
+    with blaming(NOT_YET_BUILT, Ref("Volume", "", next(iter(orphans), ""))):
+        assert orphans == []
 
 
 @given("the VPS runs Headscale")
 def runs_headscale(vps: Vantage, record: Recorder) -> None:
-    assert record("Headscale runs", "headscale" in listening.programs(vps), vps), "the VPS runs no Headscale"
+    with blaming(NOT_YET_BUILT, Ref("VPS", "", "")):
+        assert record("Headscale runs", "headscale" in listening.programs(vps), vps), (
+            "the VPS runs no Headscale"
+        )
 
 
 @then("of the ports on which the VPS listens, only 443 offers TLS to the public internet")
 def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Recorder) -> None:
     address, ports = inventory.address_of("vps"), record("the listening ports", listening.ports(vps), vps)
     shown = {port: tls.handshake(internet, address, port, inventory.dns.parent) for port in ports}
-    assert [
-        port for port, one in record("the handshakes", shown, internet).items() if isinstance(one, Handshake)
-    ] == [PORT]
+    with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
+        assert [
+            port
+            for port, one in record("the handshakes", shown, internet).items()
+            if isinstance(one, Handshake)
+        ] == [PORT]

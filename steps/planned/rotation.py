@@ -6,11 +6,14 @@ from datetime import timedelta
 
 from pytest_bdd import given, scenarios, then
 
+from clusterspec.findings.blame import blaming
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores import external_secrets
 from clusterspec.probes.secret_stores.external_secrets import ExternalSecret
+from clusterspec.steps.planned.rules import NOT_YET_BUILT
 from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.subjects import first, first_named
 
 scenarios("planned/rotation.feature")
 
@@ -25,10 +28,13 @@ def of_the_platform(api: Api, record: Recorder) -> tuple[ExternalSecret, ...]:
 
 @then("none of them has a generator")
 def no_generator(synced: tuple[ExternalSecret, ...]) -> None:
-    assert [f"{each.namespace}/{each.name}" for each in synced if each.generators] == []
+    generated = [f"{secret.namespace}/{secret.name}" for secret in synced if secret.generators]
+    with blaming(NOT_YET_BUILT, first_named("ExternalSecret", generated)):
+        assert generated == []
 
 
 @then("each of them is Ready and refreshed at least once a day")
 def refreshed_daily(synced: tuple[ExternalSecret, ...]) -> None:
     behind = [each for each in synced if not each.ready or each.refresh is None or each.refresh > DAY]
-    assert [f"{each.namespace}/{each.name}" for each in behind] == []
+    with blaming(NOT_YET_BUILT, first("ExternalSecret", behind)):
+        assert [f"{each.namespace}/{each.name}" for each in behind] == []

@@ -6,6 +6,8 @@ import re
 
 from pytest_bdd import parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes import planned
 from clusterspec.probes.pki import tls
@@ -16,6 +18,7 @@ from clusterspec.probes.web import pages
 from clusterspec.probes.web.pages import Page
 from clusterspec.steps.vocabulary.certificates import PORT
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import LOGIN_NOT_STARTED, UNEXPECTED_ANSWER, UNEXPECTED_CERTIFICATE
 
 scenarios("planned/services.feature")
 
@@ -26,7 +29,8 @@ def service_answers(
 ) -> None:
     host = _host(inventory, service)
     answer = record(f"https://{host}", planned.product(internet, host, service, acme.chosen.roots), internet)
-    assert isinstance(answer, Answered) and answer.itself, f"{host}: {answer}"  # noqa: PT018 - one claim
+    with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
+        assert isinstance(answer, Answered) and answer.itself, f"{host}: {answer}"  # noqa: PT018 - one claim
 
 
 @then(parsers.parse("from the public internet a login to {service} leads to the identity provider"))
@@ -35,9 +39,10 @@ def login_leads_to_provider(
 ) -> None:
     path = planned.LOGINS.get(service, "/").format(provider=inventory.identity.kind)
     page = pages.visit(internet, f"https://{_host(inventory, service)}{path}", acme.chosen.roots, abroad=True)
-    assert _signs_in_at(record(f"a login to {service}", page, internet), inventory.host_of("identity")), str(
-        page
-    )
+    with blaming(LOGIN_NOT_STARTED, Ref("Host", "", _host(inventory, service))):
+        assert _signs_in_at(record(f"a login to {service}", page, internet), inventory.host_of("identity")), (
+            str(page)
+        )
 
 
 def _signs_in_at(page: object, host: str) -> bool:
@@ -53,9 +58,10 @@ def own_website_is_in_cluster(
         "at the ingress VIP": tls.handshake(workstation, str(inventory.vips.ingress), PORT, host, roots),
         "in public": tls.handshake(internet, host, PORT, host, roots),
     }
-    assert _same(*record(f"the certificates of {host}", shown).values()), "; ".join(
-        f"{place}: {one}" for place, one in shown.items()
-    )
+    with blaming(UNEXPECTED_CERTIFICATE, Ref("Host", "", host)):
+        assert _same(*record(f"the certificates of {host}", shown).values()), "; ".join(
+            f"{place}: {one}" for place, one in shown.items()
+        )
 
 
 def _same(inside: object, outside: object) -> bool:

@@ -6,12 +6,16 @@ from collections.abc import Mapping
 
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.storage import StorageClass
 from clusterspec.probes.kubernetes import Api, Pod
+from clusterspec.steps.planned.rules import NOT_YET_BUILT
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS
 from clusterspec.steps.wiring import InPod, Scratch, Wait
 
 scenarios("planned/shared_volumes.feature")
@@ -23,7 +27,10 @@ FILE = f"/{NAME}/file"
 @given("an NFS StorageClass", target_fixture="storage_class")
 def nfs_storage_class(api: Api, record: Recorder) -> StorageClass:
     found = record("the StorageClasses", storage.classes(api))
-    assert any("nfs" in one.provisioner for one in found), "no StorageClass has an NFS provisioner"
+    with blaming(
+        NONE_EXISTS, Ref("StorageClass", "", ""), "Install an NFS provisioner, with a StorageClass."
+    ):
+        assert any("nfs" in one.provisioner for one in found), "no StorageClass has an NFS provisioner"
     return next(one for one in found if "nfs" in one.provisioner)
 
 
@@ -40,19 +47,21 @@ def pods_mount_volume(
     scratch.apply(
         "shared_volume.yaml", name=NAME, nodes=nodes, image=pod_image, storage_class=storage_class.name
     )
-    return eventually(
-        lambda: {pod.node: pod for pod in kubernetes.pods(api, scratch.namespace, f"app={NAME}")},
-        lambda pods: [name for name in nodes if name in pods and pods[name].ready] == nodes,
-        expected=f"a pod with the volume is ready on {', '.join(nodes)}",
-        timeouts="pod_ready",
-    )
+    with blaming(NOT_YET_BUILT, Ref("StorageClass", "", storage_class.name)):
+        return eventually(
+            lambda: {pod.node: pod for pod in kubernetes.pods(api, scratch.namespace, f"app={NAME}")},
+            lambda pods: [name for name in nodes if name in pods and pods[name].ready] == nodes,
+            expected=f"a pod with the volume is ready on {', '.join(nodes)}",
+            timeouts="pod_ready",
+        )
 
 
 @when("the pod on the first worker writes a file")
 def write_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod]) -> None:
     pod = sharers[inventory.workers[0].name]
     done = in_pod(pod.namespace, pod.name).run(["sh", "-c", f"echo {pod.namespace} > {FILE}"])
-    assert done.returncode == 0, done
+    with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
+        assert done.returncode == 0, done
 
 
 @then("the pod on the second worker reads the same content")
@@ -61,4 +70,5 @@ def read_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod], rec
     done = record(
         "the file", in_pod(pod.namespace, pod.name).run(["cat", FILE]), "a pod on the second worker"
     )
-    assert done.stdout.strip() == pod.namespace, done
+    with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
+        assert done.stdout.strip() == pod.namespace, done

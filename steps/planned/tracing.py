@@ -4,13 +4,17 @@ from __future__ import annotations
 
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes, planned
 from clusterspec.probes.kubernetes import Api, Service
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.http import Response
+from clusterspec.steps.planned.rules import NOT_YET_BUILT
 from clusterspec.steps.vocabulary.pods import StartGreeters
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS
 from clusterspec.steps.wiring import InPod
 
 scenarios("planned/tracing.feature")
@@ -19,7 +23,8 @@ scenarios("planned/tracing.feature")
 @given("the OpenTelemetry collector of the cluster", target_fixture="collector")
 def collector_of_the_cluster(api: Api, record: Recorder) -> Service:
     found = record(f"services that listen for OTLP ({planned.OTLP_PORT})", _listening(api, planned.OTLP_PORT))
-    assert found, f"no service of the cluster listens for OTLP ({planned.OTLP_PORT})"
+    with blaming(NONE_EXISTS, Ref("Application", "", "OpenTelemetry collector")):
+        assert found, f"no service of the cluster listens for OTLP ({planned.OTLP_PORT})"
     return found[0]
 
 
@@ -38,7 +43,8 @@ def pod_sends_span(
 
 
 @then("it accepts the span")
-def span_is_accepted(reply: Response | NetworkFailure, record: Recorder) -> None:
+def span_is_accepted(reply: Response | NetworkFailure, collector: Service, record: Recorder) -> None:
     answer = record("the collector's answer", reply, "a pod on the first worker")
-    assert isinstance(answer, Response), str(answer)
-    assert answer.status == 200, str(answer)  # noqa: PLR2004 - OTLP: accepted
+    with blaming(NOT_YET_BUILT, Ref("Service", collector.namespace, collector.name)):
+        assert isinstance(answer, Response), str(answer)
+        assert answer.status == 200, str(answer)  # noqa: PLR2004 - OTLP: accepted

@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from typing import NamedTuple
 
 from pytest_bdd import given, parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import LeftOut, Planned
 from clusterspec.inventory.services import ASSUMED_BACKUPS
 from clusterspec.probes.cluster import backups
-from clusterspec.probes.cluster.backups import CronJob
+from clusterspec.probes.cluster.backups import CronJob, Snapshot
 from clusterspec.probes.kubernetes import Api
+from clusterspec.steps.platform.rules import SNAPSHOT_JOB_OVERDUE, SNAPSHOT_OUTDATED
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS
 from clusterspec.steps.wiring import At
 
 scenarios("platform/backups.feature")
@@ -23,6 +28,11 @@ class Name(NamedTuple):
 
     namespace: str
     name: str
+
+    @property
+    def ref(self) -> Ref:
+        """The CronJob."""
+        return Ref("CronJob", *self)
 
     def __str__(self) -> str:
         return "/".join(self)
@@ -43,13 +53,22 @@ def _require_promised(api: Api, inventory: Planned, store: str, job: Name) -> No
         raise LeftOut("[backups]" if is_assumed else f"backups.{store}")
 
 
-@then(parsers.parse("it last succeeded within {hours:d} hours and is not suspended"))
-def cron_job_succeeds(api: Api, record: Recorder, job: Name, hours: int) -> None:
-    found = record(f"CronJob {job}", backups.cron_job(api, *job))
-    assert isinstance(found, CronJob), f"there is no CronJob {job}"
-    assert (found.last is not None and _recent(found.last, hours), found.suspended) == (True, False), str(
-        found
-    )
+@then(
+    parsers.parse("it last succeeded within {hours:d} hours and is not suspended"), target_fixture="cron_job"
+)
+def cron_job_succeeds(api: Api, record: Recorder, job: Name, hours: int) -> CronJob:
+    found = _existing(job, record(f"CronJob {job}", backups.cron_job(api, *job)))
+    with blaming(SNAPSHOT_JOB_OVERDUE, job.ref):
+        assert (found.last is not None and _recent(found.last, hours), found.suspended) == (True, False), str(
+            found
+        )
+    return found
+
+
+def _existing(job: Name, found: CronJob | None) -> CronJob:
+    with blaming(NONE_EXISTS, job.ref):
+        assert isinstance(found, CronJob), f"there is no CronJob {job}"
+    return found
 
 
 def _recent(when: datetime, hours: int) -> bool:
@@ -57,15 +76,42 @@ def _recent(when: datetime, hours: int) -> bool:
 
 
 @then(parsers.parse("its node has a non-empty snapshot of the last {hours:d} hours"))
-def snapshot_is_there(api: Api, at_node: At, record: Recorder, job: Name, hours: int) -> None:
+def snapshot_is_there(
+    api: Api, at_node: At, record: Recorder, job: Name, cron_job: CronJob, hours: int
+) -> None:
     # None: the snapshots are on network storage, which no node has as a folder.
     folder = record(f"the folder of {job}", backups.folder(api, *job))
     found = record("the snapshots", folder and backups.snapshots_on(at_node(folder.node), folder.path))
-    assert found is None or any(one.size and _recent(one.taken, hours) for one in found)
+    with blaming(SNAPSHOT_OUTDATED, job.ref):
+        assert found is None or _has_recent(found, hours), _outdated(cron_job, job, found or ())
+
+
+def _has_recent(snapshots: Sequence[Snapshot], hours: int) -> bool:
+    return any(snapshot.size and _recent(snapshot.taken, hours) for snapshot in snapshots)
+
+
+def _outdated(cron_job: CronJob, job: Name, snapshots: Sequence[Snapshot]) -> str:
+    """Return both facts: when the CronJob last succeeded, and what its folder has."""
+    # By time, since names that sort wrongly are one way to lose each new snapshot.
+    newest = max(snapshots, key=lambda snapshot: snapshot.taken, default=None)
+    if newest is None:
+        state = "its folder has no snapshot"
+    else:
+        state = f"its newest snapshot is {f'{_age(newest.taken)} old' if newest.size else 'empty'}"
+    when = f" {_age(cron_job.last)} ago" if cron_job.last else ""
+    return f"{job.ref} succeeded{when}, but {state}"
+
+
+def _age(when: datetime) -> str:
+    age = max(datetime.now(UTC) - when, timedelta())
+    if age < timedelta(hours=2):
+        return f"{age // timedelta(minutes=1)} min"
+    return f"{age // timedelta(hours=1)} h" if age < timedelta(days=2) else f"{age.days} days"
 
 
 @then(parsers.parse("its next run is within {hours:d} hours"))
 def cron_job_runs_again(api: Api, record: Recorder, job: Name, hours: int) -> None:
     found, now = record(f"CronJob {job}", backups.cron_job(api, *job)), datetime.now(UTC)
     following = found.next_run(now) if found else None
-    assert following is not None and following <= now + timedelta(hours=hours), str(found)  # noqa: PT018
+    with blaming(SNAPSHOT_JOB_OVERDUE, job.ref):
+        assert following is not None and following <= now + timedelta(hours=hours), str(found)  # noqa: PT018

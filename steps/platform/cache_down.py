@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from pytest_bdd import scenarios, then, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.platform.rules import CACHE_STATE_DIFFERS
 from clusterspec.steps.vocabulary.change import Breaking
 from clusterspec.steps.vocabulary.images import Cache, Image
 from clusterspec.steps.wiring import Wait
@@ -18,32 +20,35 @@ FAULT = "registry_down"
 @when("the cache is down")
 def cache_is_down(breaking: Breaking, eventually: Wait, cache: Cache, image: Image) -> None:
     breaking.inject(FAULT)
-    eventually(
-        lambda: cache.images(image.registry),
-        lambda found: isinstance(found, NetworkFailure),
-        expected="the cache does not list its images",
-        timeouts="service_answers",
-    )
+    with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
+        eventually(
+            lambda: cache.images(image.registry),
+            lambda found: isinstance(found, NetworkFailure),
+            expected="the cache does not list its images",
+            timeouts="service_answers",
+        )
 
 
 @when("the cache is up again")
 def cache_is_up(breaking: Breaking, eventually: Wait, cache: Cache, image: Image) -> None:
     breaking.revert()
-    eventually(
-        lambda: cache.images(image.registry),
-        lambda found: not isinstance(found, NetworkFailure),
-        expected="the cache lists its images",
-        timeouts="workload",
-    )
+    with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
+        eventually(
+            lambda: cache.images(image.registry),
+            lambda found: not isinstance(found, NetworkFailure),
+            expected="the cache lists its images",
+            timeouts="workload",
+        )
 
 
 @then("the cache does not have the image")
 def cache_lacks_image(eventually: Wait, cache: Cache, image: Image) -> None:
     # Each ingress pod notices by itself that the cache is up, and any of them may answer.
-    eventually(
-        lambda: cache.images(image.registry),
-        lambda found: not isinstance(found, NetworkFailure) and image.name not in found,
-        expected=f"the cache lists its images, without {image}",
-        timeouts="service_answers",
-        abort_if=lambda found: None if isinstance(found, NetworkFailure) else f"it has {image}",
-    )
+    with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
+        eventually(
+            lambda: cache.images(image.registry),
+            lambda found: not isinstance(found, NetworkFailure) and image.name not in found,
+            expected=f"the cache lists its images, without {image}",
+            timeouts="service_answers",
+            abort_if=lambda found: None if isinstance(found, NetworkFailure) else f"it has {image}",
+        )

@@ -11,12 +11,16 @@ from pytest_bdd import given, parsers, scenarios, then, when
 from clusterspec.applications.matrix import api
 from clusterspec.applications.matrix.rooms import Client, Room
 from clusterspec.applications.session import Login, Session
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.oidc.relying_party import Refusal
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.platform.rules import CONTENT_DIFFERS
 from clusterspec.steps.vocabulary.people import People, Person
 from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
 from clusterspec.steps.wiring import Wait
 
 scenarios("platform/chat.feature")
@@ -30,6 +34,11 @@ class Chat:
     owner: Client
     guest: Client
 
+    @property
+    def server(self) -> Ref:
+        """The homeserver, by its host."""
+        return Ref("Host", "", self.guest.session.host)
+
 
 def _client(party: Party, person: Person, sign_in: SignIn) -> Client:
     def once() -> Login | Refusal | NetworkFailure:
@@ -38,7 +47,8 @@ def _client(party: Party, person: Person, sign_in: SignIn) -> Client:
         return api.login(attempt.visitor, party.host, token) if isinstance(token, str) else token
 
     login = admitted(once(), once, party.eventually)
-    assert isinstance(login, Login), f"{party.name} does not sign the user in: {login}"
+    with blaming(LOGIN_NOT_COMPLETED, party.ref):
+        assert isinstance(login, Login), f"{party.name} does not sign the user in: {login}"
     return Client(Session("matrix", party.host, party.internet, party.roots, login.headers), login.user)
 
 
@@ -52,7 +62,8 @@ def room_and_users(relying_party: GetParty, people: People, sign_in: SignIn, rec
 
 @then("the other user finds the room by its alias")
 def alias_resolves(chat: Chat, record: Recorder) -> None:
-    assert record("the room of the alias", chat.guest.resolve(chat.room.alias)) == chat.room.id
+    with blaming(CONTENT_DIFFERS, chat.server):
+        assert record("the room of the alias", chat.guest.resolve(chat.room.alias)) == chat.room.id
 
 
 @then("can neither read nor join it")
@@ -74,11 +85,12 @@ def owner_sends(chat: Chat, record: Recorder, megabytes: int) -> str:
 
 @then("the other user gets the message, and downloads the same file")
 def guest_receives(chat: Chat, position: str, digest: str, eventually: Wait, record: Recorder) -> None:
-    messages = eventually(
-        lambda: chat.guest.messages(chat.room, position),
-        bool,
-        expected="the message arrives",
-        timeouts="service_answers",
-    )
-    content = chat.guest.download(messages[-1]["url"])
-    assert record("the digest of the downloaded file", hashlib.sha256(content).hexdigest()) == digest
+    with blaming(CONTENT_DIFFERS, chat.server):
+        messages = eventually(
+            lambda: chat.guest.messages(chat.room, position),
+            bool,
+            expected="the message arrives",
+            timeouts="service_answers",
+        )
+        content = chat.guest.download(messages[-1]["url"])
+        assert record("the digest of the downloaded file", hashlib.sha256(content).hexdigest()) == digest

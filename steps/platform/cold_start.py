@@ -5,9 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from functools import partial
 
 from pytest_bdd import parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import stale_status
@@ -19,6 +22,7 @@ from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.relying_party import SignedIn, Start
 from clusterspec.probes.oidc.signin import Callback
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.platform.rules import NOT_STARTED_AFTER_POWER_CUT
 from clusterspec.steps.vocabulary.flux import INTERVAL, OwnFlux, called, within
 from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.people import Person
@@ -26,6 +30,7 @@ from clusterspec.steps.vocabulary.power import Outages, switch
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
 from clusterspec.steps.vocabulary.services import NamespacesOf
+from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last, first_named
 from clusterspec.steps.wiring import At, Router, Wait
 
 scenarios("platform/cold_start.feature")
@@ -105,12 +110,13 @@ def services_start(
     services: str,
 ) -> None:
     namespaces = set(namespaces_of(*services.split(", ")).values())
-    eventually(
-        lambda: cold.pending(namespaces),
-        lambda pending: not pending,
-        expected=f"every workload of {services} has new, ready pods",
-        timeouts=cold.left(timeouts["cold_start"], HOLD),
-    )
+    with blaming(NOT_STARTED_AFTER_POWER_CUT, CLUSTER):
+        eventually(
+            lambda: cold.pending(namespaces),
+            lambda pending: not pending,
+            expected=f"every workload of {services} has new, ready pods",
+            timeouts=cold.left(timeouts["cold_start"], HOLD),
+        )
     record("what has not started without the internet", cold.pending())
 
 
@@ -131,40 +137,50 @@ def user_signs_in(
     timeouts: Table,
 ) -> None:
     parties = [relying_party(name) for name in inventory.relying_parties]
-    eventually(
-        lambda: {one.name: cold.sign_in(one, inventory.identity.kind, person) for one in parties},
-        lambda found: bool(found) and all(isinstance(each, SignedIn) for each in found.values()),
-        expected="the user has signed in to every application",
-        timeouts=cold.left(timeouts["cold_start"]),
-        vantage="the public internet",
-    )
+    with blaming_last(NOT_STARTED_AFTER_POWER_CUT, partial(_without_login, parties)):
+        eventually(
+            lambda: {one.name: cold.sign_in(one, inventory.identity.kind, person) for one in parties},
+            lambda found: bool(found) and all(isinstance(each, SignedIn) for each in found.values()),
+            expected="the user has signed in to every application",
+            timeouts=cold.left(timeouts["cold_start"]),
+            vantage="the public internet",
+        )
     record("seconds from the power until the first login", cold.logins, "the public internet")
+
+
+def _without_login(parties: Collection[Party], ended: Mapping[str, object]) -> Ref:
+    return first_named(
+        "Host", (party.host for party in parties if not isinstance(ended[party.name], SignedIn))
+    )
 
 
 @then("every workload has new, ready pods in time")
 def workloads_start(cold: ColdStart, eventually: Wait, record: Recorder, timeouts: Table) -> None:
-    eventually(
-        cold.pending,
-        lambda pending: not pending,
-        expected="every workload has new, ready pods",
-        timeouts=cold.left(timeouts["cold_start"], HOLD),
-    )
+    with blaming(NOT_STARTED_AFTER_POWER_CUT, CLUSTER):
+        eventually(
+            cold.pending,
+            lambda pending: not pending,
+            expected="every workload has new, ready pods",
+            timeouts=cold.left(timeouts["cold_start"], HOLD),
+        )
     record("seconds from the power until each namespace was ready", cold.order())
 
 
 @then("Flux fetches the platform's repository")
 def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
-    eventually(
-        own_flux.platform.source,
-        lambda found: found.ready,
-        expected="the platform's source is Ready",
-        timeouts=within(INTERVAL),
-    )
+    with blaming_last(NOT_STARTED_AFTER_POWER_CUT, lambda found: Ref("GitRepository", found.namespace, found.name)):
+        eventually(
+            own_flux.platform.source,
+            lambda found: found.ready,
+            expected="the platform's source is Ready",
+            timeouts=within(INTERVAL),
+        )
     # That may be from before the power cut.
     own_flux.source(SOURCE)
-    eventually(
-        lambda: called(flux.sources(own_flux.platform.api, OURS), *own_flux.place(SOURCE)),
-        lambda found: any(one.ready for one in found),
-        expected="a new GitRepository of the platform's branch is Ready",
-        timeouts=within(INTERVAL),
-    )
+    with blaming(NOT_STARTED_AFTER_POWER_CUT, Ref("GitRepository", *own_flux.place(SOURCE))):
+        eventually(
+            lambda: called(flux.sources(own_flux.platform.api, OURS), *own_flux.place(SOURCE)),
+            lambda found: any(one.ready for one in found),
+            expected="a new GitRepository of the platform's branch is Ready",
+            timeouts=within(INTERVAL),
+        )

@@ -4,12 +4,16 @@ from __future__ import annotations
 
 from pytest_bdd import given, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.workloads import dependencies
 from clusterspec.probes.workloads.dependencies import Needs
+from clusterspec.steps.platform.rules import DEPENDENCY_CYCLE, VAULT_DEPENDENCY_MISSING
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.services import NamespacesOf
+from clusterspec.steps.vocabulary.subjects import CLUSTER, first_named
 
 scenarios("platform/dependencies.feature")
 
@@ -30,7 +34,11 @@ def applications_need_vault(
         "what each application needs of Vault",
         {name: _needed(needs, place, *vault.values()) for name, place in sorted(others.items())},
     )
-    assert [name for name, needed in found.items() if not needed] == []
+    with blaming(
+        VAULT_DEPENDENCY_MISSING,
+        first_named("Namespace", (others[name] for name in found if not found[name])),
+    ):
+        assert [name for name, needed in found.items() if not needed] == []
 
 
 def _needed(needs: Needs, namespace: str, of: str) -> list[str]:
@@ -41,5 +49,6 @@ def _needed(needs: Needs, namespace: str, of: str) -> list[str]:
 
 @then("no dependency leads back to itself")
 def dependencies_have_no_cycle(needs: Needs) -> None:
-    assert existing("workload with a dependency", needs.of)
-    assert needs.cycle == ()
+    existing("workload with a dependency", needs.of)
+    with blaming(DEPENDENCY_CYCLE, next(map(Ref.read, needs.cycle), CLUSTER)):
+        assert needs.cycle == ()

@@ -7,18 +7,24 @@ from typing import Protocol
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.oidc.relying_party import SignedIn
-from clusterspec.probes.oidc.walk import Walker
+from clusterspec.probes.oidc.walk import Walker, host_of
+from clusterspec.steps.platform.rules import CONTENT_DIFFERS
 from clusterspec.steps.vocabulary.people import People
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, SignIn
+from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
 
 scenarios("platform/git_server.feature")
 
 
 class Repository(Protocol):
-    """The user's repository. Both methods return the hash of the commit, or fail with a finding."""
+    """The user's repository. `push` and `clone` return the hash of the commit, or fail with a finding."""
 
+    @property
+    def url(self) -> str: ...
     def push(self, megabytes: int) -> str: ...
     def clone(self) -> str: ...
 
@@ -34,7 +40,10 @@ def user_with_repository(
     new_repository: Callable[[Walker, str], Repository],
 ) -> Repository:
     attempt = sign_in(relying_party("Gitea"), people.make())
-    assert isinstance(outcome := attempt.returns(), SignedIn), f"Gitea does not sign the user in: {outcome}"
+    with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
+        assert isinstance(outcome := attempt.returns(), SignedIn), (
+            f"Gitea does not sign the user in: {outcome}"
+        )
     return new_repository(attempt.visitor, attempt.party.host)
 
 
@@ -48,4 +57,5 @@ def pushes(own_repository: Repository, record: Recorder, megabytes: int) -> str:
 
 @then("a new clone has the same commit")
 def clone_has_commit(own_repository: Repository, record: Recorder, commit: str) -> None:
-    assert record("the cloned commit", own_repository.clone()) == commit
+    with blaming(CONTENT_DIFFERS, Ref("Host", "", host_of(own_repository.url))):
+        assert record("the cloned commit", own_repository.clone()) == commit

@@ -7,17 +7,17 @@ from collections.abc import Callable
 from pytest_bdd import parsers, scenarios, then, when
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.kubernetes import Api
 from clusterspec.steps.vocabulary.images import PULLER
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.record import Recorder, nothing_found
+from clusterspec.steps.vocabulary.rules import IMAGE_NOT_PULLED
 from clusterspec.steps.wiring import Scratch, Wait
 
 scenarios("platform/image_push.feature")
-
-_CURE = "the node must resolve the registry's name, reach it, and trust the root of its certificate"
 
 
 @when(
@@ -38,7 +38,7 @@ def worker_pulls(scratch: Scratch, api: Api, inventory: Planned, eventually: Wai
     scratch.apply("pull_only.yaml", name=PULLER, node=node, image=reference)
     eventually(
         lambda: _unpulled(api, scratch.namespace, node),
-        lambda found: not found,
+        nothing_found,
         expected=f"{node} has pulled {reference}",
         timeouts="image_pulled",
     )
@@ -50,4 +50,6 @@ def _unpulled(api: Api, namespace: str, node: str) -> tuple[Finding, ...]:
         return ()
     events = kubernetes.events(api, namespace)
     failures = (each.message for each in events if each.message.startswith("Failed to pull"))
-    return (Finding(f"Node {node}", "ImageNotPulled", next(failures, "its kubelet reports no pull"), _CURE),)
+    return (
+        Finding.of(IMAGE_NOT_PULLED, Ref("Node", "", node), next(failures, "its kubelet reports no pull")),
+    )

@@ -6,12 +6,15 @@ from collections.abc import Mapping
 
 from pytest_bdd import scenarios, then
 
+from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Planned
 from clusterspec.probes.nodes import mirrors
 from clusterspec.probes.nodes.mirrors import Mirror
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.platform.rules import CACHE_STATE_DIFFERS, MIRRORS_DIFFER
 from clusterspec.steps.vocabulary.images import Cache, Image
 from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.subjects import first_named
 from clusterspec.steps.wiring import At, Wait
 
 scenarios("platform/pull_through_cache.feature")
@@ -22,12 +25,13 @@ Mirrors = Mapping[str, tuple[Mirror, ...]]
 
 @then("the cache has the image")
 def cache_has_image(eventually: Wait, cache: Cache, image: Image) -> None:
-    eventually(
-        lambda: cache.images(image.registry),
-        lambda found: not isinstance(found, NetworkFailure) and image.name in found,
-        expected=f"the cache has {image.name}",
-        timeouts="image_pulled",
-    )
+    with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
+        eventually(
+            lambda: cache.images(image.registry),
+            lambda found: not isinstance(found, NetworkFailure) and image.name in found,
+            expected=f"the cache has {image.name}",
+            timeouts="image_pulled",
+        )
 
 
 @then("every node has a mirror for each planned registry", target_fixture="found")
@@ -35,8 +39,13 @@ def nodes_have_mirrors(inventory: Planned, at_node: At, record: Recorder) -> Mir
     found = record(
         "the mirrors", {node.name: mirrors.mirrors(at_node(node.name)) for node in inventory.nodes}
     )
-    assert [node for node, its in found.items() if _missing(its, inventory)] == []
+    with blaming(MIRRORS_DIFFER, first_named("Node", _lacking(found, inventory))):
+        assert _lacking(found, inventory) == []
     return found
+
+
+def _lacking(found: Mirrors, inventory: Planned) -> list[str]:
+    return [node for node in found if _missing(found[node], inventory)]
 
 
 def _missing(found: tuple[Mirror, ...], inventory: Planned) -> set[str]:
@@ -46,8 +55,9 @@ def _missing(found: tuple[Mirror, ...], inventory: Planned) -> set[str]:
 @then("each mirror tries the cache first and the upstream registry last")
 def mirrors_fall_back(found: Mirrors, inventory: Planned) -> None:
     cache = inventory.host_of("registry")
-    wrong = [f"{node}: {one}" for node, its in found.items() for one in its if not _falls_back(one, cache)]
-    assert wrong == []
+    wrong = [(node, mirror) for node in found for mirror in found[node] if not _falls_back(mirror, cache)]
+    with blaming(MIRRORS_DIFFER, first_named("Node", (node for node, _ in wrong))):
+        assert [f"{node}: {mirror}" for node, mirror in wrong] == []
 
 
 def _falls_back(mirror: Mirror, cache: str) -> bool:

@@ -4,19 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from operator import not_
 from typing import Protocol
 
 from pytest_bdd import given, scenarios, then
 
 from clusterspec.applications.gitea.repositories import Hosted
 from clusterspec.applications.session import Session
+from clusterspec.findings.blame import blaming
 from clusterspec.probes.oidc.relying_party import SignedIn
 from clusterspec.probes.oidc.tokens import Revealed
 from clusterspec.probes.oidc.walk import Walker
 from clusterspec.steps.vocabulary.people import People
-from clusterspec.steps.vocabulary.record import Recorder, no_findings
+from clusterspec.steps.vocabulary.record import Recorder, no_findings, nothing_found
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
 from clusterspec.steps.wiring import Wait
 
 scenarios("platform/repositories.feature")
@@ -44,9 +45,10 @@ class Pushed:
 
 def _new_user(party: Party, people: People, sign_in: SignIn) -> Walker:
     attempt = sign_in(party, people.make())
-    assert isinstance(outcome := attempt.returns(), SignedIn), (
-        f"{party.name} does not sign the user in: {outcome}"
-    )
+    with blaming(LOGIN_NOT_COMPLETED, party.ref):
+        assert isinstance(outcome := attempt.returns(), SignedIn), (
+            f"{party.name} does not sign the user in: {outcome}"
+        )
     return attempt.visitor
 
 
@@ -72,7 +74,7 @@ def user_has_pushed(
 def commit_is_shown(eventually: Wait, pushed: Pushed) -> None:
     eventually(
         lambda: tuple(pushed.hosted.unshown(pushed.commit)),
-        not_,
+        nothing_found,
         expected=f"the branch main is at {pushed.commit}",
         timeouts="service_answers",
     )

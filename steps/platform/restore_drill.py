@@ -6,6 +6,8 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes import refusals
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import Job, Snapshot
@@ -14,9 +16,12 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.platform.rules import SECRET_NOT_WRITTEN, SNAPSHOT_NOT_RESTORED, SNAPSHOT_NOT_TAKEN
 from clusterspec.steps.vocabulary.drills import EtcdDrill, VaultDrill
+from clusterspec.steps.vocabulary.etcd import ETCD
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.vault import ScratchKv
+from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
+from clusterspec.steps.vocabulary.vault import VAULT, ScratchKv
 from clusterspec.steps.wiring import Scratch, Wait
 
 scenarios("platform/restore_drill.feature")
@@ -36,13 +41,14 @@ class Restored:
 def _take(drill: EtcdDrill | VaultDrill, api: Api, eventually: Wait) -> None:
     """Run the platform's snapshot job now."""
     job = drill.take()
-    eventually(
-        lambda: backups.job(api, drill.namespace, job),
-        lambda found: bool(found.succeeded),
-        expected=f"the snapshot Job {drill.namespace}/{job} succeeds",
-        timeouts="snapshot_taken",
-        abort_if=_failed,
-    )
+    with blaming(SNAPSHOT_NOT_TAKEN, Ref("Job", drill.namespace, job)):
+        eventually(
+            lambda: backups.job(api, drill.namespace, job),
+            lambda found: bool(found.succeeded),
+            expected=f"the snapshot Job {drill.namespace}/{job} succeeds",
+            timeouts="snapshot_taken",
+            abort_if=_failed,
+        )
 
 
 def _failed(job: Job) -> str | None:
@@ -52,10 +58,14 @@ def _failed(job: Job) -> str | None:
 def _prepare(drill: EtcdDrill | VaultDrill, eventually: Wait, record: Recorder) -> Restored:
     """Start a pod with access to the snapshots, and choose the newest one."""
     job = drill.begin()
-    place = eventually(lambda: drill.place(job), bool, expected=f"{job} has its pod", timeouts="pod_ready")
-    assert place is not None
+    with blaming(TEST_POD_NOT_READY, Ref("Job", drill.namespace, job)):
+        place = eventually(
+            lambda: drill.place(job), bool, expected=f"{job} has its pod", timeouts="pod_ready"
+        )
+        assert place is not None
     found = record("the snapshots", backups.snapshots(place), place)
-    assert found, f"there is no snapshot in {backups.FOLDER}"
+    with blaming(SNAPSHOT_NOT_TAKEN, Ref("Namespace", "", drill.namespace)):
+        assert found, f"there is no snapshot in {backups.FOLDER}"
     return Restored(job, place, found[-1])
 
 
@@ -66,7 +76,8 @@ def create_config_map(scratch: Scratch) -> None:
 
 @given("a secret in Vault")
 def write_secret(scratch_kv: ScratchKv) -> None:
-    assert scratch_kv.write(NAME, **{KEY: ORIGINAL}) == 1
+    with blaming(SECRET_NOT_WRITTEN, VAULT):
+        assert scratch_kv.write(NAME, **{KEY: ORIGINAL}) == 1
 
 
 @when("a snapshot of etcd is taken")
@@ -86,7 +97,8 @@ def change_config_map(scratch: Scratch) -> None:
 
 @when("the secret in Vault is changed")
 def change_secret(scratch_kv: ScratchKv) -> None:
-    assert scratch_kv.write(NAME, **{KEY: CHANGED}) == 2  # noqa: PLR2004 - the second version of it
+    with blaming(SECRET_NOT_WRITTEN, VAULT):
+        assert scratch_kv.write(NAME, **{KEY: CHANGED}) == 2  # noqa: PLR2004 - the second version of it
 
 
 @when("a new etcd restores the newest snapshot", target_fixture="restored")
@@ -104,43 +116,47 @@ def restore_vault(vault_drill: VaultDrill, eventually: Wait, record: Recorder) -
 
 
 def _answering(drill: VaultDrill, restored: Restored, eventually: Wait) -> Restored:
-    eventually(
-        lambda: vault.member(drill.client(restored.job, anonymous=True), restored.job),
-        lambda found: isinstance(found, Member),
-        expected="the new Vault server answers",
-        timeouts="restored",
-    )
+    with blaming(TEST_POD_NOT_READY, Ref("Job", drill.namespace, restored.job)):
+        eventually(
+            lambda: vault.member(drill.client(restored.job, anonymous=True), restored.job),
+            lambda found: isinstance(found, Member),
+            expected="the new Vault server answers",
+            timeouts="restored",
+        )
     return restored
 
 
 @then("it is at the snapshot's revision")
 def etcd_is_at_revision(restored: Restored, eventually: Wait, record: Recorder) -> None:
     revision = backups.etcd_snapshot_revision(restored.place, restored.snapshot)
-    assert not record("the snapshot's revision", revision, restored.place).empty, "the snapshot is empty"
-    eventually(
-        lambda: backups.etcd_revision(restored.place),
-        lambda found: found == revision,
-        expected=f"the restored etcd is at revision {revision}",
-        timeouts="restored",
-        vantage=restored.place.name,
-    )
+    with blaming(SNAPSHOT_NOT_RESTORED, ETCD):
+        assert not record("the snapshot's revision", revision, restored.place).empty, "the snapshot is empty"
+        eventually(
+            lambda: backups.etcd_revision(restored.place),
+            lambda found: found == revision,
+            expected=f"the restored etcd is at revision {revision}",
+            timeouts="restored",
+            vantage=restored.place.name,
+        )
 
 
 @then("it has the original ConfigMap")
 def etcd_has_config_map(restored: Restored, scratch: Scratch, record: Recorder) -> None:
     key = f"/registry/configmaps/{scratch.namespace}/{NAME}"
     found = record(f"{key} in the restored etcd", backups.etcd_value(restored.place, key), restored.place)
-    assert (ORIGINAL in found, CHANGED in found) == (True, False)
+    with blaming(SNAPSHOT_NOT_RESTORED, ETCD):
+        assert (ORIGINAL in found, CHANGED in found) == (True, False)
 
 
 @then("it is unsealed")
 def vault_is_unsealed(vault_drill: VaultDrill, restored: Restored, eventually: Wait) -> None:
-    eventually(
-        lambda: vault.member(vault_drill.client(restored.job, anonymous=True), restored.job),
-        lambda found: isinstance(found, Member) and found.state is vault.State.ACTIVE,
-        expected="the restored Vault server is unsealed and active",
-        timeouts="restored",
-    )
+    with blaming(SNAPSHOT_NOT_RESTORED, VAULT):
+        eventually(
+            lambda: vault.member(vault_drill.client(restored.job, anonymous=True), restored.job),
+            lambda found: isinstance(found, Member) and found.state is vault.State.ACTIVE,
+            expected="the restored Vault server is unsealed and active",
+            timeouts="restored",
+        )
 
 
 @then("it has the original secret")
@@ -148,7 +164,8 @@ def vault_has_secret(
     vault_drill: VaultDrill, restored: Restored, scratch_kv: ScratchKv, eventually: Wait
 ) -> None:
     original = KvSecret(1, {KEY: digest(ORIGINAL)})
-    with refusals.expected():  # the new server knows the token only once it has loaded the snapshot
+    # The new server knows the token only once it has loaded the snapshot.
+    with refusals.expected(), blaming(SNAPSHOT_NOT_RESTORED, VAULT):
         eventually(
             lambda: vault.read_secret(
                 vault_drill.client(restored.job), scratch_kv.mount, scratch_kv.path(NAME)

@@ -6,11 +6,14 @@ from http import HTTPStatus
 
 from pytest_bdd import given, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.oidc.pages import written
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import firecrawl, http
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
+from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
 
 scenarios("platform/scraping.feature")
 
@@ -22,7 +25,8 @@ def _site(inventory: Planned) -> str:
 @given("the heading that the test website shows to a visitor", target_fixture="heading")
 def heading_of_site(workstation: Vantage, inventory: Planned, record: Recorder) -> str:
     page = http.get(workstation, _site(inventory), verify=inventory.public_roots)
-    assert _heading(page), f"the test website shows no heading: {page}"
+    with blaming(UNEXPECTED_ANSWER, Ref("Host", "", inventory.host_of("test-app"))):
+        assert _heading(page), f"the test website shows no heading: {page}"
     return record("the heading", _heading(page), workstation)
 
 

@@ -12,7 +12,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.recovery import admission
 from clusterspec.probes.workloads import rollouts
 from clusterspec.steps.vocabulary.accepted import Unaccepted
-from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings
+from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings, nothing_found
 from clusterspec.steps.wiring import JudgedObjects, Unhealthy, Wait
 
 scenarios("platform/workloads.feature")
@@ -35,7 +35,7 @@ def rollouts_are_finished(
     )
     eventually(
         lambda: unhealthy("rollouts"),
-        lambda found: not found,
+        nothing_found,
         expected="no workload has a pod of an earlier version",
         timeouts="pod_ready",
     )

@@ -7,8 +7,11 @@ from collections.abc import Sequence
 
 from pytest_bdd import given
 
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.steps.wiring import Bootstrap, Target
+
+BOOTSTRAP = Ref("Bootstrap", "", "")
 
 
 @given("the platform was bootstrapped from scratch", target_fixture="bootstrap")
@@ -20,6 +23,12 @@ def bootstrapped_from_scratch(target: Target, bootstrap_runs: Sequence[Bootstrap
             "a bootstrap from scratch", "this run", f"{target.name} existed before: destroy it"
         )
     return found[-1]
+
+
+def troubled_unit(bootstrap: Bootstrap) -> Ref:
+    """Return the first unit that has failed; without one, the bootstrap."""
+    failed = (phase.unit for phase in bootstrap.phases if str(phase.outcome) != "ready")
+    return next((Ref("Unit", "", unit) for unit in failed), BOOTSTRAP)
 
 
 def troubles(bootstrap: Bootstrap) -> list[str]:

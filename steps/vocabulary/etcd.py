@@ -7,6 +7,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.cluster import etcd
 from clusterspec.probes.cluster.etcd import Certificates, Member, Status
@@ -16,6 +17,7 @@ from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.wiring import CredentialFile
 
+ETCD = Ref("etcd", "", "")
 States = dict[str, "Status | NetworkFailure"]
 """The status of each member, by the name of its control-plane node."""
 Access = Certificates | Path | None

@@ -194,7 +194,7 @@ def _stuck(cluster: Cluster) -> None:
     [
         (lambda it: it.kubelet("worker10", boots=True), ""),
         (lambda it: it.kubelet("worker10"), "NoNewBoot"),
-        (lambda it: it.kubelet("worker10", boots=True, address="127.39.2.77"), "AddressChanged"),
+        (lambda it: it.kubelet("worker10", boots=True, address="127.39.2.77"), "NodeAddressChanged"),
         (lambda it: it.kubelet("worker10", boots=True, ready="False"), "NotReady"),
         (_stuck, "UnmetCondition"),
     ],
