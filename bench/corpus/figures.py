@@ -15,7 +15,7 @@ from bench.corpus.scores import Result, Statement
 from clusterspec import health
 from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.health import analysis, catalogue
-from clusterspec.health.scenarios.subjects import SUBJECTS
+from clusterspec.health.scenarios.definitions import SUBJECTS
 
 
 @dataclass(slots=True)

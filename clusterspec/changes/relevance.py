@@ -9,17 +9,11 @@ from dataclasses import replace
 from clusterspec.changes.model import Difference, Field, Fingerprint
 from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.findings.ref import Ref
-from clusterspec.health.scheduling.rules import UNSCHEDULABLE
-from clusterspec.health.workloads.rules import (
-    CRASH_LOOP_BACK_OFF,
-    CREATE_CONTAINER_ERROR,
-    IMAGE_PULL_BACK_OFF,
-    INVALID_IMAGE_NAME,
-    LIVENESS_PROBE_FAILED,
-    OOM_KILLED,
-    READINESS_PROBE_FAILED,
-    STARTUP_PROBE_FAILED,
-)
+from clusterspec.health.pods.containers import CRASH_LOOP_BACK_OFF, CREATE_CONTAINER_ERROR
+from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME
+from clusterspec.health.pods.memory_kills import OOM_KILLED
+from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, READINESS_PROBE_FAILED, STARTUP_PROBE_FAILED
+from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
 from clusterspec.probes.cluster.listing import quantity
 
 _Test = Callable[[Difference, Field], bool]

@@ -136,7 +136,7 @@ def _result(snapshot: Snapshot, check: Check, stated: Owner) -> _Result:
 
     from clusterspec import health
     from clusterspec.health.scenarios import coverage
-    from clusterspec.health.scenarios.subjects import subject_of
+    from clusterspec.health.scenarios.definitions import subject_of
 
     subject, seen = subject_of(check), coverage.of(snapshot, check)
     problems = health.judge(snapshot, check, stated.accepted, datetime.now(UTC).date()).open

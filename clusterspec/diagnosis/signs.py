@@ -8,17 +8,14 @@ from fnmatch import fnmatchcase
 from clusterspec.diagnosis.candidate import WORKLOADS, Candidate, Link, rule_of
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.nodes.evictions import BLOCKS_EVICTION
+from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION
+from clusterspec.health.pods.containers import CRASH_LOOP_BACK_OFF
+from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME
+from clusterspec.health.pods.memory_kills import OOM_KILLED
+from clusterspec.health.pods.probes import READINESS_PROBE_FAILED
 from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.health.references.rules import NOT_FOUND
-from clusterspec.health.scheduling.rules import UNSCHEDULABLE
-from clusterspec.health.workloads.rules import (
-    CRASH_LOOP_BACK_OFF,
-    IMAGE_PULL_BACK_OFF,
-    INVALID_IMAGE_NAME,
-    OOM_KILLED,
-    READINESS_PROBE_FAILED,
-)
+from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
 from clusterspec.probes.nameservers.search_list import WILDCARD_ANSWERS, WILDCARD_SEARCHED
 

@@ -19,7 +19,7 @@ from urllib.parse import quote
 
 import pytest
 
-from clusterspec.health.scenarios.subjects import FURTHER, SUBJECTS
+from clusterspec.health.scenarios.definitions import FURTHER, SUBJECTS
 from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.forecast import stretched

@@ -9,7 +9,7 @@ import pytest
 from clusterspec.findings.rule import Check
 from clusterspec.health import Snapshot
 from clusterspec.health.scenarios import verdicts
-from clusterspec.health.scenarios.subjects import SUBJECTS
+from clusterspec.health.scenarios.definitions import SUBJECTS
 from clusterspec.inventory import needs
 from clusterspec.runner import options
 

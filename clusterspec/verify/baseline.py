@@ -9,7 +9,7 @@ from pathlib import Path
 from clusterspec import changes
 from clusterspec.changes import Fingerprint
 from clusterspec.findings.ref import Ref
-from clusterspec.health.scenarios.subjects import SUBJECTS
+from clusterspec.health.scenarios.definitions import SUBJECTS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import part
 from clusterspec.reports import store

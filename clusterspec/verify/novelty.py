@@ -10,7 +10,7 @@ from typing import Literal
 from clusterspec import changes, text
 from clusterspec.changes import Difference, Fingerprint, origin, relevance
 from clusterspec.findings.ref import Ref
-from clusterspec.health.scenarios.subjects import SUBJECTS
+from clusterspec.health.scenarios.definitions import SUBJECTS
 from clusterspec.reports.findings import identity
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify.earlier import Earlier

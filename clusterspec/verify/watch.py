@@ -16,10 +16,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health import analysis
 from clusterspec.health.causes import walk
 from clusterspec.health.fields import Pods
+from clusterspec.health.pods import restarts
 from clusterspec.health.scenarios import verdicts
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.workloads import restarts
 from clusterspec.kube import argocd
 from clusterspec.kube.rollouts import KINDS, RolloutStatus
 from clusterspec.probes.waiting import SILENT, SYSTEM, Clock, NeverHappened, Progress, Timeouts, eventually

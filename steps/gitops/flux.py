@@ -10,7 +10,7 @@ from pytest_bdd import given, parsers, scenarios, then
 
 from clusterspec.findings.finding import Finding
 from clusterspec.health.operators import suspensions
-from clusterspec.health.scenarios.subjects import SUBJECTS
+from clusterspec.health.scenarios.definitions import SUBJECTS
 from clusterspec.probes.gitops import custom_resources, flux_history, git
 from clusterspec.probes.gitops import flux as probe
 from clusterspec.probes.gitops.flux import Kustomization, Reconciled, Source

@@ -12,7 +12,7 @@ from pytest_bdd import parsers, scenarios, then
 
 from clusterspec.findings.finding import Finding
 from clusterspec.health import Snapshot
-from clusterspec.health.nodes import capacity
+from clusterspec.health.capacity import nearly_full
 from clusterspec.health.operators.descriptions import is_transient
 from clusterspec.inventory import Planned
 from clusterspec.inventory.expectations import expectations_of
@@ -77,12 +77,12 @@ def _measured(listing: Listing, places: dict[str, Vantage], away: Away) -> list[
 @then("no ResourceQuota runs out")
 def quotas_are_left(unhealthy: Unhealthy, judged_objects: JudgedObjects, running_out: RunningOut) -> None:
     full, snapshot = unhealthy("quotas"), judged_objects()
-    no_findings((*full, *_further(running_out(capacity.of_quotas(snapshot)), snapshot)))
+    no_findings((*full, *_further(running_out(nearly_full.of_quotas(snapshot)), snapshot)))
 
 
 def _further(found: Iterable[Finding], snapshot: Snapshot) -> list[Finding]:
     """Return what only the history or the inventory shows: all else is a finding of the snapshot, or accepted."""
-    judged = {(str(defect.object), defect.reason) for defect in capacity.nearly_full(snapshot)}
+    judged = {(str(defect.object), defect.reason) for defect in nearly_full.nearly_full(snapshot)}
     return [finding for finding in found if (finding.object, finding.reason) not in judged]
 
 
@@ -91,7 +91,7 @@ def addresses_are_left(
     unhealthy: Unhealthy, judged_objects: JudgedObjects, inventory: Planned, running_out: RunningOut
 ) -> None:
     full, snapshot, cluster = unhealthy("addresses"), judged_objects(), as_written(inventory).cluster
-    measured = capacity.of_addresses(snapshot, cluster.pod_network, cluster.service_network)
+    measured = nearly_full.of_addresses(snapshot, cluster.pod_network, cluster.service_network)
     no_findings((*full, *_further(running_out(measured), snapshot)))
 
 

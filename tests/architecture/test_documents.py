@@ -35,7 +35,7 @@ def test_no_package_but_those_of_faults_and_causes_names_a_scenario() -> None:
         for above in ("", "clusterspec/")
     )
     # They declare the scenarios that a check decides without running them.
-    declaring = {"clusterspec/health/scenarios/subjects.py", "clusterspec/websites/promises.py"}
+    declaring = {"clusterspec/health/scenarios/definitions.py", "clusterspec/websites/promises.py"}
     ids = {
         found
         for path in features()

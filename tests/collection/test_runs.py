@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from clusterspec.health.scenarios.subjects import SUBJECTS
+from clusterspec.health.scenarios.definitions import SUBJECTS
 from clusterspec.probes.waiting import Timeouts, eventually
 from tests.collection.conftest import FEATURE, INVENTORY, STEPS, Suite
 

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.scenarios.subjects import SUBJECTS
+from clusterspec.health.scenarios.definitions import SUBJECTS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.cluster.roles import rule_text
 from clusterspec.probes.jsonobjects import JsonObject, part, parts

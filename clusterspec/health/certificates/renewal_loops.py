@@ -14,11 +14,32 @@ from clusterspec import text
 from clusterspec.durations import duration
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.health.certificates.rules import REISSUED_OFTEN, RENEWAL_LOOP
+from clusterspec.findings.rule import DESCRIBE, Rule
 from clusterspec.health.fields import created
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, table
+
+RENEWAL_LOOP = Rule(
+    "RenewalLoop",
+    summary="A Certificate is due again as soon as it is issued, or more often than its authority's limit allows.",
+    remediation="Remove its renewBefore: it is then renewed after two thirds of its lifetime.",
+    failing="It asks for a year with `renewBefore: 2159h`, and the authority grants 2160 hours.",
+    harmless="`renewBefore` is longer than the granted lifetime, so cert-manager ignores it.",
+    check="references",
+    needs=("Certificate",),
+    permanent=True,
+)
+REISSUED_OFTEN = Rule(
+    "ReissuedOften",
+    summary="A Certificate is issued far more often than it is due, as when something else replaces its Secret.",
+    remediation=f"Read in its Events why it is issued: {DESCRIBE}",
+    failing="It is two days old, is due after 60, and has just reached revision 40.",
+    harmless="It has reached revision 40 in as many days, and is due every day.",
+    check="references",
+    level="warning",
+    needs=("Certificate",),
+)
 
 _HOUR = 3600
 _DAY = 24 * _HOUR

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import condition, created, desired
-from clusterspec.health.scenarios.subjects import SUBJECTS
+from clusterspec.health.scenarios.definitions import SUBJECTS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.idle import zero_is_meant
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO

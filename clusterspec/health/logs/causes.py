@@ -17,12 +17,12 @@ from clusterspec.health.logs.lines import FULL
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.network.name_servers import own_name_servers
 from clusterspec.health.network.service_names import service_named
+from clusterspec.health.pods import restarts
 from clusterspec.health.references import messages
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.secrets import values
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.workloads import restarts
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 INIT_CONTAINER_HANGS = Rule(

@@ -1,1 +1,1 @@
-"""Nodes, their capacity and their drains."""
+"""Nodes and their drains."""

@@ -7,14 +7,32 @@ from collections.abc import Iterator
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, is_alive, labels, selects
 from clusterspec.health.nodes import roles
-from clusterspec.health.nodes.evictions import BLOCKS_EVICTION
+from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION
 from clusterspec.health.nodes.optional_nodes import is_away
-from clusterspec.health.nodes.rules import BUDGETS_OVERLAP, CORDONED
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import part
+
+CORDONED = Rule(
+    "Cordoned",
+    summary="A node takes no new pods. It counts where a pod or a volume has no other node.",
+    remediation="Uncordon a worker when its maintenance is over. A control-plane node may be closed on purpose.",
+    failing="The only node of a local volume is cordoned.",
+    harmless="The node has been uncordoned.",
+    needs=("Node",),
+)
+BUDGETS_OVERLAP = Rule(
+    "BudgetsOverlap",
+    summary="Two PodDisruptionBudgets cover one pod, which the API therefore never evicts.",
+    remediation="Narrow the selector of one of them.",
+    failing="Two budgets select the same label.",
+    harmless="The second selects no pod.",
+    check="conditions",
+    needs=("PodDisruptionBudget", "Pod"),
+)
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:

@@ -8,19 +8,40 @@ from dataclasses import dataclass
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.health.backups import data, longhorn
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.objects import Users
 from clusterspec.health.fields import Pods, is_ready, is_scratch, labels
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.nodes.roles import is_control_plane
-from clusterspec.health.nodes.rules import DATA_IN_ONE_DOMAIN, STOPS_WITH_DOMAIN
 from clusterspec.health.scheduling.listing import SnapshotObjects
 from clusterspec.health.scheduling.node_fit import claims_of, homes, node_of, volume_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.probes.recovery.scheduler import Cluster, Pod
 from clusterspec.text import listed
+
+STOPS_WITH_DOMAIN = Rule(
+    "StopsWithDomain",
+    summary="A workload or the control plane stays down without one of the places in `cluster.failure_domains`.",
+    remediation="Give it a replica, or a node that accepts it, in another place.",
+    failing="The only pod of a Deployment has its volume on a node of the zone `home`.",
+    harmless="Its pod has no volume, and the zone `cloud` has room for it.",
+    check="spreading",
+    needs=("Node", "Pod"),
+    permanent=True,
+)
+DATA_IN_ONE_DOMAIN = Rule(
+    "DataInOneDomain",
+    summary="A claim or a database is stored only in one of those places, and has no backup elsewhere.",
+    remediation="Back it up to another place, or give it a replica there.",
+    failing="A claim is a folder of a node in `home`, and its backup is on another node in `home`.",
+    harmless="Its backup goes to a repository outside the cluster.",
+    check="spreading",
+    needs=("Node", "PersistentVolume", "PersistentVolumeClaim"),
+    permanent=True,
+)
 
 _SMALLEST_QUORUM = 3
 _NOT_MOVED = frozenset({"DaemonSet", "Job", "CronJob", "Pod"})

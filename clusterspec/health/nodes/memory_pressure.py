@@ -11,17 +11,13 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, condition, is_alive, of_condition, of_event
 from clusterspec.health.logs import crashes
+from clusterspec.health.pods import restarts
+from clusterspec.health.pods.containers import CRASH_LOOP_BACK_OFF, Container
+from clusterspec.health.pods.memory_kills import OOM_KILLED
+from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, STARTUP_PROBE_FAILED
 from clusterspec.health.references import messages
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.health.workloads import restarts
-from clusterspec.health.workloads.containers import Container
-from clusterspec.health.workloads.rules import (
-    CRASH_LOOP_BACK_OFF,
-    LIVENESS_PROBE_FAILED,
-    OOM_KILLED,
-    STARTUP_PROBE_FAILED,
-)
 from clusterspec.probes.jsonobjects import part
 from clusterspec.text import counted
 

@@ -12,7 +12,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Check
+from clusterspec.findings.rule import DESCRIBE, Check, Rule
+from clusterspec.health.admission import webhooks
 from clusterspec.health.backups import plans
 from clusterspec.health.backups.problems import hangs
 from clusterspec.health.causes.walk import findings
@@ -27,27 +28,56 @@ from clusterspec.health.fields import (
     of_condition,
     owner,
 )
-from clusterspec.health.nodes import evictions
+from clusterspec.health.nodes import disruption_budgets
+from clusterspec.health.nodes.drains import BUDGETS_OVERLAP, CORDONED
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.nodes.roles import advice_on_cordon, is_control_plane
-from clusterspec.health.nodes.rules import (
-    BACKUP_RUNNING,
-    BUDGETS_OVERLAP,
-    CORDONED,
-    LAST_REPLICA,
-    SYSTEM_POD_NOT_READY,
-    VERSION_SKEW,
-)
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.scheduling.node_fit import node_of
-from clusterspec.health.scheduling.rules import NEXT_POD_UNSCHEDULABLE, NO_SPARE_CAPACITY
+from clusterspec.health.scheduling.rescheduling import NEXT_POD_UNSCHEDULABLE, NO_SPARE_CAPACITY
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import redundancy
-from clusterspec.health.workloads import webhooks
 from clusterspec.probes.jsonobjects import table
+
+SYSTEM_POD_NOT_READY = Rule(
+    "SystemPodNotReady",
+    summary="Before a drain: a static pod of a node, such as etcd, or one of a critical DaemonSet is not ready.",
+    remediation=f"Wait for it, or find out what it lacks: {DESCRIBE}",
+    failing="The node that was upgraded last is Ready, and its member of etcd is not.",
+    harmless="The pod of an ordinary DaemonSet is not ready.",
+    check="in-service",
+    needs=("Node", "Pod"),
+)
+LAST_REPLICA = Rule(
+    "LastReplica",
+    summary="Before a drain: a workload lacks ready pods, and one node has all others or their majority.",
+    remediation="Get all its pods ready first.",
+    failing="Two of the three pods of a StatefulSet are ready.",
+    harmless="None of its pods is ready, so a drain changes nothing.",
+    check="evictions",
+    needs=("Pod",),
+)
+BACKUP_RUNNING = Rule(
+    "BackupRunning",
+    summary="Before a drain: a backup is in progress, and would be broken off.",
+    remediation="Wait until it has ended.",
+    failing="A Backup of Velero is in progress, and a node is about to be taken.",
+    harmless="It is in progress during an ordinary night.",
+    check="running-backups",
+)
+VERSION_SKEW = Rule(
+    "VersionSkew",
+    summary="A kubelet is newer than an API server or over three minor versions older, or API servers are two apart.",
+    remediation="Upgrade the control plane first, by one minor version at a time.",
+    failing="A worker was upgraded before the control plane.",
+    harmless="One of three control-plane nodes is one minor version ahead.",
+    check="skew",
+    needs=("Node",),
+    permanent=True,
+)
 
 _SMALLEST_QUORUM = 3
 _OLDEST_KUBELET_MINORS = 3
@@ -94,7 +124,7 @@ def _system_pods_not_ready(snapshot: Snapshot) -> Iterator[Finding]:
 
 def evictions_unsafe(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the budgets that would stop a drain, and the workloads whose last replicas it would take."""
-    yield from evictions.blocked(snapshot)
+    yield from disruption_budgets.blocked(snapshot)
     yield from (defect for defect in findings(snapshot) if defect.rule is BUDGETS_OVERLAP)
     if snapshot.expectations.before_drain:
         yield from _last_replicas(snapshot)

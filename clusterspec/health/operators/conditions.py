@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.health.admission.refusals import refusers
 from clusterspec.health.fields import WORKLOADS
 from clusterspec.health.nodes import optional_nodes
 from clusterspec.health.operators import (
@@ -22,7 +23,6 @@ from clusterspec.health.operators.rules import SUSPENDED
 from clusterspec.health.operators.status_parts import Status
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle
-from clusterspec.health.workloads.admission import refusers
 from clusterspec.probes.jsonobjects import table
 
 _JUDGED_ELSEWHERE = frozenset(

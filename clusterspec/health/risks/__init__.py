@@ -9,11 +9,14 @@ from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding
 from clusterspec.health.access import grants
+from clusterspec.health.admission import webhooks
+from clusterspec.health.capacity import nearly_full
 from clusterspec.health.gitops import components
-from clusterspec.health.nodes import capacity, conditions
+from clusterspec.health.nodes import conditions
+from clusterspec.health.pods import memory_kills
 from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.workloads import memory_kills, next_pods, webhooks
+from clusterspec.health.workloads import next_pods
 
 
 def analyze(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
@@ -27,4 +30,4 @@ def analyze(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
     yield from rescheduling.infeasible_resizes(snapshot)
     yield from webhooks.in_their_own_way(snapshot)
     yield from grants.granted_to_anybody(snapshot)
-    yield from capacity.nearly_full(snapshot, known)
+    yield from nearly_full.nearly_full(snapshot, known)

@@ -13,8 +13,8 @@ from clusterspec.health.analysis import by_object
 from clusterspec.health.causes import walk
 from clusterspec.health.fields import Pods, is_ready, is_scratch
 from clusterspec.health.references.index import References
+from clusterspec.health.scenarios.definitions import Subject, subject_of
 from clusterspec.health.scenarios.selection import reports
-from clusterspec.health.scenarios.subjects import Subject, subject_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import table
 from clusterspec.reports.model import NotJudged

@@ -8,8 +8,8 @@ from dataclasses import replace
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import WORKLOADS, is_scratch
+from clusterspec.health.scenarios.definitions import SUBJECTS
 from clusterspec.health.scenarios.selection import of_scenario
-from clusterspec.health.scenarios.subjects import SUBJECTS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.cluster.storage import Claim, claim_of
 from clusterspec.probes.workloads.availability import (

@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Check
-from clusterspec.health.scenarios.subjects import subject_of
+from clusterspec.health.scenarios.definitions import subject_of
 from clusterspec.health.snapshot import EVERYWHERE, Snapshot
 from clusterspec.health.snapshots.files import of_objects
 from clusterspec.probes.cluster.listing import Listing, api_version

@@ -10,20 +10,20 @@ from clusterspec.findings.rule import Check
 from clusterspec.health.access import grants
 from clusterspec.health.backups.problems import concerns_a_backup
 from clusterspec.health.causes.walk import findings
-from clusterspec.health.certificates.rules import NOT_RENEWED
+from clusterspec.health.certificates.validity import NOT_RENEWED
 from clusterspec.health.fields import condition, is_scratch
 from clusterspec.health.gitops.ownership_conflicts import WRITTEN_TWICE
 from clusterspec.health.nodes import failure_domains, next_node
 from clusterspec.health.operators.deletions import STUCK_TERMINATING
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
+from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.health.references.rules import NOT_FOUND
-from clusterspec.health.scenarios.subjects import subject_of
+from clusterspec.health.scenarios.definitions import subject_of
 from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.scheduling.listing import pod_templates
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import next_pods, stalled_rollouts
-from clusterspec.health.workloads.rules import OOM_KILLED
 
 _IN_TEMPLATES = frozenset(
     {"ConfigMap", "PersistentVolumeClaim", "PriorityClass", "RuntimeClass", "ServiceAccount", "StorageClass"}

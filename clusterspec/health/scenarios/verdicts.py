@@ -15,8 +15,8 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Check
 from clusterspec.health.backups import table
 from clusterspec.health.scenarios import coverage
+from clusterspec.health.scenarios.definitions import SUBJECTS
 from clusterspec.health.scenarios.results import cause_of, judge
-from clusterspec.health.scenarios.subjects import SUBJECTS
 from clusterspec.health.settings.acceptance import Acceptance, Sorted
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports.model import Observation, Scenario, Step, Verdict

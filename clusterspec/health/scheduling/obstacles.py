@@ -8,13 +8,24 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import condition, labels
 from clusterspec.health.nodes import roles
 from clusterspec.health.scheduling import node_fit
-from clusterspec.health.scheduling.rules import VOLUME_NODE_CONFLICT
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
+
+VOLUME_NODE_CONFLICT = Rule(
+    "VolumeNodeConflict",
+    summary="A pod may not run on any node that has its volume.",
+    remediation="Let the pod run on the node of its volume, or move the data.",
+    failing="A pod selects the node `west`, and its local volume is on `east`.",
+    harmless="It runs on the node of its volume.",
+    check="workloads",
+    needs=("Pod",),
+    permanent=True,
+)
 
 _JUST_BEFORE_SECONDS = 900
 """A node that closed so shortly before a pod began to wait has displaced it; eviction alone takes five minutes."""

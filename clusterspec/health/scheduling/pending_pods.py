@@ -6,20 +6,58 @@ from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, condition, created, line, of_condition
 from clusterspec.health.scheduling import node_fit, obstacles
 from clusterspec.health.scheduling.node_fit import homes
-from clusterspec.health.scheduling.rules import (
-    NOT_SCHEDULED,
-    SCHEDULER_DOWN,
-    SCHEDULING_GATED,
-    UNSCHEDULABLE,
-    VOLUME_NODE_CONFLICT,
-)
+from clusterspec.health.scheduling.obstacles import VOLUME_NODE_CONFLICT
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.claims import adrift
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
+
+UNSCHEDULABLE = Rule(
+    "Unschedulable",
+    summary="The scheduler finds no node for a pod.",
+    remediation="",
+    failing="Every node that takes pods lacks the memory that a pod requests.",
+    harmless="A pod has waited for its new volume for ten seconds.",
+    check="workloads",
+    grace=45,
+    needs=("Pod",),
+    repeats=True,
+)
+NOT_SCHEDULED = Rule(
+    "NotScheduled",
+    summary="A pod has no node, and its scheduler has said nothing of it.",
+    remediation="Start this scheduler, or correct schedulerName.",
+    failing="A pod names a scheduler that does not run.",
+    harmless="The pod is five seconds old.",
+    check="workloads",
+    grace=45,
+    needs=("Pod",),
+)
+SCHEDULING_GATED = Rule(
+    "SchedulingGated",
+    summary="A scheduling gate has held back a pod of a workload for an hour.",
+    remediation="Look at the controller that is to remove the gate.",
+    failing="The pod of a Deployment has been gated since yesterday.",
+    harmless="The pod of a Job waits in a queue.",
+    check="workloads",
+    level="warning",
+    grace=3600,
+    needs=("Pod",),
+)
+SCHEDULER_DOWN = Rule(
+    "SchedulerDown",
+    summary="The cluster's scheduler looks at no new pod.",
+    remediation="Check that kube-scheduler runs and leads: `kubectl get lease kube-scheduler -n kube-system -o yaml`",
+    failing="The pods of two Deployments have had no condition PodScheduled for ten minutes.",
+    harmless="The only such pod is five seconds old.",
+    check="workloads",
+    grace=45,
+    needs=("Pod",),
+)
 
 __all__ = ["SCHEDULER", "adrift", "homes", "unscheduled"]
 SCHEDULER = Ref("Lease", "kube-system", "kube-scheduler")

@@ -13,14 +13,6 @@ from clusterspec.health.nodes import roles
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.scheduling.listing import SnapshotObjects, pod_templates
-from clusterspec.health.scheduling.rules import (
-    ALL_ON_ONE_NODE,
-    NEXT_POD_UNSCHEDULABLE,
-    NEXT_ROLLOUT_BLOCKED,
-    NO_SPARE_CAPACITY,
-    QUORUM_ON_ONE_NODE,
-    RESIZE_INFEASIBLE,
-)
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.cluster.listing import occupies_node
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
@@ -28,6 +20,67 @@ from clusterspec.probes.recovery import scheduler
 from clusterspec.probes.recovery.scheduler import Cluster, Pod
 from clusterspec.probes.recovery.templates import Template, claims_of
 from clusterspec.text import counted, listed
+
+NEXT_ROLLOUT_BLOCKED = Rule(
+    "NextRolloutBlocked",
+    summary="A Deployment starts a new pod before it stops an old one, and no node would accept one more.",
+    remediation="Set maxUnavailable to 1, or the strategy to Recreate.",
+    failing="The only pod of a Deployment has a host port on the only node.",
+    harmless="The same Deployment has the strategy Recreate.",
+    check="scheduling",
+    needs=("Node", "Pod"),
+    permanent=True,
+)
+RESIZE_INFEASIBLE = Rule(
+    "ResizeInfeasible",
+    summary="The kubelet refuses to resize a pod in place, so it keeps its former resources.",
+    remediation="Ask for less, or set the resources in the pod template and let the pod move.",
+    failing="A pod was resized to more memory than its node has.",
+    harmless="A resize is only deferred until its node has room.",
+    check="scheduling",
+    needs=("Pod",),
+    permanent=True,
+)
+ALL_ON_ONE_NODE = Rule(
+    "AllOnOneNode",
+    summary="All pods of a replicated workload, or of the cluster's DNS, are on one of several nodes.",
+    remediation="Spread its pods by topologySpreadConstraints, and restart it.",
+    failing="Both pods of a Deployment are on the same of two nodes.",
+    harmless="Both pods of a Deployment are on the only node.",
+    check="spreading",
+    needs=("Node", "Pod"),
+    permanent=True,
+)
+QUORUM_ON_ONE_NODE = Rule(
+    "QuorumOnOneNode",
+    summary="One node has so many pods of a StatefulSet that the others are no majority.",
+    remediation="Spread its pods by topologySpreadConstraints, and restart it.",
+    failing="Two of three pods are on one node.",
+    harmless="Three pods are on three nodes.",
+    check="spreading",
+    needs=("Node", "Pod"),
+    permanent=True,
+)
+NEXT_POD_UNSCHEDULABLE = Rule(
+    "NextPodUnschedulable",
+    summary="No node would accept the next pod of a workload, by the filters of the scheduler.",
+    remediation="Give a node what the pod asks for, or change its template.",
+    failing="A CronJob selects a label that no node has.",
+    harmless="A workload runs on tainted nodes, and its RuntimeClass adds the toleration.",
+    check="scheduling",
+    needs=("Node", "Pod"),
+    permanent=True,
+)
+NO_SPARE_CAPACITY = Rule(
+    "NoSpareCapacity",
+    summary="The other nodes have no room for the pods of a node.",
+    remediation="Add capacity, or lower the requests.",
+    failing="Each of two nodes has a pod that asks for three quarters of its memory.",
+    harmless="Such a pod is tied to its node, and was never promised another.",
+    check="spreading",
+    needs=("Node", "Pod"),
+    permanent=True,
+)
 
 _SMALLEST_QUORUM = 3
 _AUTOSCALER_STATUS = Ref("ConfigMap", "kube-system", "cluster-autoscaler-status")

@@ -14,9 +14,9 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.logs import excerpts as log_excerpts
 from clusterspec.health.logs import selection
 from clusterspec.health.logs.requests import ApiLogs, NoLogs
+from clusterspec.health.pods.restarts import NOT_EXECUTED
 from clusterspec.health.snapshot import EVERYWHERE, Snapshot, kind_of
 from clusterspec.health.snapshots.scrubbing import Scrubber
-from clusterspec.health.workloads.restarts import NOT_EXECUTED
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api, refusal
 from clusterspec.probes.cluster.resources import Served

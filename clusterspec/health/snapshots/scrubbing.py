@@ -21,6 +21,7 @@ from clusterspec.health.fields import containers, template
 from clusterspec.health.logs import signatures
 from clusterspec.health.network import corefile, port_variables
 from clusterspec.health.network.addresses import addresses, bare_addresses, listening, names_an_address
+from clusterspec.health.pods import probe_commands
 from clusterspec.health.references.index import NAMES_A_SECRET
 from clusterspec.health.secrets.values import FIELD, flaws
 from clusterspec.health.snapshot import Log, Snapshot
@@ -28,7 +29,6 @@ from clusterspec.health.snapshots import free_text, tokens
 from clusterspec.health.snapshots.deduplication import Siblings
 from clusterspec.health.snapshots.masking import Mask
 from clusterspec.health.storage import data_paths
-from clusterspec.health.workloads import probe_commands
 from clusterspec.probes.capacity import counts
 from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.redaction.redactor import STRONG

@@ -1,1 +1,1 @@
-"""Workloads, their pods and their containers."""
+"""Workloads and Jobs."""

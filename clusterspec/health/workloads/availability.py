@@ -8,6 +8,8 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.admission.refusals import refused, refusers
 from clusterspec.health.fields import (
     WORKLOADS,
     Pods,
@@ -21,29 +23,71 @@ from clusterspec.health.fields import (
 )
 from clusterspec.health.nodes import absent_pods, memory_pressure
 from clusterspec.health.nodes.optional_nodes import is_away
-from clusterspec.health.scheduling.node_fit import node_of
-from clusterspec.health.scheduling.pending_pods import unscheduled
-from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.workloads import idle, pod_revisions, pod_starts, rollouts, shared_servers
-from clusterspec.health.workloads.admission import refused, refusers
-from clusterspec.health.workloads.containers import Container
-from clusterspec.health.workloads.probes import occurrences
-from clusterspec.health.workloads.restarts import statuses
-from clusterspec.health.workloads.rules import (
+from clusterspec.health.pods import starts
+from clusterspec.health.pods.containers import Container
+from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF
+from clusterspec.health.pods.probes import READINESS_PROBE_FAILED, occurrences
+from clusterspec.health.pods.restarts import statuses
+from clusterspec.health.pods.starts import (
     EVICTED,
     FAILED_ATTACH_VOLUME,
     FAILED_CREATE_POD_SAND_BOX,
     FAILED_MOUNT,
-    IMAGE_PULL_BACK_OFF,
-    NODE_NOT_READY,
-    PROGRESS_DEADLINE_EXCEEDED,
-    READINESS_PROBE_FAILED,
-    SELECTS_NO_NODE,
-    START_RETRIED,
-    UNAVAILABLE,
 )
+from clusterspec.health.scheduling.node_fit import node_of
+from clusterspec.health.scheduling.pending_pods import unscheduled
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads import idle, pod_revisions, rollouts, shared_servers
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
 from clusterspec.probes.jsonobjects import JsonObject, part
+
+UNAVAILABLE = Rule(
+    "Unavailable",
+    summary="A workload has fewer ready pods than it wants, and no pod tells why.",
+    remediation="",
+    failing="A DaemonSet wants two pods, and has one.",
+    harmless="A Deployment was scaled up seconds ago.",
+    check="workloads",
+    grace=45,
+)
+PROGRESS_DEADLINE_EXCEEDED = Rule(
+    "ProgressDeadlineExceeded",
+    summary="A rollout has made no progress within its deadline.",
+    remediation="Find out why its new pods do not become available, or roll it back.",
+    failing="A Deployment has the condition Progressing=False with this reason.",
+    harmless="Its rollout has begun, and its deadline is ahead.",
+    check="workloads",
+    permanent=True,
+)
+SELECTS_NO_NODE = Rule(
+    "SelectsNoNode",
+    summary="A DaemonSet is for none of the nodes. It counts only where something needs its pods.",
+    remediation="Correct its nodeSelector or its tolerations, if that is not meant.",
+    failing="A DaemonSet selects a label that no node has.",
+    harmless="It selects one node.",
+    idle=True,
+)
+NODE_NOT_READY = Rule(
+    "NodeNotReady",
+    summary="A pod is on a node that is not Ready.",
+    remediation="Mend the node.",
+    failing="The kubelet of a pod's node has stopped reporting.",
+    harmless="The node is Ready again, and so is the pod.",
+    check="workloads",
+    needs=("Pod", "Node"),
+    symptom=True,
+)
+START_RETRIED = Rule(
+    "StartRetried",
+    summary="A new pod is within its time, but the kubelet has already failed to pull its image or to set it up.",
+    remediation="",
+    failing="The name of the registry has not resolved in the first 30 seconds of a pod.",
+    harmless="The first attempt to mount a volume has failed.",
+    check="workloads",
+    level="warning",
+    needs=("Pod",),
+    own_reasons=("ErrImagePull",),
+)
 
 __all__ = ["analyze", "of_pods", "refused", "refusers"]
 _ROLLOUT_SECONDS = 120
@@ -76,7 +120,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _of_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    found = [*of_pods(snapshot, ref), *pod_starts.evicted(snapshot, ref)]
+    found = [*of_pods(snapshot, ref), *starts.evicted(snapshot, ref)]
     if ref.kind in WORKLOADS:
         found += (*refused(snapshot, ref), *rollouts.blocked(snapshot, ref))
         found += _unexplained(snapshot, ref, [defect for defect in found if defect.object == ref])
@@ -230,7 +274,7 @@ def _of_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Iterat
         # A task never needs to be ready.
         is_task = part(pod, "spec").get("restartPolicy", "Always") != "Always"
         if not is_ready(pod) and not (is_task and running):
-            yield pod_starts.not_started(snapshot, workload, ref, grace)
+            yield starts.not_started(snapshot, workload, ref, grace)
 
 
 def _unexplained(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iterator[Finding]:

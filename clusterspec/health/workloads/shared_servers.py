@@ -17,9 +17,9 @@ from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, RESOURCE_EXHAUSTE
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.network.service_names import service_named
 from clusterspec.health.network.services import Service
+from clusterspec.health.pods.restarts import statuses
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import server_kinds
-from clusterspec.health.workloads.restarts import statuses
 from clusterspec.health.workloads.server_kinds import ServerKind
 from clusterspec.probes.jsonobjects import part
 

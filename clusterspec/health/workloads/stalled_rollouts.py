@@ -8,7 +8,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, is_scratch
-from clusterspec.health.nodes.evictions import BLOCKS_EVICTION, is_lifted_for_a_drain
+from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION, is_lifted_for_a_drain
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.idle import zero_is_meant

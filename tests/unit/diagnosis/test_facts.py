@@ -24,7 +24,7 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.path import Link
 from clusterspec.findings.ref import Ref
 from clusterspec.health.causes.model import Reference
-from clusterspec.health.workloads.rules import OOM_KILLED
+from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.probes.cluster.apiserver import ApiHealth
 from clusterspec.probes.cluster.backups import NotRestored
 from clusterspec.probes.cluster.storage import StorageClass

@@ -8,7 +8,7 @@ from pytest_bdd.parser import FeatureParser
 from clusterspec import health
 from clusterspec.health.nodes.conditions import against_plan
 from clusterspec.health.scenarios import coverage, facts
-from clusterspec.health.scenarios.subjects import FURTHER, SUBJECTS
+from clusterspec.health.scenarios.definitions import FURTHER, SUBJECTS
 from tests.apiserver.objects import READY, condition, crashing
 from tests.apiserver.site import Site, ago, said
 from tests.architecture.code import features

@@ -7,7 +7,7 @@ import pytest
 
 from clusterspec.cli import main
 from clusterspec.health.scenarios import results as judging
-from clusterspec.health.scenarios.subjects import SUBJECTS
+from clusterspec.health.scenarios.definitions import SUBJECTS
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, ended, said
 from tests.unit.health.examples.services import corefile, endpoint_slice, local_only

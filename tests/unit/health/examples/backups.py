@@ -1,4 +1,4 @@
-from clusterspec.health.backups.rules import (
+from clusterspec.health.backups.problems import (
     BACKUP_DESTINATION_MISSING,
     BACKUP_HANGS,
     BACKUP_PROMISE_BROKEN,

@@ -6,14 +6,13 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from clusterspec import health
-from clusterspec.health.certificates.rules import (
+from clusterspec.health.certificates.renewal_loops import REISSUED_OFTEN, RENEWAL_LOOP
+from clusterspec.health.certificates.validity import (
     AUTHORITY_ENDS_FIRST,
     AUTHORITY_REPLACED,
     CERTIFICATE_EXPIRED,
     CERTIFICATE_FOR_OTHER_NAMES,
     NOT_RENEWED,
-    REISSUED_OFTEN,
-    RENEWAL_LOOP,
     STALE_CERTIFICATE,
 )
 from clusterspec.health.gitops.ownership_conflicts import WRITTEN_TWICE

@@ -1,12 +1,9 @@
 from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS
-from clusterspec.health.workloads.rules import (
-    CRASH_LOOP_BACK_OFF,
-    CREATE_CONTAINER_ERROR,
-    IMAGE_PULL_BACK_OFF,
-    INVALID_IMAGE_NAME,
+from clusterspec.health.pods.containers import CRASH_LOOP_BACK_OFF, CREATE_CONTAINER_ERROR, NOT_READY
+from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME
+from clusterspec.health.pods.memory_kills import OOM_KILLED
+from clusterspec.health.pods.probes import (
     LIVENESS_PROBE_FAILED,
-    NOT_READY,
-    OOM_KILLED,
     READINESS_FLAPS,
     READINESS_PROBE_FAILED,
     STARTUP_PROBE_FAILED,

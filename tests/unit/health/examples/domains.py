@@ -1,4 +1,4 @@
-from clusterspec.health.nodes.rules import DATA_IN_ONE_DOMAIN, STOPS_WITH_DOMAIN
+from clusterspec.health.nodes.failure_domains import DATA_IN_ONE_DOMAIN, STOPS_WITH_DOMAIN
 from tests.unit.health.backups import objects
 from tests.unit.health.examples import failing, harmless
 from tests.unit.health.examples.risks import node, placed

@@ -1,7 +1,7 @@
 from datetime import UTC, datetime
 
 from clusterspec import health
-from clusterspec.health.workloads.rules import BACKUP_INCOMPLETE, JOB_FAILED, JOBS_DO_NOT_END, SCHEDULE_MISSED
+from clusterspec.health.workloads.jobs import BACKUP_INCOMPLETE, JOB_FAILED, JOBS_DO_NOT_END, SCHEDULE_MISSED
 from tests.apiserver import failures
 from tests.apiserver.site import ago, said
 from tests.unit.health.examples import failing, harmless

@@ -1,6 +1,11 @@
-from clusterspec.health.nodes.rules import BACKUP_RUNNING, LAST_REPLICA, SYSTEM_POD_NOT_READY, VERSION_SKEW
+from clusterspec.health.admission.webhooks import WEBHOOK_STOPS_PODS
+from clusterspec.health.nodes.next_node import (
+    BACKUP_RUNNING,
+    LAST_REPLICA,
+    SYSTEM_POD_NOT_READY,
+    VERSION_SKEW,
+)
 from clusterspec.health.storage.redundancy import STORAGE_DEGRADED
-from clusterspec.health.workloads.webhooks import WEBHOOK_STOPS_PODS
 from tests.apiserver.objects import READY
 from tests.apiserver.site import running
 from tests.unit.health.backups import objects

@@ -6,6 +6,7 @@ from clusterspec.health.access.grants import (
     GRANTED_TO_EVERY_ACCOUNT,
     POD_ADMINISTERS_CLUSTER,
 )
+from clusterspec.health.admission.webhooks import WEBHOOK_BLOCKS_ITSELF
 from clusterspec.health.gitops.components import STORE_NOT_VALIDATED
 from clusterspec.health.nodes.conditions import NODE_CONDITION_RAISED
 from clusterspec.health.nodes.rules import (
@@ -15,7 +16,8 @@ from clusterspec.health.nodes.rules import (
     QUOTA_NEARLY_FULL,
     TOO_MANY_PODS,
 )
-from clusterspec.health.scheduling.rules import (
+from clusterspec.health.pods.memory_kills import OOM_KILLED_WITHIN_A_DAY
+from clusterspec.health.scheduling.rescheduling import (
     ALL_ON_ONE_NODE,
     NEXT_POD_UNSCHEDULABLE,
     NEXT_ROLLOUT_BLOCKED,
@@ -24,10 +26,8 @@ from clusterspec.health.scheduling.rules import (
     RESIZE_INFEASIBLE,
 )
 from clusterspec.health.settings.expectations import Expectations
-from clusterspec.health.workloads.memory_kills import OOM_KILLED_WITHIN_A_DAY
 from clusterspec.health.workloads.next_pods import NO_CONTROLLER
 from clusterspec.health.workloads.stalled_rollouts import ROLLOUT_UNFINISHED
-from clusterspec.health.workloads.webhooks import WEBHOOK_BLOCKS_ITSELF
 from tests.apiserver.objects import READY, condition, container
 from tests.apiserver.site import ago
 from tests.unit.health.examples import failing, harmless

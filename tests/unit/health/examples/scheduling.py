@@ -1,9 +1,9 @@
-from clusterspec.health.scheduling.rules import (
+from clusterspec.health.scheduling.obstacles import VOLUME_NODE_CONFLICT
+from clusterspec.health.scheduling.pending_pods import (
     NOT_SCHEDULED,
     SCHEDULER_DOWN,
     SCHEDULING_GATED,
     UNSCHEDULABLE,
-    VOLUME_NODE_CONFLICT,
 )
 from tests.apiserver import failures
 from tests.apiserver.objects import READY

@@ -1,6 +1,6 @@
 from clusterspec.health.network.peers import MEMBER_ABSENT
 from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
-from clusterspec.health.secrets.rules import (
+from clusterspec.health.secrets.values import (
     EMPTY_VALUE,
     ENCODED_TWICE,
     NOT_DECODED,

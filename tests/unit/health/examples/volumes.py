@@ -1,4 +1,4 @@
-from clusterspec.health.storage.rules import (
+from clusterspec.health.storage.claims import (
     CLAIM_LOST,
     CLAIM_PENDING,
     NO_NODE_AFFINITY,

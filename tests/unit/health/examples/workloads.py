@@ -1,27 +1,31 @@
 from datetime import UTC, datetime
 
 from clusterspec import health
-from clusterspec.health.nodes.memory_pressure import NODE_STARVED
-from clusterspec.health.settings.expectations import Expectations
-from clusterspec.health.workloads.rollouts import ROLLOUT_BLOCKED
-from clusterspec.health.workloads.rules import (
+from clusterspec.health.admission.quotas import QUOTA_EXCEEDED
+from clusterspec.health.admission.refusals import (
     ADMISSION_DENIED,
+    FAILED_CREATE,
+    POD_SECURITY_VIOLATION,
+    QUOTA_NEEDS_RESOURCES,
+    WEBHOOK_FAILS,
+)
+from clusterspec.health.nodes.memory_pressure import NODE_STARVED
+from clusterspec.health.pods.starts import (
     CONTAINER_CREATING,
     EVICTED,
     FAILED_ATTACH_VOLUME,
-    FAILED_CREATE,
     FAILED_CREATE_POD_SAND_BOX,
     FAILED_MOUNT,
+)
+from clusterspec.health.settings.expectations import Expectations
+from clusterspec.health.workloads.availability import (
     NODE_NOT_READY,
-    POD_SECURITY_VIOLATION,
     PROGRESS_DEADLINE_EXCEEDED,
-    QUOTA_EXCEEDED,
-    QUOTA_NEEDS_RESOURCES,
     SELECTS_NO_NODE,
     START_RETRIED,
     UNAVAILABLE,
-    WEBHOOK_FAILS,
 )
+from clusterspec.health.workloads.rollouts import ROLLOUT_BLOCKED
 from clusterspec.health.workloads.shared_servers import CLIENTS_REFUSED
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
 from tests.apiserver import failures

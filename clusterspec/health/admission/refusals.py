@@ -8,20 +8,56 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.health.admission.quotas import QUOTA_EXCEEDED
 from clusterspec.health.fields import Pods, condition, created, desired, line, of_condition, of_event
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.health.workloads.rules import (
-    ADMISSION_DENIED,
-    FAILED_CREATE,
-    POD_SECURITY_VIOLATION,
-    QUOTA_EXCEEDED,
-    QUOTA_NEEDS_RESOURCES,
-    WEBHOOK_FAILS,
-)
 from clusterspec.probes.jsonobjects import JsonObject, part
+
+FAILED_CREATE = Rule(
+    "FailedCreate",
+    summary="The API refuses the pods of a workload.",
+    remediation="Read its status and Events: `kubectl describe`",
+    failing="The ServiceAccount of its pods does not exist.",
+    harmless="It refused a pod once, and the workload has all its pods now.",
+    check="workloads",
+)
+QUOTA_NEEDS_RESOURCES = Rule(
+    "QuotaNeedsResources",
+    summary="A quota refuses pods that do not state the resources which it counts.",
+    remediation="Give each container these resources.",
+    failing="A quota counts `limits.cpu`, and a container has no such limit.",
+    harmless="It refused a pod once, and the workload has all its pods now.",
+    check="workloads",
+    permanent=True,
+)
+POD_SECURITY_VIOLATION = Rule(
+    "PodSecurityViolation",
+    summary="The Pod Security level of a namespace refuses the pods of a workload.",
+    remediation="Give its pods the securityContext that the message names.",
+    failing="A pod may run as root in a namespace with the level `restricted`.",
+    harmless="It refused a pod once, and the workload has all its pods now.",
+    check="workloads",
+    permanent=True,
+)
+ADMISSION_DENIED = Rule(
+    "AdmissionDenied",
+    summary="An admission policy or webhook denies the pods of a workload.",
+    remediation="Meet the policy that the message names.",
+    failing="A webhook denies images with the tag `latest`.",
+    harmless="It denied a pod once, and the workload has all its pods now.",
+    check="workloads",
+    permanent=True,
+)
+WEBHOOK_FAILS = Rule(
+    "WebhookFails",
+    summary="The API refuses an object because it cannot call a webhook.",
+    remediation="Mend the server of the webhook, or its caBundle.",
+    failing="The pods of a Deployment are refused, as the webhook's server does not answer.",
+    harmless="It refused a pod once, and the workload has all its pods now.",
+)
 
 # pods "web-x" is forbidden: failed quota: compute: must specify limits.cpu for: app
 _UNSTATED_RESOURCES = re.compile(r"failed quota: ([\w.-]+): must specify")

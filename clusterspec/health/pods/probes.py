@@ -7,11 +7,53 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal
 
+from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import line
+from clusterspec.health.pods import probe_commands
+from clusterspec.health.pods.restarts import SIGNALLED, lifetime, seconds_between
 from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.health.workloads import probe_commands
-from clusterspec.health.workloads.restarts import SIGNALLED, lifetime, seconds_between
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+READINESS_FLAPS = Rule(
+    "ReadinessFlaps",
+    summary="A container is ready now, but has failed its readiness probe again and again while it ran.",
+    remediation="",
+    failing="A probe has failed 80 times in ten hours, last a few minutes ago.",
+    harmless="It failed 80 times in a row, while the container started.",
+    check="workloads",
+    level="warning",
+    needs=("Pod", "Event"),
+)
+LIVENESS_PROBE_FAILED = Rule(
+    "LivenessProbeFailed",
+    summary="The kubelet keeps killing a container because its liveness probe fails.",
+    remediation="Point the probe at what the server answers, or give the server time by a startup probe.",
+    failing="A probe on a wrong port has killed a container, and still fails.",
+    harmless="The probe killed it once, and has not failed since.",
+    check="workloads",
+    needs=("Pod",),
+    repeats=True,
+)
+STARTUP_PROBE_FAILED = Rule(
+    "StartupProbeFailed",
+    summary="A container does not pass its startup probe in the time that the probe allows.",
+    remediation="Point the probe at what the server answers, or raise its failureThreshold.",
+    failing="The kubelet has killed a container five times for its startup probe.",
+    harmless="The probe allows ten minutes, and has failed for three.",
+    check="workloads",
+    needs=("Pod",),
+)
+READINESS_PROBE_FAILED = Rule(
+    "ReadinessProbeFailed",
+    summary="A container runs, and fails its readiness probe.",
+    remediation="Point the probe at what the server answers.",
+    failing="The probe has failed since the container started five minutes ago.",
+    harmless="The container started twenty seconds ago.",
+    check="workloads",
+    grace=45,
+    needs=("Pod",),
+    symptom=True,
+)
 
 Kind = Literal["startup", "liveness", "readiness"]
 # Readiness probe failed: HTTP probe failed with statuscode: 404

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import (
     Pods,
     condition,
@@ -19,20 +20,72 @@ from clusterspec.health.fields import (
     of_condition,
     of_event,
 )
+from clusterspec.health.pods.containers import NOT_READY
+from clusterspec.health.pods.restarts import KILLED_AT_START, memory_limit
 from clusterspec.health.references import messages
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.workloads.restarts import KILLED_AT_START, memory_limit
-from clusterspec.health.workloads.rules import (
-    CONTAINER_CREATING,
-    EVICTED,
-    FAILED_ATTACH_VOLUME,
-    FAILED_CREATE_POD_SAND_BOX,
-    FAILED_MOUNT,
-    NOT_READY,
-)
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+CONTAINER_CREATING = Rule(
+    "ContainerCreating",
+    summary="A pod has a node, its containers do not start, and no Event tells why.",
+    remediation="",
+    failing="A pod has been in ContainerCreating for ten minutes.",
+    harmless="It has pulled a large image for two minutes.",
+    check="workloads",
+    grace=300,
+    needs=("Pod",),
+)
+FAILED_MOUNT = Rule(
+    "FailedMount",
+    summary="The kubelet cannot mount a volume of a pod.",
+    remediation="Provide the volume that the message names.",
+    failing="An NFS server has refused the mount for two minutes.",
+    harmless="The first attempt failed, and the pod runs now.",
+    check="workloads",
+    grace=45,
+    needs=("Pod", "Event"),
+)
+FAILED_ATTACH_VOLUME = Rule(
+    "FailedAttachVolume",
+    summary="A volume of a pod cannot be attached to its node.",
+    remediation="Look for a pod that uses the volume on another node, and at the storage driver.",
+    failing="For two minutes the volume has been in use on another node.",
+    harmless="The first attempt failed, and the pod runs now.",
+    check="workloads",
+    grace=45,
+    needs=("Pod", "Event"),
+)
+FAILED_CREATE_POD_SAND_BOX = Rule(
+    "FailedCreatePodSandBox",
+    summary="A node cannot set up the sandbox or the network of a pod.",
+    remediation="Mend the network plugin or the runtime of its node.",
+    failing="For two minutes the network plugin has had no address for a pod.",
+    harmless="The first attempt failed, and the pod runs now.",
+    check="workloads",
+    grace=45,
+    needs=("Pod", "Event"),
+    own_reasons=("NetworkNotReady",),
+)
+EVICTED = Rule(
+    "Evicted",
+    summary="A node has evicted or refused pods of a workload, which lacks them or has lost several within an hour.",
+    remediation="Raise the limit that it exceeds, or free the node.",
+    failing="Two pods were evicted for their ephemeral storage.",
+    harmless="One pod was evicted, and its successor is ready.",
+    check="workloads",
+    needs=("Pod",),
+    own_reasons=(
+        "OutOfcpu",
+        "OutOfmemory",
+        "OutOfpods",
+        "UnexpectedAdmissionError",
+        "SysctlForbidden",
+        "AppArmor",
+    ),
+)
 
 _RULE_OF_EVENT = {
     reason: rule

@@ -10,7 +10,7 @@ from ipaddress import IPv4Network
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health import catalogue
-from clusterspec.health.references import quotas
+from clusterspec.health.admission import quotas
 from clusterspec.health.scheduling.listing import SnapshotObjects
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.capacity import counts

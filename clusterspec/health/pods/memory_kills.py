@@ -21,6 +21,16 @@ OOM_KILLED_WITHIN_A_DAY = Rule(
     permanent=True,
     own_reasons=("OOMKilled",),
 )
+OOM_KILLED = Rule(
+    "OOMKilled",
+    summary="A container was killed for its memory within the last hour, or has not run since.",
+    remediation="Raise its memory limit.",
+    failing="A container with a limit of 32Mi is killed at each start.",
+    harmless="It was killed once yesterday, and has been ready since.",
+    check="workloads",
+    needs=("Pod",),
+    repeats=True,
+)
 
 _WINDOW_SECONDS = 24 * 3600
 """A pod keeps the last end of a container for as long as it exists; a nightly run sees each kill once."""

@@ -17,25 +17,53 @@ from clusterspec.health.logs import causes, crashes
 from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS, ContainerLog
 from clusterspec.health.logs.lines import FULL
 from clusterspec.health.network.services import Service
-from clusterspec.health.references import messages
-from clusterspec.health.references.pods import of_pod
-from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.health.workloads import image_pulls, restarts
-from clusterspec.health.workloads.probes import Kind, Probe
-from clusterspec.health.workloads.rules import (
-    CRASH_LOOP_BACK_OFF,
-    CREATE_CONTAINER_ERROR,
-    IMAGE_PULL_BACK_OFF,
-    INVALID_IMAGE_NAME,
+from clusterspec.health.pods import image_pulls, restarts
+from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME
+from clusterspec.health.pods.memory_kills import OOM_KILLED
+from clusterspec.health.pods.probes import (
     LIVENESS_PROBE_FAILED,
-    NOT_READY,
-    OOM_KILLED,
     READINESS_FLAPS,
     READINESS_PROBE_FAILED,
     STARTUP_PROBE_FAILED,
+    Kind,
+    Probe,
 )
+from clusterspec.health.references import messages
+from clusterspec.health.references.pods import of_pod
+from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import counted
+
+CRASH_LOOP_BACK_OFF = Rule(
+    "CrashLoopBackOff",
+    summary="A container keeps ending.",
+    remediation="Correct what its log says, or roll back the last change.",
+    failing="A container has ended five times after a second each, and has just been started again.",
+    harmless="Several containers of a node ended together, when the node was restarted.",
+    check="workloads",
+    needs=("Pod",),
+    repeats=True,
+)
+CREATE_CONTAINER_ERROR = Rule(
+    "CreateContainerError",
+    summary="The kubelet cannot create or start a container.",
+    remediation="Read its status and Events: `kubectl describe`",
+    failing="A container must not run as root, and its image does.",
+    harmless="A container is being created.",
+    check="workloads",
+    needs=("Pod",),
+    own_reasons=("CreateContainerConfigError", "RunContainerError", "PostStartHookError"),
+)
+NOT_READY = Rule(
+    "NotReady",
+    summary="An object is not ready, and gives no reason of its own.",
+    remediation="",
+    failing="A pod has run for five minutes, and one of its readiness gates is closed.",
+    harmless="The pod of a Job runs, and is not ready.",
+    check="workloads",
+    grace=45,
+    symptom=True,
+)
 
 STARTING = frozenset({"", "ContainerCreating", "PodInitializing"})
 """The reasons for which a container waits while nothing is wrong."""

@@ -6,11 +6,34 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import of_event
+from clusterspec.health.pods import pull_errors
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.workloads import pull_errors
-from clusterspec.health.workloads.rules import IMAGE_PULL_BACK_OFF
 from clusterspec.probes.jsonobjects import part, parts
+
+IMAGE_PULL_BACK_OFF = Rule(
+    "ImagePullBackOff",
+    summary="A node cannot pull the image of a container.",
+    remediation="Read its status and Events: `kubectl describe`",
+    failing="The registry has no such tag.",
+    harmless="A pull failed once, and the container runs now.",
+    check="workloads",
+    grace=45,
+    needs=("Pod",),
+    repeats=True,
+)
+INVALID_IMAGE_NAME = Rule(
+    "InvalidImageName",
+    summary="The kubelet does not try to pull an image: its name is malformed, or its pull policy is Never.",
+    remediation="Correct the image or its imagePullPolicy.",
+    failing="The name of an image has capital letters.",
+    harmless="An image with the policy Never is on the node.",
+    check="workloads",
+    needs=("Pod",),
+    permanent=True,
+    own_reasons=("ErrImageNeverPull",),
+)
 
 
 def explained(snapshot: Snapshot, pod: Ref, found: Finding, image: str, said: str) -> Finding:

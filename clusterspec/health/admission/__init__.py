@@ -1,0 +1,1 @@
+"""Admission: quotas, Pod Security, policies and webhooks."""

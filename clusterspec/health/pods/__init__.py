@@ -1,0 +1,1 @@
+"""Pods and their containers: starts, pulls, probes and crashes."""
