@@ -15,7 +15,7 @@ from bench.corpus.scores import Result, Statement
 from clusterspec import health
 from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.health import analysis, catalogue
-from clusterspec.health.scenarios.definitions import SUBJECTS
+from clusterspec.health.scenarios.definitions import SCENARIOS
 
 
 @dataclass(slots=True)
@@ -85,7 +85,7 @@ def judge(recorded: Recording) -> Sequence[Statement]:
         for defect in found
     }
     statements: dict[Statement, None] = {}
-    for check in SUBJECTS:
+    for check in SCENARIOS:
         judged = health.judge(snapshot, check, (), snapshot.taken.date())
         for finding in (*judged.open, *judged.warnings):
             defect = defects.get((finding.object, finding.reason))

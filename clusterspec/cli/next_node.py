@@ -136,9 +136,9 @@ def _result(snapshot: Snapshot, check: Check, stated: Owner) -> _Result:
 
     from clusterspec import health
     from clusterspec.health.scenarios import coverage
-    from clusterspec.health.scenarios.definitions import subject_of
+    from clusterspec.health.scenarios.definitions import scenario_of
 
-    subject, seen = subject_of(check), coverage.of(snapshot, check)
+    subject, seen = scenario_of(check), coverage.of(snapshot, check)
     problems = health.judge(snapshot, check, stated.accepted, datetime.now(UTC).date()).open
     if problems:
         return _Result(subject.id, subject.title, "fail", "", problems)

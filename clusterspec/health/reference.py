@@ -5,7 +5,7 @@ from __future__ import annotations
 from clusterspec import paths, text
 from clusterspec.findings.rule import Rule
 from clusterspec.health import catalogue
-from clusterspec.health.scenarios.definitions import subject_of
+from clusterspec.health.scenarios.definitions import scenario_of as subject_of
 
 PAGE = paths.ROOT / "docs/findings.md"
 _INTRODUCTION = """\

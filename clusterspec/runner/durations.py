@@ -19,7 +19,7 @@ from urllib.parse import quote
 
 import pytest
 
-from clusterspec.health.scenarios.definitions import FURTHER, SUBJECTS
+from clusterspec.health.scenarios.definitions import FURTHER, SCENARIOS
 from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.forecast import stretched
@@ -37,7 +37,7 @@ _IDLE = 0.4
 """The rough share of a scenario that is waiting, which a faster machine does not shorten."""
 SNAPSHOT = "snapshot"
 """The group of the scenarios that judge one snapshot of the objects."""
-_OF_SNAPSHOT = frozenset(subject.id for subject in (*SUBJECTS.values(), *FURTHER.values()))
+_OF_SNAPSHOT = frozenset(subject.id for subject in (*SCENARIOS.values(), *FURTHER.values()))
 _SECOND_BOOTSTRAP = "requires:second-bootstrap"
 _LEAVE_THE_OBJECTS = frozenset({"readonly", scenarios.BROWSER})
 """Tags of scenarios that change nothing of what the second bootstrap compares."""

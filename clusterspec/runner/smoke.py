@@ -9,7 +9,7 @@ import pytest
 from clusterspec.findings.rule import Check
 from clusterspec.health import Snapshot
 from clusterspec.health.scenarios import verdicts
-from clusterspec.health.scenarios.definitions import SUBJECTS
+from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.inventory import needs
 from clusterspec.runner import options
 
@@ -28,7 +28,7 @@ def adopted(config: pytest.Config, check: Check) -> list[Check]:
     inventory, written = options.inventory(config), verdicts.written()
     return [
         other
-        for other, subject in SUBJECTS.items()
+        for other, subject in SCENARIOS.items()
         if needs.lacking(inventory, needs.declared(written[subject.id].tags))
     ]
 

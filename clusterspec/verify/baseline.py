@@ -9,7 +9,7 @@ from pathlib import Path
 from clusterspec import changes
 from clusterspec.changes import Fingerprint
 from clusterspec.findings.ref import Ref
-from clusterspec.health.scenarios.definitions import SUBJECTS
+from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import part
 from clusterspec.reports import store
@@ -66,7 +66,7 @@ class Baseline:
 
 
 def _has_judged_objects(run: Run) -> bool:
-    results = (result for result in run.scenarios if result.id == SUBJECTS["workloads"].id)
+    results = (result for result in run.scenarios if result.id == SCENARIOS["workloads"].id)
     return any(result.verdict in DECIDED or result.not_judged for result in results)
 
 

@@ -10,14 +10,14 @@ from typing import Literal
 from clusterspec import changes, text
 from clusterspec.changes import Difference, Fingerprint, origin, relevance
 from clusterspec.findings.ref import Ref
-from clusterspec.health.scenarios.definitions import SUBJECTS
+from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.reports.findings import identity
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify.earlier import Earlier
 
 Age = Literal["new", "still there", "older"]
 """older: the earlier run did not have it, but it began before the change, and nothing on its path has changed."""
-_OF_OBJECTS = frozenset(subject.id for subject in SUBJECTS.values())
+_OF_OBJECTS = frozenset(subject.id for subject in SCENARIOS.values())
 _SLACK = timedelta(seconds=30)
 """Between the clocks of the nodes and that of the API server."""
 

@@ -10,7 +10,7 @@ from pytest_bdd import given, parsers, scenarios, then
 
 from clusterspec.findings.finding import Finding
 from clusterspec.health.operators import suspensions
-from clusterspec.health.scenarios.definitions import SUBJECTS
+from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.probes.gitops import custom_resources, flux_history, git
 from clusterspec.probes.gitops import flux as probe
 from clusterspec.probes.gitops.flux import Kustomization, Reconciled, Source
@@ -125,7 +125,7 @@ def artifacts_are_there(flux: Flux, record: Recorder, some: Some) -> None:
 def deployments_are_ready(unhealthy: Unhealthy, judged_objects: JudgedObjects) -> None:
     # The inventory says that the cluster has Flux.
     if (snapshot := judged_objects()).knows("Deployment"):
-        existing("Deployment of Flux", SUBJECTS["flux"].count(snapshot))
+        existing("Deployment of Flux", SCENARIOS["flux"].count(snapshot))
     no_findings(unhealthy("flux"))
 
 

@@ -6,7 +6,7 @@ from collections import Counter
 
 import pytest
 
-from clusterspec.health.scenarios.definitions import SUBJECTS
+from clusterspec.health.scenarios.definitions import SCENARIOS
 from tests import warm
 from tests.apiserver.objects import RBAC, READY, Namespace, condition, crashing
 from tests.apiserver.site import ago
@@ -113,7 +113,7 @@ def test_a_check_lists_each_kind_once(cluster, ask):
         answer = ask("check", "--no-logs", "--secrets=none")
     assert findings(answer) == EXPECTED
     assert {scenario["id"] for scenario in answer["scenarios"]} == {
-        subject.id for subject in SUBJECTS.values()
+        subject.id for subject in SCENARIOS.values()
     }
     lists = [event["requestURI"] for event in events if event["verb"] == "list"]
     # One pod is asked for first, to learn whether the user may see all namespaces.

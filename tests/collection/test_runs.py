@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from clusterspec.health.scenarios.definitions import SUBJECTS
+from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.probes.waiting import Timeouts, eventually
 from tests.collection.conftest import FEATURE, INVENTORY, STEPS, Suite
 
@@ -243,7 +243,7 @@ def test_workers_take_turns_and_leave_the_same_record(suite: Suite) -> None:
 
 
 def test_one_worker_runs_all_that_judge_a_snapshot_one_after_another(suite: Suite) -> None:
-    judging = [SUBJECTS[check].id for check in ("workloads", "services", "nodes")]
+    judging = [SCENARIOS[check].id for check in ("workloads", "services", "nodes")]
     for number, name in enumerate((judging[0], "tea", "soup", judging[1], "eggs", "rice", judging[2])):
         feature = profile("conformance", name).replace("  Scenario:", f"  @id:{name}\n  Scenario:")
         suite.add(f"water/pot{number}", feature, STEPS.replace("90", f"{80 + number}"))

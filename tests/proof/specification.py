@@ -15,7 +15,8 @@ from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults.fault import relation
 from clusterspec.findings.rule import Rule
 from clusterspec.fixtures import pins
-from clusterspec.health.scenarios.definitions import FURTHER, SUBJECTS
+from clusterspec.health.scenarios.definitions import FURTHER
+from clusterspec.health.scenarios.definitions import SCENARIOS as SUBJECTS
 from clusterspec.reports.pins import UNSUPPORTED
 from clusterspec.runner import rows
 from tests.unit.faults.test_catalogue import FAULTS, LAB, ROOT, SCENARIOS

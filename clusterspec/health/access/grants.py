@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.scenarios.definitions import SUBJECTS
+from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.cluster.roles import rule_text
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
@@ -203,7 +203,7 @@ def administering_pods(snapshot: Snapshot, trusted: Collection[str] | None = Non
     trusted: the namespaces whose pods may; by default kube-system and that of Flux.
     """
     if trusted is None:
-        of_flux = (ref for ref in snapshot.of("Deployment") if SUBJECTS["flux"].judges(snapshot, ref))
+        of_flux = (ref for ref in snapshot.of("Deployment") if SCENARIOS["flux"].judges(snapshot, ref))
         trusted = {"kube-system", *(ref.namespace for ref in of_flux)}
     pod_of_account = {
         (ref.namespace, part(pod, "spec").get("serviceAccountName", "default")): ref

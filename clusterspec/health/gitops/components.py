@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import condition, created, desired
-from clusterspec.health.scenarios.definitions import SUBJECTS
+from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.idle import zero_is_meant
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
@@ -28,7 +28,7 @@ def idle_flux(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the controllers of Flux without replicas. Their objects stay Ready, so nothing else shows it."""
     for ref, deployment in snapshot.of("Deployment").items():
         if (
-            SUBJECTS["flux"].judges(snapshot, ref)
+            SCENARIOS["flux"].judges(snapshot, ref)
             and not desired(ref, deployment)
             and not zero_is_meant(snapshot, ref)
         ):
@@ -44,7 +44,7 @@ def idle_flux(snapshot: Snapshot) -> Iterator[Finding]:
 def unvalidated_stores(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the stores of which no controller has said whether they work."""
     reported = {defect.object for defect in known if defect.check == "conditions"}
-    for kind in SUBJECTS["stores"].kinds:
+    for kind in SCENARIOS["stores"].kinds:
         for ref, store in snapshot.of(kind).items():
             # A manifest that was never applied has no time of creation, and no status.
             if (since := created(store)) and not condition(store, "Ready") and ref not in reported:

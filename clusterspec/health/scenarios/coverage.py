@@ -13,7 +13,7 @@ from clusterspec.health.analysis import by_object
 from clusterspec.health.causes import walk
 from clusterspec.health.fields import Pods, is_ready, is_scratch
 from clusterspec.health.references.index import References
-from clusterspec.health.scenarios.definitions import Subject, subject_of
+from clusterspec.health.scenarios.definitions import Scenario, scenario_of
 from clusterspec.health.scenarios.selection import reports
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import table
@@ -64,7 +64,7 @@ def of(snapshot: Snapshot, check: Check) -> Coverage:
 
 
 def _of_objects(snapshot: Snapshot, check: Check) -> Coverage:
-    subject = subject_of(check)
+    subject = scenario_of(check)
     if unseen := _out_of_reach(snapshot, check, subject):
         return unseen
     objects = _objects(snapshot, subject)
@@ -122,7 +122,7 @@ def _forbidden_kinds(snapshot: Snapshot) -> list[str]:
     return sorted(kind for kind, why in snapshot.unread.items() if why.startswith("forbidden"))
 
 
-def _out_of_reach(snapshot: Snapshot, check: Check, subject: Subject) -> Coverage | None:
+def _out_of_reach(snapshot: Snapshot, check: Check, subject: Scenario) -> Coverage | None:
     if snapshot.namespace and subject.whole_cluster:
         return Coverage("refused", f"the check is limited to the namespace {snapshot.namespace}")
     forbidden = _forbidden_kinds(snapshot)
@@ -137,7 +137,7 @@ def _out_of_reach(snapshot: Snapshot, check: Check, subject: Subject) -> Coverag
     return None
 
 
-def _objects(snapshot: Snapshot, subject: Subject) -> list[Ref]:
+def _objects(snapshot: Snapshot, subject: Scenario) -> list[Ref]:
     every = (
         (ref for kind in subject.kinds for ref in snapshot.of(kind)) if subject.kinds else snapshot.objects
     )
@@ -146,7 +146,7 @@ def _objects(snapshot: Snapshot, subject: Subject) -> list[Ref]:
     ]
 
 
-def _without_objects(snapshot: Snapshot, subject: Subject) -> Coverage:
+def _without_objects(snapshot: Snapshot, subject: Scenario) -> Coverage:
     unlisted = [kind for kind in subject.kinds if kind not in snapshot.complete]
     if unlisted and snapshot.clock_inferred:
         return Coverage("refused", f"the file has no {subject.noun}")
@@ -177,7 +177,7 @@ def _gap(noun: str, why: str, names: Sequence[object]) -> NotJudged:
 
 
 def _unread(
-    snapshot: Snapshot, check: Check, subject: Subject, objects: Sequence[Ref]
+    snapshot: Snapshot, check: Check, subject: Scenario, objects: Sequence[Ref]
 ) -> Iterator[NotJudged]:
     forbidden = [kind for kind in _forbidden_kinds(snapshot) if not subject.kinds or kind in subject.kinds]
     if forbidden:
@@ -219,7 +219,7 @@ def _lacks_all_pods(snapshot: Snapshot, services: Sequence[Ref]) -> bool:
         and not snapshot.derived(Pods).labelled(namespace, selector)
         for namespace, selector in selectors
     )
-    workloads = (ref for kind in subject_of("workloads").kinds for ref in snapshot.of(kind))
+    workloads = (ref for kind in scenario_of("workloads").kinds for ref in snapshot.of(kind))
     return unseen and not any(_shows_health(snapshot, "workloads", ref) for ref in workloads)
 
 

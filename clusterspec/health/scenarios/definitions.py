@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Subject:
+class Scenario:
     """A scenario, and what it judges.
 
     Attributes:
@@ -92,22 +92,22 @@ def _is_replicated_storage(snapshot: Snapshot, ref: Ref) -> bool:
     return redundancy.is_replicated_storage(snapshot, ref)
 
 
-SUBJECTS: Mapping[Check, Subject] = {
-    "workloads": Subject(
+SCENARIOS: Mapping[Check, Scenario] = {
+    "workloads": Scenario(
         "workloads-available",
         "Every workload is available",
         "workload or pod",
         ("Deployment", "StatefulSet", "DaemonSet", "Pod"),
     ),
-    "services": Subject(
+    "services": Scenario(
         "services-have-endpoints",
         "Every Service leads to a ready pod",
         "Service",
         ("Service",),
         needs=("Pod",),
     ),
-    "references": Subject("references-resolve", "Every reference resolves", "Kubernetes object"),
-    "jobs": Subject(
+    "references": Scenario("references-resolve", "Every reference resolves", "Kubernetes object"),
+    "jobs": Scenario(
         "jobs-succeeded",
         "The last Job of every CronJob succeeded",
         "CronJob or Job",
@@ -115,13 +115,13 @@ SUBJECTS: Mapping[Check, Subject] = {
         # The platform's only CronJobs are its backups, which an owner may do without.
         optional=True,
     ),
-    "terminating": Subject("nothing-terminating", "Nothing is stuck Terminating", "Kubernetes object"),
-    "conditions": Subject("objects-ready", "Every object with conditions is Ready", "Kubernetes object"),
-    "nodes": Subject("nodes-ready", "All planned nodes are Ready", "node", ("Node",), whole_cluster=True),
-    "node-conditions": Subject(
+    "terminating": Scenario("nothing-terminating", "Nothing is stuck Terminating", "Kubernetes object"),
+    "conditions": Scenario("objects-ready", "Every object with conditions is Ready", "Kubernetes object"),
+    "nodes": Scenario("nodes-ready", "All planned nodes are Ready", "node", ("Node",), whole_cluster=True),
+    "node-conditions": Scenario(
         "nodes-without-pressure", "No node reports a problem", "node", ("Node",), whole_cluster=True
     ),
-    "flux": Subject(
+    "flux": Scenario(
         "flux-running",
         "Flux runs",
         "Deployment of Flux",
@@ -129,20 +129,20 @@ SUBJECTS: Mapping[Check, Subject] = {
         reads=("Pod",),
         selects=_is_of_flux,
     ),
-    "stores": Subject(
+    "stores": Scenario(
         "secret-stores-ready",
         "Secret stores are Ready",
         "secret store",
         ("SecretStore", "ClusterSecretStore"),
     ),
-    "claims": Subject(
+    "claims": Scenario(
         "claims-not-deleted",
         "No PersistentVolumeClaim in use is being deleted",
         "PersistentVolumeClaim",
         ("PersistentVolumeClaim",),
         reads=("Pod",),
     ),
-    "apis": Subject(
+    "apis": Scenario(
         "aggregated-apis-available",
         "Every aggregated API is Available",
         "aggregated API",
@@ -150,8 +150,8 @@ SUBJECTS: Mapping[Check, Subject] = {
         whole_cluster=True,
         selects=_has_server,
     ),
-    "memory": Subject("none-out-of-memory", "No container runs out of memory", "pod", ("Pod",)),
-    "next-pods": Subject(
+    "memory": Scenario("none-out-of-memory", "No container runs out of memory", "pod", ("Pod",)),
+    "next-pods": Scenario(
         "next-pods-have-objects",
         "The next pod of every workload finds what it names",
         "workload",
@@ -166,7 +166,7 @@ SUBJECTS: Mapping[Check, Subject] = {
             "StorageClass",
         ),
     ),
-    "scheduling": Subject(
+    "scheduling": Scenario(
         "next-pods-schedulable",
         "The next pod of every workload finds a node",
         "workload",
@@ -175,7 +175,7 @@ SUBJECTS: Mapping[Check, Subject] = {
         reads=_FOR_SCHEDULING,
         whole_cluster=True,
     ),
-    "webhooks": Subject(
+    "webhooks": Scenario(
         "webhooks-restartable",
         "No admission webhook stands in the way of its own pods",
         "admission webhook",
@@ -184,7 +184,7 @@ SUBJECTS: Mapping[Check, Subject] = {
         whole_cluster=True,
         selects=_has_webhooks,
     ),
-    "grants": Subject(
+    "grants": Scenario(
         "nothing-granted-to-all",
         "RBAC grants nothing of value to everybody",
         "binding",
@@ -192,10 +192,10 @@ SUBJECTS: Mapping[Check, Subject] = {
         needs=("ClusterRole", "Role"),
         whole_cluster=True,
     ),
-    "quotas": Subject(
+    "quotas": Scenario(
         "quotas-left", "Quotas have room", "ResourceQuota", ("ResourceQuota",), may_be_empty=True
     ),
-    "addresses": Subject(
+    "addresses": Scenario(
         "addresses-left",
         "There are pods and addresses left",
         "node",
@@ -204,18 +204,18 @@ SUBJECTS: Mapping[Check, Subject] = {
         reads=("CiliumNode", "IPAddressPool"),
         whole_cluster=True,
     ),
-    "backups": Subject("backups-work", "Every backup works", "backup", optional=True, selects=_is_a_backup),
+    "backups": Scenario("backups-work", "Every backup works", "backup", optional=True, selects=_is_a_backup),
 }
 """As in the feature files, which a check of a file does not run."""
-FURTHER: Mapping[Check, Subject] = {
-    "next-secrets": Subject(
+FURTHER: Mapping[Check, Scenario] = {
+    "next-secrets": Scenario(
         "next-pods-have-secrets",
         "The next pod of every workload finds its Secrets",
         "workload",
         _WITH_TEMPLATE,
         needs=("Secret",),
     ),
-    "renewal": Subject(
+    "renewal": Scenario(
         "renewals-possible",
         "Every certificate could be renewed now",
         "Secret",
@@ -224,7 +224,7 @@ FURTHER: Mapping[Check, Subject] = {
         reads=("Ingress", "Pod"),
         may_be_empty=True,
     ),
-    "spreading": Subject(
+    "spreading": Scenario(
         "one-node-dispensable",
         "The loss of one node takes nothing along that has replicas",
         "workload",
@@ -233,8 +233,8 @@ FURTHER: Mapping[Check, Subject] = {
         reads=_FOR_SCHEDULING,
         whole_cluster=True,
     ),
-    "controllers": Subject("pods-have-controllers", "Every pod would be created again", "pod", ("Pod",)),
-    "administrators": Subject(
+    "controllers": Scenario("pods-have-controllers", "Every pod would be created again", "pod", ("Pod",)),
+    "administrators": Scenario(
         "no-pod-administers",
         "No application administers the cluster",
         "binding",
@@ -242,33 +242,33 @@ FURTHER: Mapping[Check, Subject] = {
         needs=("ClusterRole", "Deployment", "Pod"),
         whole_cluster=True,
     ),
-    "replicas": Subject(
+    "replicas": Scenario(
         "workloads-have-pods", "No workload is scaled to 0", "workload", ("Deployment", "StatefulSet")
     ),
-    "budgets": Subject(
+    "budgets": Scenario(
         "budgets-allow-eviction", "Every node can be drained", "PodDisruptionBudget", ("PodDisruptionBudget",)
     ),
-    "rollouts": Subject(
+    "rollouts": Scenario(
         "rollouts-finished",
         "No rollout is stuck or paused",
         "workload",
         ("Deployment", "StatefulSet", "DaemonSet"),
         reads=("Node", "Pod"),
     ),
-    "paused": Subject(
+    "paused": Scenario(
         "rollouts-finished", "No rollout is stuck or paused", "Deployment", ("Deployment",), may_be_empty=True
     ),
-    "in-service": Subject(
+    "in-service": Scenario(
         "nodes-in-service", "Every node is in service", "node", ("Node",), needs=("Pod",), whole_cluster=True
     ),
-    "evictions": Subject(
+    "evictions": Scenario(
         "evictions-safe",
         "Pods can be evicted now",
         "pod",
         ("Pod",),
         needs=("Deployment", "PodDisruptionBudget", "StatefulSet"),
     ),
-    "comeback": Subject(
+    "comeback": Scenario(
         "moved-pods-start",
         "Every pod that works would start again",
         "workload",
@@ -277,7 +277,7 @@ FURTHER: Mapping[Check, Subject] = {
         reads=(*_FOR_SCHEDULING, "ConfigMap", "PriorityClass", "ServiceAccount"),
         whole_cluster=True,
     ),
-    "admission": Subject(
+    "admission": Scenario(
         "moved-pods-admitted",
         "No admission webhook would refuse an evicted pod",
         "admission webhook",
@@ -286,7 +286,7 @@ FURTHER: Mapping[Check, Subject] = {
         whole_cluster=True,
         may_be_empty=True,
     ),
-    "redundancy": Subject(
+    "redundancy": Scenario(
         "storage-not-degraded",
         "Replicated storage has all its copies",
         "volume of Longhorn or cluster of Ceph",
@@ -294,7 +294,7 @@ FURTHER: Mapping[Check, Subject] = {
         selects=_is_replicated_storage,
         custom_kinds=("CephCluster", "Volume"),
     ),
-    "running-backups": Subject(
+    "running-backups": Scenario(
         "no-backup-running",
         "No backup would be broken off",
         "backup",
@@ -302,7 +302,7 @@ FURTHER: Mapping[Check, Subject] = {
         selects=_is_a_backup,
         custom_kinds=("Backup", "CronJob", "Job", "ReplicationSource", "Snapshot"),
     ),
-    "skew": Subject(
+    "skew": Scenario(
         "versions-compatible",
         "The versions of kubelets and API servers go together",
         "node",
@@ -314,6 +314,6 @@ FURTHER: Mapping[Check, Subject] = {
 """Scenarios that also need only objects, and are no part of ``clusterspec check``."""
 
 
-def subject_of(check: Check) -> Subject:
+def scenario_of(check: Check) -> Scenario:
     """Return the scenario of a check, whether or not ``clusterspec check`` runs it."""
-    return SUBJECTS.get(check) or FURTHER[check]
+    return SCENARIOS.get(check) or FURTHER[check]

@@ -8,7 +8,7 @@ from dataclasses import replace
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import WORKLOADS, is_scratch
-from clusterspec.health.scenarios.definitions import SUBJECTS
+from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.scenarios.selection import of_scenario
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.cluster.storage import Claim, claim_of
@@ -31,7 +31,7 @@ def availability(snapshot: Snapshot) -> Availability:
         replace(_counted(snapshot, ref), troubles=tuple(map(_trouble, problems[ref])))
         for ref in sorted(problems, key=lambda ref: (ref.namespace, ref.name, ref.kind))
     )
-    return Availability(SUBJECTS["workloads"].count(snapshot), tuple(unavailable))
+    return Availability(SCENARIOS["workloads"].count(snapshot), tuple(unavailable))
 
 
 def _counted(snapshot: Snapshot, ref: Ref) -> Unhealthy:

@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Check
-from clusterspec.health.scenarios.definitions import subject_of
+from clusterspec.health.scenarios.definitions import scenario_of
 from clusterspec.health.snapshot import EVERYWHERE, Snapshot
 from clusterspec.health.snapshots.files import of_objects
 from clusterspec.probes.cluster.listing import Listing, api_version
@@ -16,7 +16,7 @@ from clusterspec.probes.recovery.templates import Template
 
 def snapshot_for(listing: Listing, check: Check, templates: Iterable[Template] | None = None) -> Snapshot:
     """Return a snapshot of the kinds that a scenario reads. templates: only their workloads."""
-    subject = subject_of(check)
+    subject = scenario_of(check)
     kinds = (*subject.kinds, *subject.needs, *subject.reads)
     if templates is None:
         items = [item for kind in kinds for item in listing.all(kind)]

@@ -14,7 +14,6 @@ from clusterspec.health.causes.model import Cause
 from clusterspec.health.causes.outages import hosts_down
 from clusterspec.health.causes.walk import explain
 from clusterspec.health.nodes.rules import QUOTA_NEARLY_FULL
-from clusterspec.health.scenarios.definitions import SUBJECTS, Subject
 from clusterspec.health.scenarios.selection import of_scenario
 from clusterspec.health.settings.acceptance import Acceptance, Sorted, accept
 from clusterspec.health.settings.expectations import Expectations

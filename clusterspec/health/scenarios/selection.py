@@ -19,7 +19,7 @@ from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.health.references.rules import NOT_FOUND
-from clusterspec.health.scenarios.definitions import subject_of
+from clusterspec.health.scenarios.definitions import scenario_of
 from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.scheduling.listing import pod_templates
 from clusterspec.health.snapshot import Snapshot
@@ -62,7 +62,7 @@ def _requested(_snapshot: Snapshot) -> dict[Check, list[Finding]]:
 def _about_subject(check: Check, wider: Check) -> Callable[[Snapshot, Finding], bool]:
     """All that a wider scenario says of the objects of this one."""
     return lambda snapshot, defect: (
-        defect.check == wider and subject_of(check).judges(snapshot, defect.object)
+        defect.check == wider and scenario_of(check).judges(snapshot, defect.object)
     )
 
 

@@ -15,7 +15,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Check
 from clusterspec.health.backups import table
 from clusterspec.health.scenarios import coverage
-from clusterspec.health.scenarios.definitions import SUBJECTS
+from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.scenarios.results import cause_of, judge
 from clusterspec.health.settings.acceptance import Acceptance, Sorted
 from clusterspec.health.snapshot import Snapshot
@@ -34,11 +34,11 @@ _WITHOUT_PROBLEMS: Mapping[coverage.Extent, Verdict] = {
 
 def scenarios(snapshot: Snapshot, acceptances: Sequence[Acceptance], today: date) -> tuple[Scenario, ...]:
     """Return the record of each scenario."""
-    return tuple(_decided(snapshot, check, acceptances, today) for check in SUBJECTS)
+    return tuple(_decided(snapshot, check, acceptances, today) for check in SCENARIOS)
 
 
 def _decided(snapshot: Snapshot, check: Check, acceptances: Sequence[Acceptance], today: date) -> Scenario:
-    subject = SUBJECTS[check]
+    subject = SCENARIOS[check]
     scenario = written()[subject.id]
     seen = coverage.of(snapshot, check)
     if snapshot.namespace and subject.whole_cluster:

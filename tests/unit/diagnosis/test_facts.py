@@ -23,8 +23,8 @@ from clusterspec.diagnosis import facts
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.path import Link
 from clusterspec.findings.ref import Ref
-from clusterspec.health.causes.model import Reference
 from clusterspec.health.pods.memory_kills import OOM_KILLED
+from clusterspec.health.references.model import Reference
 from clusterspec.probes.cluster.apiserver import ApiHealth
 from clusterspec.probes.cluster.backups import NotRestored
 from clusterspec.probes.cluster.storage import StorageClass

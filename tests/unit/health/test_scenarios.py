@@ -8,7 +8,7 @@ from pytest_bdd.parser import FeatureParser
 from clusterspec import health
 from clusterspec.health.nodes.conditions import against_plan
 from clusterspec.health.scenarios import coverage, facts
-from clusterspec.health.scenarios.definitions import FURTHER, SUBJECTS
+from clusterspec.health.scenarios.definitions import FURTHER, SCENARIOS
 from tests.apiserver.objects import READY, condition, crashing
 from tests.apiserver.site import Site, ago, said
 from tests.architecture.code import features
@@ -42,8 +42,8 @@ def test_the_subjects_are_the_scenarios_with_the_tag_health():
             titles[name] = scenario.name
             if "health" in scenario.tags | feature.tags:
                 tagged.add(name)
-    assert sorted(subject.id for subject in SUBJECTS.values()) == sorted(tagged)
-    every = (*SUBJECTS.values(), *FURTHER.values())
+    assert sorted(subject.id for subject in SCENARIOS.values()) == sorted(tagged)
+    every = (*SCENARIOS.values(), *FURTHER.values())
     assert [subject.id for subject in every if titles[subject.id] != subject.title] == []
 
 
@@ -185,7 +185,7 @@ def test_what_is_unavailable_is_recorded_from_the_findings(site):
     ]
 
 
-@pytest.mark.parametrize("check", [*list(SUBJECTS)[6:], *FURTHER])
+@pytest.mark.parametrize("check", [*list(SCENARIOS)[6:], *FURTHER])
 def test_a_file_without_its_kinds_neither_fails_nor_passes_a_scenario(site, check):
     snapshot = health.of_objects(site.items)
     assert judged(snapshot, check).open == ()

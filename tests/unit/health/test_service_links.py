@@ -7,7 +7,7 @@ import pytest
 
 from clusterspec.cli import main
 from clusterspec.health.scenarios import results as judging
-from clusterspec.health.scenarios.definitions import SUBJECTS
+from clusterspec.health.scenarios.definitions import SCENARIOS
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, ended, said
 from tests.unit.health.examples.services import corefile, endpoint_slice, local_only
@@ -17,7 +17,7 @@ from tests.unit.health.verdicts import taken
 def reported(site):
     """What all scenarios of a check say, by object and reason."""
     snapshot = taken(site)
-    results = [judging.judge(snapshot, check, (), date.min) for check in SUBJECTS]
+    results = [judging.judge(snapshot, check, (), date.min) for check in SCENARIOS]
     return {
         f"{'warning' if finding.warning else 'problem'} {finding.object}: {finding.reason}": finding
         for result in results
