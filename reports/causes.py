@@ -35,6 +35,7 @@ def cause_of(finding: Finding, accepted: str = "") -> Cause:
         accepted=accepted,
         rule="" if rule == finding.reason else rule,
         symptom=finding.symptom,
+        hosts=tuple(map(str, finding.hosts)),
     )
 
 
@@ -57,6 +58,7 @@ def finding_of(cause: Cause) -> Finding:
         change=cause.change,
         path=tuple(map(link_of, cause.path)),
         symptom=cast("Symptom", cause.symptom),
+        hosts=cause.hosts,
     )
 
 
@@ -77,3 +79,8 @@ def link_of(hop: Hop) -> Link:
     if subject.kind in WORKLOADS and (detail := _DETAIL_OF_A_WORKLOAD.fullmatch(hop.detail)):
         return Link(subject, hop.state, detail[2] or "", int(detail[1]))
     return Link(subject, hop.state, hop.detail)
+
+
+def headline(finding: Finding) -> str:
+    """Return a finding in one line, as a report prints it."""
+    return cause_of(finding).headline

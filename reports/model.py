@@ -186,6 +186,8 @@ class Cause:
     """The name of its rule, if ``reason`` is the product's own word."""
     symptom: str = ""
     """How the request failed that was traced to it: ``tls``, ``http``, ``timeout`` or ``dns``."""
+    hosts: tuple[str, ...] = ()
+    """The only websites that it concerns, whether or not they are down."""
 
     @property
     def name(self) -> str:

@@ -38,6 +38,8 @@ def from_strings(initialise: Callable[..., None]) -> Callable[..., None]:
         if len(given) > len(_AFTER_REASON):
             raise TypeError("Finding() has too many positional arguments")
         named.update(zip(_AFTER_REASON, given, strict=False))
+        # `replace` of what was a `Candidate`.
+        object = named.pop("subject", object)  # noqa: A001
         if "warning" in named:
             named["level"] = "warning" if named.pop("warning") else "problem"
         ref, evidence = _module("ref").Ref, _module("finding").Evidence

@@ -15,15 +15,15 @@ from functools import cache, lru_cache
 from typing import Any, cast
 
 from clusterspec.diagnosis import chapters, facts, named
-from clusterspec.diagnosis.candidate import Candidate
 from clusterspec.diagnosis.chapters import identity
 from clusterspec.diagnosis.known_issue import ANY_SCENARIO, CHAPTER, NONE, Evidence, KnownIssue, nothing
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.diagnosis.snapshot import Unavailable, value_or
+from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.reports import model
-from clusterspec.reports.model import Cause, Scenario
+from clusterspec.reports.model import Scenario
 
 FACTS = ": facts"
 """The end of the name of an attachment with a chapter's snapshot as JSON."""
@@ -118,9 +118,7 @@ class Naming:
         vague = closest >= CHAPTER and sum(breadths[slug] == closest for slug in found) > 1
         return () if vague else tuple(sorted(found, key=breadths.__getitem__))
 
-    def issues(
-        self, scenario: Scenario, slugs: Sequence[str], settings: Mapping[str, str]
-    ) -> list[Candidate]:
+    def issues(self, scenario: Scenario, slugs: Sequence[str], settings: Mapping[str, str]) -> list[Finding]:
         """Return the closest of these known issues with their objects; of an underlying one, only that.
 
         One is only a suspect if its evidence is not confirmed, or if no fault connects it with the scenario's feature.
@@ -131,20 +129,14 @@ class Naming:
             return []
         breadth = matching[0].breadth(evidence.scenario)
         closest = [issue for issue in matching if issue.breadth(evidence.scenario) == breadth]
-        by_subject: dict[Ref, Candidate] = {}
+        by_subject: dict[Ref, Finding] = {}
         for issue in closest[:1] if _underlies(closest[0], evidence) else closest:
             blinded = issue.underlies and scenario.verdict is model.Verdict.UNKNOWN
             connected = breadth < CHAPTER or blinded or issue.slug == self.root(scenario)
             confirmed = connected and issue.confirms(evidence)
-            for found in issue.candidates(evidence, settings):
-                by_subject.setdefault(
-                    found.subject, found if confirmed else issue.as_suspect(found, settings)
-                )
+            for found in issue.findings(evidence, settings):
+                by_subject.setdefault(found.object, found if confirmed else issue.as_suspect(found, settings))
         return list(by_subject.values())
-
-    def diagnosis(self, scenario: Scenario, slugs: Sequence[str], settings: Mapping[str, str]) -> list[Cause]:
-        """Return `issues` as the record of a run has them."""
-        return [issue.written() for issue in self.issues(scenario, slugs, settings)]
 
     def root(self, scenario: Scenario) -> str:
         """Return the cause of which a failure without a cause of its own is a consequence; "" if there is not one.

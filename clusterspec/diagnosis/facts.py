@@ -35,7 +35,7 @@ from clusterspec.reports.model import Cause
 T = TypeVar("T")
 JSON = Any
 """Dicts with string keys, lists, strings, numbers, booleans, None."""
-_ROOMS = ("probes", "inventory", "diagnosis", "health", "findings", "kube")
+_ROOMS = ("probes", "inventory", "diagnosis", "health", "findings", "kube", "tracing")
 _FINDING = "probes.findings.Finding"
 _DEFECT = "health.model.Defect"
 """The findings of analyzers in the records of earlier releases."""

@@ -8,9 +8,10 @@ from dataclasses import dataclass, field, is_dataclass, replace
 from typing import TypeVar, cast
 
 from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.candidate import Candidate, read_ref
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.reports.model import Cause, Finding
+from clusterspec.findings.finding import Finding as ObjectFinding
+from clusterspec.findings.ref import Ref
+from clusterspec.reports.model import Finding
 
 T = TypeVar("T")
 CHAPTER = 2
@@ -152,43 +153,38 @@ class KnownIssue:
             found = either(self.matches, lambda evidence: bool(list(self.finds(evidence))))
             object.__setattr__(self, "matches", found)
 
-    def candidates(self, evidence: Evidence, settings: Mapping[str, str]) -> tuple[Candidate, ...]:
+    def findings(self, evidence: Evidence, settings: Mapping[str, str]) -> tuple[ObjectFinding, ...]:
         """Return it for each of its objects. settings: the keys of the inventory with their values."""
         pattern = filled(self.object, settings)
         found = {_named(pattern, value): value for value in self.finds(evidence)} or {pattern.strip(" *"): ""}
         message = self.describes(evidence) if self.describes else self.cause
         return tuple(
-            Candidate(
-                read_ref(name),
+            ObjectFinding(
+                Ref.read(name),
                 self.slug,
                 message,
                 self.remediation,
-                evidence=(str(value),) if is_dataclass(value) else (),
                 slug=self.slug,
                 hosts=self._hosts(value, settings),
-            )
+            ).quoting(*([str(value)] if is_dataclass(value) else []))
             for name, value in found.items()
         )
-
-    def causes(self, evidence: Evidence, settings: Mapping[str, str]) -> tuple[Cause, ...]:
-        """Return its candidates as the record of a run has them."""
-        return tuple(candidate.written() for candidate in self.candidates(evidence, settings))
 
     def _hosts(self, value: object, settings: Mapping[str, str]) -> tuple[str, ...]:
         if self.host:
             return (filled(self.host, settings).replace(EACH, str(value)),)
         return tuple(getattr(value, "hosts", ()))
 
-    def as_suspect(self, candidate: Candidate, settings: Mapping[str, str]) -> Candidate:
-        """Return one of its candidates as a suspect, with the step that only looks in place of the remediation."""
+    def as_suspect(self, finding: ObjectFinding, settings: Mapping[str, str]) -> ObjectFinding:
+        """Return one of its findings as a suspect, with the step that only looks in place of the remediation."""
         words = {
             **settings,
-            "name": candidate.subject.name,
-            "describe": candidate.subject.kubectl("describe"),
+            "name": finding.object.name,
+            "describe": finding.object.kubectl("describe"),
         }
-        return replace(candidate, suspect=True, remediation=filled(self.inspection, words))
+        return replace(finding, suspect=True, remediation=filled(self.inspection, words))
 
-    def can_be_behind(self, traced: Candidate) -> bool:
+    def can_be_behind(self, traced: ObjectFinding) -> bool:
         """Tell whether it can be the cause of what was traced."""
         return not self.reasons or traced.reason in self.reasons
 

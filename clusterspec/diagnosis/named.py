@@ -13,8 +13,8 @@ from functools import cache
 from pathlib import Path
 
 from clusterspec.diagnosis import signs
-from clusterspec.diagnosis.candidate import Candidate
 from clusterspec.diagnosis.known_issue import KnownIssue, contradicted, contradicted_in, never
+from clusterspec.reports.causes import finding_of
 from clusterspec.reports.model import Cause
 
 
@@ -42,4 +42,4 @@ def _issue(row: Mapping[str, str]) -> KnownIssue:
 
 def with_slug(cause: Cause) -> Cause:
     """Return a cause of the walk with the first name that fits it."""
-    return replace(cause, slug=signs.slug_of(Candidate.read(cause)))
+    return replace(cause, slug=signs.slug_of(finding_of(cause)))

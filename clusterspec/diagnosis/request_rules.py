@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis import website_rules
 from clusterspec.findings.rule import Rule
 
 NAME_NOT_RESOLVED = Rule(
@@ -100,26 +99,3 @@ LOGIN_REFUSED = Rule(
     harmless="The scenario expects the login to be refused.",
     shallow=True,
 )
-
-OF_HOPS = (
-    NAME_NOT_RESOLVED,
-    NAME_NOT_PUBLISHED,
-    NAME_SERVER_SILENT,
-    ZONE_OUTDATED,
-    WRONG_ADDRESS,
-    NO_CONNECTION,
-    TUNNEL_BROKEN,
-    NOT_FORWARDED,
-)
-"""The ways in which a request ends before it reaches the ingress controller."""
-BY_REASON = {
-    rule.reason: rule
-    for rule in (
-        *OF_HOPS,
-        HOST_OUTSIDE_ZONE,
-        TARGET_PORT_CLOSED,
-        ERROR_ANSWER,
-        LOGIN_REFUSED,
-        *website_rules.ALL,
-    )
-}

@@ -5,7 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
-from clusterspec.diagnosis.candidate import WORKLOADS, Candidate, Link, rule_of
+from clusterspec.findings.catalogue import rule_of
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.path import WORKLOADS, Link
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION
@@ -39,20 +41,18 @@ class Sign:
     says: tuple[str, ...] = ()
     down: bool = False
 
-    def fits(self, cause: Candidate) -> bool:
+    def fits(self, cause: Finding) -> bool:
         """Tell whether the cause has this sign, or one of the objects that fail because of it."""
         if self.down:
             return any(link.ready == 0 and self._is_about(link.subject) for link in cause.path)
         if self.says:
-            return self._is_about(cause.subject) and any(words in cause.message for words in self.says)
-        itself = self._is_about(cause.subject) and self._has(cause.rule, cause.reason)
+            return self._is_about(cause.object) and any(words in cause.message for words in self.says)
+        itself = self._is_about(cause.object) and self._has(cause.rule, cause.reason)
         return itself or any(map(self._fits_link, cause.path))
 
     def _fits_link(self, link: Link) -> bool:
         # A workload on the way only shows the symptom: one that crashes for lack of a Secret is named for the Secret.
-        return (
-            link.ready is None and self._is_about(link.subject) and self._has(rule_of(link.note), link.note)
-        )
+        return link.ready is None and self._is_about(link.subject) and self._has(None, link.note)
 
     def _is_about(self, ref: Ref) -> bool:
         return (
@@ -62,7 +62,10 @@ class Sign:
         )
 
     def _has(self, rule: Rule | None, reason: str) -> bool:
-        return not (self.rules or self.own_reasons) or rule in self.rules or reason in self.own_reasons
+        if not (self.rules or self.own_reasons) or reason in self.own_reasons:
+            return True
+        # A link has only the reason; and an operator's own word may be that of a rule.
+        return rule in self.rules or rule_of(reason) in self.rules
 
 
 def _down(slug: str, *names: str) -> Sign:
@@ -136,7 +139,7 @@ SIGNS = (
 )
 
 
-def slug_of(cause: Candidate) -> str:
+def slug_of(cause: Finding) -> str:
     """Return the name of a traced cause; "" for a suspect, and if it has none."""
     if cause.slug or cause.suspect:
         return cause.slug

@@ -70,6 +70,7 @@ class Finding:
         outdated: it is about a pod of an earlier template.
         path: the way from what has failed to its object, once it is traced.
         symptom: how the request failed that was traced to it.
+        hosts: the only websites that it concerns, whether or not they are down.
         change: the commit or edit that came just before.
         slug: that of the known issue, if it is one.
 
@@ -98,6 +99,7 @@ class Finding:
     outdated: bool = field(default=False, compare=False)
     path: tuple[Link, ...] = field(default=(), compare=False)
     symptom: Symptom = field(default="", compare=False)
+    hosts: tuple[str, ...] = field(default=(), compare=False)
     change: str = field(default="", compare=False)
     slug: str = field(default="", compare=False)
 

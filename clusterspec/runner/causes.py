@@ -6,14 +6,12 @@ from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
 
-from clusterspec.diagnosis.candidate import Candidate
 from clusterspec.diagnosis.causes import Naming, discover
 from clusterspec.faults.fault import relation
 from clusterspec.reports import attachments
+from clusterspec.reports.causes import finding_of
 from clusterspec.reports.model import Attachment, Cause, Incident, Run, Scenario
-from clusterspec.tracing.arbitration import handed, named
-
-__all__ = ["handed", "known_causes", "named", "with_causes"]
+from clusterspec.tracing.arbitration import named
 
 
 def with_causes(run: Run, folder: Path) -> Run:
@@ -40,7 +38,9 @@ def with_causes(run: Run, folder: Path) -> Run:
 def _with_safe_advice(cause: Cause, settings: Mapping[str, str]) -> Cause:
     """Earlier releases stored the remediation of a known issue with its suspects too."""
     issue = discover().get(cause.slug)
-    return issue.as_suspect(Candidate.read(cause), settings).written() if issue and cause.suspect else cause
+    if issue is None or not cause.suspect:
+        return cause
+    return replace(cause, remediation=issue.as_suspect(finding_of(cause), settings).remediation)
 
 
 def known_causes() -> tuple[Incident, ...]:

@@ -25,7 +25,6 @@ from clusterspec.tracing.hops import Trace
 
 Ask = Callable[[str, str, int, str], Response | NetworkFailure]
 """Requests a URL from a node, at an address and a port."""
-REASON = ERROR_ANSWER.reason
 _OF_THE_CLASS = (NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS, CLASS_NOT_SERVED)
 _QUOTED_CHARACTERS = 4000
 
@@ -104,7 +103,7 @@ def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence)
     return Finding.of(
         ERROR_ANSWER,
         route,
-        f"its pod serves the request, and its controller answers {trace.hops[-1].detail}",
+        f"its pod serves the request, and its controller answers {trace.hops[-1].note}",
         direct,
         Evidence(f"settings of {route}", "; ".join(settings)),
         remediation="Check its paths and annotations, and read the log of the ingress controller.",

@@ -13,13 +13,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from clusterspec.diagnosis import facts, signs
-from clusterspec.diagnosis.candidate import Candidate, is_among
 from clusterspec.diagnosis.causes import Naming, discover
 from clusterspec.diagnosis.known_issue import EACH, filled, never
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
 from clusterspec.findings.finding import Finding
 from clusterspec.health.references.missing import KEY_NOT_FOUND, covers
-from clusterspec.reports.causes import cause_of
+from clusterspec.reports.causes import cause_of, finding_of, headline
 from clusterspec.reports.model import Cause, Scenario
 
 _MOST_PLACES = 20
@@ -35,12 +34,12 @@ def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None
     slugs = naming.causes(scenario)
     if not slugs and _cannot_be_named_again(scenario):
         return scenario
-    traced = [Candidate.read(cause) for cause in scenario.diagnosis or handed(scenario)]
+    traced = [finding_of(cause) for cause in scenario.diagnosis] or failed_by(scenario)
     traced = [replace(cause, slug=signs.slug_of(cause)) for cause in traced]
     root = "" if slugs else naming.root(scenario)
     issues = naming.issues(scenario, [root] if root and traced else slugs, settings)
     issues = [issue for issue in issues if not _is_of_another_website(issue, scenario)]
-    causes = _violations(scenario, slugs) or [cause.written() for cause in decide(traced, issues, settings)]
+    causes = _violations(scenario, slugs) or [cause_of(cause) for cause in decide(traced, issues, settings)]
     names = [name for cause in causes for name in (cause.name, cause.reason)]
     if any(not issue.suspect for issue in issues):
         names += slugs
@@ -52,76 +51,75 @@ def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None
     )
 
 
-def handed(scenario: Scenario) -> tuple[Cause, ...]:
+def failed_by(scenario: Scenario) -> tuple[Finding, ...]:
     """Return the findings with which a step failed: those of its error or its wait, or else those that it recorded."""
     for step in (step for step in scenario.steps if step.error):
         recorded = facts.facts([observation.fact for observation in step.observations], Finding)
         # A warning that was only recorded has not failed the step.
         findings = [*facts.facts(step.fact, Finding)] or [found for found in recorded if not found.warning]
         if findings:
-            return tuple(dict.fromkeys(map(cause_of, findings)))
+            # Findings are equal whatever their messages; their stored forms are not.
+            return tuple({cause_of(finding): finding for finding in findings}.values())
     return ()
 
 
 def decide(
-    traced: Sequence[Candidate], issues: Sequence[Candidate], settings: Mapping[str, str]
-) -> list[Candidate]:
+    traced: Sequence[Finding], issues: Sequence[Finding], settings: Mapping[str, str]
+) -> list[Finding]:
     """Return the causes that remain of those that were traced and of the known issues that match."""
     hidden = [filled(pattern, settings) for issue in issues for pattern in discover()[issue.slug].hides]
-    symptoms = [cause for cause in traced if cause.shallow or is_among(cause.subject, hidden)]
-    issue_of = {issue.subject: issue for issue in issues}
-    findings = [_as_issue(cause, issue_of.get(cause.subject)) for cause in traced if cause not in symptoms]
+    symptoms = [cause for cause in traced if cause.shallow or cause.object.is_among(hidden)]
+    issue_of = {issue.object: issue for issue in issues}
+    findings = [_as_issue(cause, issue_of.get(cause.object)) for cause in traced if cause not in symptoms]
     further = [issue for issue in issues if not any(_supersedes(cause, issue) for cause in findings)]
     confirmed = [issue for issue in further if not issue.suspect]
-    explained_by = {symptom: _explanation(symptom, symptoms, confirmed) for symptom in symptoms}
+    explained = [(symptom, _explanation(symptom, symptoms, confirmed)) for symptom in symptoms]
     causes = [
         *(
             _with_symptoms(
-                _with_own_hosts(issue, findings), [s for s in symptoms if explained_by[s] is issue]
+                _with_own_hosts(issue, findings), [symptom for symptom, why in explained if why is issue]
             )
             for issue in confirmed
         ),
         *findings,
-        *(symptom for symptom in symptoms if explained_by[symptom] is None),
+        *(symptom for symptom, why in explained if why is None),
     ]
     if any(not cause.suspect for cause in causes):
         causes = [cause for cause in causes if not _is_remote_suspect(cause)]
     return causes or further
 
 
-def _is_remote_suspect(cause: Candidate) -> bool:
+def _is_remote_suspect(cause: Finding) -> bool:
     """It lies some way behind what failed, and no host is down because of it."""
     return cause.suspect and len(cause.path) > 1 and not cause.affects
 
 
-def _supersedes(finding: Candidate, issue: Candidate) -> bool:
+def _supersedes(finding: Finding, issue: Finding) -> bool:
     """The walk has ended at the object of a known issue, or has found a confirmed cause behind it."""
-    return finding.subject == issue.subject or (not finding.suspect and finding.passes(issue.subject))
+    return finding.object == issue.object or (not finding.suspect and finding.passes(issue.object))
 
 
-def _as_issue(finding: Candidate, issue: Candidate | None) -> Candidate:
+def _as_issue(finding: Finding, issue: Finding | None) -> Finding:
     """Return a finding with the name and the remediation of a confirmed known issue of its object."""
     if issue is None or issue.suspect or not discover()[issue.slug].can_be_behind(finding):
         return finding
     if finding.suspect and finding.rule is KEY_NOT_FOUND:
         return issue  # the key is optional, and an issue of its object does not make it needed
     if discover()[issue.slug].is_structural:
-        return replace(issue, affects=finding.affects, evidence=(*issue.evidence, finding.written().headline))
+        return replace(issue, affects=finding.affects).quoting(headline(finding))
     return replace(finding, slug=issue.slug, remediation=issue.remediation, suspect=False)
 
 
-def _explanation(
-    symptom: Candidate, symptoms: Sequence[Candidate], issues: Sequence[Candidate]
-) -> Candidate | None:
+def _explanation(symptom: Finding, symptoms: Sequence[Finding], issues: Sequence[Finding]) -> Finding | None:
     """Return the first of these known issues that says why a request ends where it does."""
     for issue in issues:
         if not discover()[issue.slug].can_be_behind(symptom):
             continue
-        if issue.subject.kind == "Issuer":  # unlike a ClusterIssuer, it serves one namespace
-            explains = any(link.subject.namespace == issue.subject.namespace for link in symptom.path)
+        if issue.object.kind == "Issuer":  # unlike a ClusterIssuer, it serves one namespace
+            explains = any(link.subject.namespace == issue.object.namespace for link in symptom.path)
         elif symptom.affects and _is_of_one_website(issue):
             same_host = any(covers(name, host) for name in issue.hosts for host in symptom.affects)
-            explains = same_host or symptom.passes(issue.subject)
+            explains = same_host or symptom.passes(issue.object)
         else:
             explains = not _is_stray_error(symptom, symptoms, issues[0])
         if explains:
@@ -129,24 +127,25 @@ def _explanation(
     return None
 
 
-def _is_of_one_website(issue: Candidate) -> bool:
-    return bool(issue.hosts or (issue.subject.kind in _KINDS_OF_ONE_WEBSITE and issue.subject.namespace))
+def _is_of_one_website(issue: Finding) -> bool:
+    return bool(issue.hosts or (issue.object.kind in _KINDS_OF_ONE_WEBSITE and issue.object.namespace))
 
 
-def _is_stray_error(symptom: Candidate, symptoms: Sequence[Candidate], first_issue: Candidate) -> bool:
+def _is_stray_error(symptom: Finding, symptoms: Sequence[Finding], first_issue: Finding) -> bool:
     """Where several hosts answer with errors, each may have a reason of its own, unless the issue is of that host."""
     several = sum(other.rule is ERROR_ANSWER for other in symptoms) > 1
-    own = {first_issue.subject.name, *first_issue.hosts}
+    own = {first_issue.object.name, *first_issue.hosts}
     return symptom.rule is ERROR_ANSWER and several and own.isdisjoint(symptom.affects)
 
 
-def _with_own_hosts(issue: Candidate, findings: Sequence[Candidate]) -> Candidate:
+def _with_own_hosts(issue: Finding, findings: Sequence[Finding]) -> Finding:
     """A bad certificate takes its website down, also where the walk has gone on to why it is not replaced."""
     down = [host for host in issue.hosts if any(host in finding.affects for finding in findings)]
-    return replace(issue, affects=tuple(down)) if down and issue.subject.kind == "Certificate" else issue
+    is_down = down and issue.object.kind == "Certificate"
+    return replace(issue, affects=tuple(down), symptom="tls") if is_down else issue
 
 
-def _with_symptoms(issue: Candidate, symptoms: Sequence[Candidate]) -> Candidate:
+def _with_symptoms(issue: Finding, symptoms: Sequence[Finding]) -> Finding:
     """Return a known issue with the place at which requests end because of it."""
     if not symptoms:
         return issue
@@ -154,13 +153,13 @@ def _with_symptoms(issue: Candidate, symptoms: Sequence[Candidate]) -> Candidate
         issue,
         affects=tuple(dict.fromkeys(host for symptom in symptoms for host in symptom.affects)),
         path=symptoms[0].path,
-        evidence=(*issue.evidence, symptoms[0].written().headline),
-    )
+        symptom=symptoms[0].symptom,
+    ).quoting(headline(symptoms[0]))
 
 
-def _is_of_another_website(issue: Candidate, scenario: Scenario) -> bool:
+def _is_of_another_website(issue: Finding, scenario: Scenario) -> bool:
     """Whether an issue was found among all certificates, and the step has failed only at other hosts of its domain."""
-    if issue.subject.kind != "Certificate" or discover()[issue.slug].host != EACH:
+    if issue.object.kind != "Certificate" or discover()[issue.slug].host != EACH:
         return False
     (host,) = issue.hosts
     observed = " ".join(step.observed for step in scenario.steps if step.error)

@@ -6,10 +6,13 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from http import HTTPStatus
 from pathlib import Path
-from typing import Literal, TypeVar
+from typing import TypeVar
 from urllib.parse import urlsplit
 
 from clusterspec.diagnosis import request_rules as rules
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.path import AFFECTED, BROKEN, OK, UNKNOWN, Link, Symptom
+from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes.nameservers import lookup
 from clusterspec.probes.network import tcp
@@ -19,21 +22,15 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut,
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http, pages
 from clusterspec.probes.web.http import Response
-from clusterspec.reports.model import Cause, Hop
 
-OK = "ok"
-BROKEN = "broken"
-AFFECTED = "affected"
-"""It fails because a later link is broken."""
-UNKNOWN = "unknown"
-Symptom = Literal["", "tls", "http", "timeout", "dns"]
 T = TypeVar("T")
 SECONDS = 4.0
 """Time limit of each attempt."""
-REMEDIES = {rule.reason: rule.remediation for rule in rules.OF_HOPS}
-"""By the reasons of a broken hop."""
-OUTSIDE = rules.HOST_OUTSIDE_ZONE.reason
 _DOCUMENTATION_ADDRESS = "192.0.2.1"
+_RESOLVER = Ref("Resolver", "", "")
+_SECONDARY = Ref("NameServer", "", "vps")
+_TUNNEL = Ref("Tunnel", "", "vps")
+_CONTROLLER = Ref("Ingress", "", "controller")
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,8 +61,8 @@ class Trace:
     may explain it. works: the host answers now. status: of its answer. url: where its redirects fail.
     """
 
-    hops: tuple[Hop, ...]
-    cause: Cause | None = None
+    hops: tuple[Link, ...]
+    cause: Finding | None = None
     symptom: Symptom = ""
     inside: bool = True
     works: bool = False
@@ -85,11 +82,11 @@ def trace(url: str, way: Way, *, name_only: bool = False, from_vip: bool = False
     addresses = lookup.addresses(way.client, host)
     if not addresses:
         return (foreign and _outside_the_zone(host, planned)) or _find_missing_record(host, way)
-    resolver = Hop("Resolver", OK, f"{host} is {', '.join(addresses)}")
+    resolver = Link(_RESOLVER, OK, f"{host} is {', '.join(addresses)}")
     if way.outside and way.public and way.public not in addresses:
         message = f"it resolves to {', '.join(addresses)}, and the VPS is {way.public}"
         if not isinstance(_connect(way.client, addresses[0], url), Connected):
-            return _broken_at((), f"Name {host}", rules.WRONG_ADDRESS, message)
+            return _broken_at((), Ref("Name", "", host), rules.WRONG_ADDRESS, message)
     if name_only:
         return Trace((resolver,), inside=False, works=True)
     if way.public in addresses and way.vip:
@@ -106,7 +103,7 @@ def _follow_redirects(found: Trace, url: str, address: str, way: Way) -> Trace:
     end = pages.follow(Pinned(way.client, address), url, way.roots, timeout=SECONDS)
     if not isinstance(end, pages.Page) or not end.dead_end:
         return found
-    last = replace(found.hops[-1], state=AFFECTED, detail=str(end))
+    last = replace(found.hops[-1], state=AFFECTED, note=str(end))
     return Trace(
         (*found.hops[:-1], last), symptom="http", status=end.response.status, url=end.url.partition("?")[0]
     )
@@ -122,98 +119,103 @@ def _outside_the_zone(host: str, way: Way) -> Trace | None:
         f"{host} does not resolve: it is outside the zone {way.domain}, and the cluster has no record for it"
     )
     hops = (
-        Hop("Resolver", AFFECTED, f"{host} has no address for {way.client.name}"),
-        Hop(f"Name {host}", BROKEN, message),
+        Link(_RESOLVER, AFFECTED, f"{host} has no address for {way.client.name}"),
+        Link(Ref("Name", "", host), BROKEN, message),
     )
     remediation = f"Use a host below {way.domain}, or add the record in the zone that it belongs to."
-    return Trace(hops, Cause(f"Name {host}", OUTSIDE, message, remediation, path=hops), "dns", inside=False)
+    outside = Finding.of(rules.HOST_OUTSIDE_ZONE, Ref("Name", "", host), message, remediation=remediation)
+    return Trace(hops, replace(outside, path=hops), "dns", inside=False)
 
 
 def _find_missing_record(host: str, way: Way) -> Trace:
     """Ask the VPS, then the primary name server, for a name that does not resolve."""
     message = f"{host} has no address for {way.client.name}"
-    resolver = (Hop("Resolver", AFFECTED, message),)
+    resolver = (Link(_RESOLVER, AFFECTED, message),)
     if not (way.public and way.primary):
         return replace(
-            _broken_at((), f"Name {host}", rules.NAME_NOT_RESOLVED, message), symptom="dns", inside=True
+            _broken_at((), Ref("Name", "", host), rules.NAME_NOT_RESOLVED, message),
+            symptom="dns",
+            inside=True,
         )
     secondary = lookup.at_server(way.client, host, way.public)
     if isinstance(secondary, NetworkFailure):
-        return _broken_at(resolver, "NameServer vps", rules.NAME_SERVER_SILENT, f"{way.public}: {secondary}")
+        return _broken_at(resolver, _SECONDARY, rules.NAME_SERVER_SILENT, f"{way.public}: {secondary}")
     if secondary:
         return _broken_at(
-            (), f"Name {host}", rules.NAME_NOT_RESOLVED, f"{message}, although the VPS answers it"
+            (), Ref("Name", "", host), rules.NAME_NOT_RESOLVED, f"{message}, although the VPS answers it"
         )
     primary = lookup.at_server(way.home, host, way.primary)
     if isinstance(primary, tuple) and primary:
         return _broken_at(
-            resolver, "NameServer vps", rules.ZONE_OUTDATED, f"it lacks {host}, which the primary has"
+            resolver, _SECONDARY, rules.ZONE_OUTDATED, f"it lacks {host}, which the primary has"
         )
-    before = (*resolver, Hop("NameServer vps", AFFECTED, "it does not have the name"))
+    before = (*resolver, Link(_SECONDARY, AFFECTED, "it does not have the name"))
     if isinstance(primary, NetworkFailure):
-        found = _broken_at(before, f"VIP {way.primary}", rules.NAME_SERVER_SILENT, f"the primary: {primary}")
+        found = _broken_at(
+            before, Ref("VIP", "", way.primary), rules.NAME_SERVER_SILENT, f"the primary: {primary}"
+        )
     else:
         found = _broken_at(
-            before, f"Name {host}", rules.NAME_NOT_PUBLISHED, "the primary does not have it either"
+            before, Ref("Name", "", host), rules.NAME_NOT_PUBLISHED, "the primary does not have it either"
         )
     return replace(found, symptom="dns", inside=True)
 
 
-def _through_vps(url: str, way: Way, before: tuple[Hop, ...]) -> Trace:
+def _through_vps(url: str, way: Way, before: tuple[Link, ...]) -> Trace:
     """Request a URL at the VPS; if that fails, tell the VPS, the tunnel and the VIP apart."""
-    name = f"VPS {way.public}"
+    place = Ref("VPS", "", way.public)
     if not isinstance(reached := _connect(way.client, way.public, url), Connected):
-        return _broken_at(before, name, rules.NO_CONNECTION, f"from {way.client.name}: {reached}")
-    vps = Hop(name, OK, str(reached))
+        return _broken_at(before, place, rules.NO_CONNECTION, f"from {way.client.name}: {reached}")
+    vps = Link(place, OK, str(reached))
     at_vps = _get(way.client, way.public, url, way)
     tunnel = _if_observable(lambda: _connect(way.vps, way.vip, url) if way.vps else None)
     state = OK if isinstance(tunnel, Connected) or _serves(at_vps) else UNKNOWN
-    passed = (*before, vps, Hop("Tunnel vps", state, str(tunnel or "")))
+    passed = (*before, vps, Link(_TUNNEL, state, str(tunnel or "")))
     if _serves(at_vps):
-        return _judge_answer((*passed, Hop(f"VIP {way.vip}", OK)), at_vps)
+        return _judge_answer((*passed, Link(Ref("VIP", "", way.vip), OK)), at_vps)
     at_home = _if_observable(lambda: _request_at(url, way.home, way.vip, way, passed))
     if at_home is None:
-        return _judge_answer((*passed, Hop(f"VIP {way.vip}", UNKNOWN)), at_vps)
+        return _judge_answer((*passed, Link(Ref("VIP", "", way.vip), UNKNOWN)), at_vps)
     if at_home.cause is None and isinstance(tunnel, NetworkFailure):
         message = f"the VPS does not reach {way.vip}, which answers at home: {tunnel}"
         return replace(
-            _broken_at((*before, vps), "Tunnel vps", rules.TUNNEL_BROKEN, message), inside=not at_home.works
+            _broken_at((*before, vps), _TUNNEL, rules.TUNNEL_BROKEN, message), inside=not at_home.works
         )
     if at_home.works:
         # Only a second failure rules out that the website has just recovered.
         again = _get(way.client, way.public, url, way)
         if not _serves(again):
             return _broken_at(
-                before, name, rules.NOT_FORWARDED, f"{again}, although {way.vip} serves the host"
+                before, place, rules.NOT_FORWARDED, f"{again}, although {way.vip} serves the host"
             )
     return at_home
 
 
-def _request_at(url: str, client: Vantage, address: str, way: Way, before: tuple[Hop, ...]) -> Trace:
-    name = f"VIP {address}" if address == way.vip else f"Address {address}"
+def _request_at(url: str, client: Vantage, address: str, way: Way, before: tuple[Link, ...]) -> Trace:
+    place = Ref("VIP", "", address) if address == way.vip else Ref("Address", "", address)
     if not isinstance(reached := _connect(client, address, url), Connected):
         return replace(
-            _broken_at(before, name, rules.NO_CONNECTION, f"from {client.name}: {reached}"), inside=True
+            _broken_at(before, place, rules.NO_CONNECTION, f"from {client.name}: {reached}"), inside=True
         )
-    return _judge_answer((*before, Hop(name, OK, str(reached))), _get(client, address, url, way))
+    return _judge_answer((*before, Link(place, OK, str(reached))), _get(client, address, url, way))
 
 
-def _judge_answer(before: tuple[Hop, ...], answer: Response | NetworkFailure) -> Trace:
+def _judge_answer(before: tuple[Link, ...], answer: Response | NetworkFailure) -> Trace:
     symptom: Symptom = "http"
     if isinstance(answer, Untrusted | TlsFailed):
         symptom = "tls"
     elif isinstance(answer, TimedOut) or getattr(answer, "status", 0) == HTTPStatus.GATEWAY_TIMEOUT:
         symptom = "timeout"
     works = _serves(answer)
-    hop = Hop("Ingress controller", OK if works else AFFECTED, str(answer))
+    hop = Link(_CONTROLLER, OK if works else AFFECTED, str(answer))
     return Trace(
         (*before, hop), symptom="" if works else symptom, works=works, status=getattr(answer, "status", 0)
     )
 
 
-def _broken_at(before: tuple[Hop, ...], name: str, rule: Rule, message: str) -> Trace:
-    hops = (*before, Hop(name, BROKEN, message))
-    return Trace(hops, Cause(name, rule.reason, message, rule.remediation, path=hops), inside=False)
+def _broken_at(before: tuple[Link, ...], place: Ref, rule: Rule, message: str) -> Trace:
+    hops = (*before, Link(place, BROKEN, message))
+    return Trace(hops, replace(Finding.of(rule, place, message), path=hops), inside=False)
 
 
 def _serves(answer: Response | NetworkFailure) -> bool:

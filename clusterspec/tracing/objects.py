@@ -1,4 +1,4 @@
-"""Turns what the walk of `health` finds behind an object into candidates for the cause of a failure."""
+"""Turns what the walk of `health` finds behind an object into findings with their paths."""
 
 from __future__ import annotations
 
@@ -6,14 +6,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from clusterspec import health
-from clusterspec.diagnosis.candidate import WORKLOADS, Candidate, Link, is_among
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.path import AFFECTED, BROKEN, OK, UNKNOWN, WORKLOADS, Link, Symptom
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.probes.jsonobjects import part
 from clusterspec.tracing import starts
-from clusterspec.tracing.hops import AFFECTED, BROKEN, OK, UNKNOWN
 from clusterspec.tracing.starts import Failure
 
 
@@ -32,7 +31,7 @@ def behind_named_objects(failure: Failure, snapshot: Snapshot) -> Iterator[healt
 def behind_needed_objects(snapshot: Snapshot, needed: Sequence[str]) -> Iterator[health.Cause]:
     """Yield why objects that the scenario needs do not work; a workload works while it has a ready pod."""
     for ref in snapshot.objects:
-        if is_among(ref, needed) and not (ref.kind in WORKLOADS and _ready_pods(snapshot, ref)):
+        if ref.is_among(needed) and not (ref.kind in WORKLOADS and _ready_pods(snapshot, ref)):
             for cause in flattened(health.trace(snapshot, ref)):
                 if cause.certainty == "cause" and cause.finding and not cause.finding.latent:
                     yield cause
@@ -50,7 +49,7 @@ def flattened(walked: health.Cause) -> list[health.Cause]:
     ]
 
 
-def candidate(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link] = ()) -> Candidate:
+def traced(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link] = ()) -> Finding:
     """Return the cause of a walk. hops: those of the request before it reached an object.
 
     A warning counts as any other finding here: the failure on whose path it lies is the second fact.
@@ -61,17 +60,28 @@ def candidate(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link] = (
         (finding, *reversed(walked.symptoms)), key=lambda defect: defect.rule in {NOT_FOUND, KEY_NOT_FOUND}
     )
     under_way = finding.rule is not None and finding.reason in finding.rule.under_way
-    return Candidate(
-        subject=finding.object,
-        reason=finding.reason,
-        message=finding.message,
-        remediation=finding.remediation,
-        evidence=tuple(dict.fromkeys(str(quote) for defect in quoting for quote in defect.evidence)),
+    return Finding(
+        finding.object,
+        finding.reason,
+        finding.message,
+        finding.remediation,
         suspect=walked.certainty != "cause" or under_way,
         change=str(walked.change or ""),
         path=path_of(snapshot, walked, hops),
         rule=finding.rule,
-    )
+    ).quoting(*{str(quote): quote for defect in quoting for quote in defect.evidence}.values())
+
+
+def behind(
+    snapshot: Snapshot, start: Ref | str, symptom: Symptom = "", hops: Sequence[Link] = ()
+) -> list[Finding]:
+    """Return the causes and the suspects behind an object or a URL."""
+    return [traced(snapshot, cause, hops) for cause in flattened(health.trace(snapshot, start, symptom))]
+
+
+def explained(snapshot: Snapshot, finding: Finding, hops: Sequence[Link] = ()) -> Finding:
+    """Return the deepest cause of a finding, which may be the finding itself."""
+    return traced(snapshot, health.explain(snapshot, finding), hops)
 
 
 def path_of(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link]) -> tuple[Link, ...]:
@@ -92,12 +102,12 @@ def path_of(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link]) -> t
     return tuple(path)
 
 
-def inspection(snapshot: Snapshot, suspect: Candidate) -> str:
+def inspection(snapshot: Snapshot, suspect: Finding) -> str:
     """Return a step that only looks at a suspect; if it does not exist, at the object that refers to it."""
-    nearest_first = (suspect.subject, *(link.subject for link in reversed(suspect.path)))
+    nearest_first = (suspect.object, *(link.subject for link in reversed(suspect.path)))
     ref = next((ref for ref in nearest_first if ref in snapshot.objects), None)
     if ref is None:
-        return "Run `kubectl get ingresses -A`." if suspect.subject.kind == "Host" else ""
+        return "Run `kubectl get ingresses -A`." if suspect.object.kind == "Host" else ""
     logs = f" and `{ref.kubectl('logs')}`" if ref.kind in WORKLOADS else ""
     return f"Run `{ref.kubectl('describe')}`{logs}."
 

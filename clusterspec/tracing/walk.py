@@ -8,35 +8,28 @@ from dataclasses import replace
 from urllib.parse import urlsplit
 
 from clusterspec import health
-from clusterspec.diagnosis import request_rules
-from clusterspec.diagnosis.candidate import WORKLOADS, Candidate
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER, LOGIN_REFUSED
 from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.operators.reconciliation import NOT_RECONCILED
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.probes.together import at_once
-from clusterspec.reports.model import Cause
 from clusterspec.tracing import objects, starts, websites
 from clusterspec.tracing.starts import Failure
 from clusterspec.tracing.websites import Network
 
-__all__ = ["SHALLOW", "WORKLOADS", "Network", "apart", "causes", "for_good", "located", "with_ways"]
-
-SHALLOW = frozenset(reason for reason, rule in request_rules.BY_REASON.items() if rule.shallow)
-"""The reasons that say where a request ends, but not why."""
 _CLIENT_IS_MISREGISTERED = re.compile(
     r"(?i)(?:invalid|unauthorized|unknown)[ _](?:scope|client|redirect)|unsupported[ _](?:grant|response)"
 )
 """Errors of OAuth, such as "Invalid scopes: email groups" or "oauth2: unauthorized_client"."""
 _LASTING_SECONDS = 60.0
 """After this, a failure that repeats itself is taken to stay."""
-_MOST_APART = 50
+_MOST_OTHERS = 50
 
 
-def causes(
+def trace(
     failure: Failure, snapshot: Snapshot | None, needed: Sequence[str], network: Network | None
-) -> tuple[Cause, ...]:
+) -> tuple[Finding, ...]:
     """Return the causes of a failure, or else its suspects.
 
     snapshot: None if the API does not answer. needed: patterns of the objects without which the scenario fails.
@@ -49,64 +42,55 @@ def causes(
     if snapshot is not None:
         found += _of_objects(failure, snapshot, needed)
         found = [_with_safe_advice(cause, snapshot) for cause in found]
-    return tuple(cause.written() for cause in _distinct(_without_the_explained(found)))
+    return _distinct(_without_the_explained(found))
 
 
-def located(handed: Iterable[Cause], snapshot: Snapshot) -> tuple[Cause, ...]:
+def with_paths(handed: Iterable[Finding], snapshot: Snapshot) -> tuple[Finding, ...]:
     """Return the findings of a step, each with the path from its symptoms and the change before it, if it has them."""
-    roots = (objects.candidate(snapshot, root) for root in snapshot.derived(health.roots))
-    traced = {(root.subject, root.reason): root for root in roots}
+    roots = {
+        root: root for root in (objects.traced(snapshot, root) for root in snapshot.derived(health.roots))
+    }
 
-    def locate(finding: Candidate) -> Cause:
-        root = traced.get((finding.subject, finding.reason), finding)
+    def with_path(finding: Finding) -> Finding:
+        root = roots.get(finding, finding)
         evidence = tuple(quote for quote in finding.evidence if not (root.change and root.change in quote))
-        return replace(finding, path=root.path, change=root.change, evidence=evidence).written()
+        source = finding if finding.path else root
+        return replace(finding, path=source.path, change=source.change, evidence=evidence)
 
-    return tuple(locate(Candidate.read(cause)) for cause in handed)
+    return tuple(map(with_path, handed))
 
 
-def with_ways(
-    found: Sequence[Cause],
-    asked: Sequence[Cause],
-    failure: Failure,
-    snapshot: Snapshot | None,
-    network: Network | None,
-) -> tuple[Cause, ...]:
-    """Return the findings about published hosts with their paths. asked: the same, as the visitor has traced them.
+def beyond_the_visitor(
+    found: Sequence[Finding], failure: Failure, snapshot: Snapshot | None, network: Network | None
+) -> tuple[Finding, ...]:
+    """Return the findings about published hosts, each replaced by its deeper causes if it has any.
 
     A visitor sees only where its request ends. With an inventory, more of the way is known: the VPS, the tunnel, the
     name servers, and the pods from their nodes.
     """
-    ways = {(cause.object, cause.reason): cause for cause in asked}
-    traced: list[Candidate] = []
-    for cause in found:
-        way = ways.get((cause.object, cause.reason))
-        own = Candidate.read(replace(cause, path=way.path, change=way.change) if way else cause)
-        hosts = own.affects if way and own.shallow else ()
+    traced: list[Finding] = []
+    for own in found:
         deeper = [
             other
-            for host in hosts
+            for host in (own.affects if own.shallow else ())
             for other in (websites.causes(f"https://{host}/", failure, snapshot, network) if network else ())
             if other.affects and not other.suspect and other.rule not in {ERROR_ANSWER, own.rule}
         ]
         traced += deeper or [own]
-    return tuple(cause.written() for cause in _distinct(traced))
+    return _distinct(traced)
 
 
-def apart(
-    snapshot: Snapshot, found: Sequence[Cause], accepted: Iterable[Acceptance] = ()
-) -> tuple[Cause, ...]:
-    """Return the other problems that are not accepted, without their evidence."""
-    known = [Candidate.read(cause) for cause in found]
-    named = {cause.subject for cause in known} | {link.subject for cause in known for link in cause.path}
+def other_problems(
+    snapshot: Snapshot, found: Sequence[Finding], accepted: Iterable[Acceptance] = ()
+) -> tuple[Finding, ...]:
+    """Return the problems off the paths of these causes that are not accepted, without their evidence."""
+    named = {cause.object for cause in found} | {link.subject for cause in found for link in cause.path}
     problems = [
         root.finding for root in snapshot.derived(health.roots) if root.finding and _is_a_problem(root)
     ]
     unaccepted = health.accept(problems, accepted, snapshot.taken.date()).open
-    others = [finding for finding in unaccepted if finding.object not in named]
-    return tuple(
-        Cause(str(finding.object), finding.reason, finding.message) for finding in others[:_MOST_APART]
-    )
+    others = [finding for finding in unaccepted if finding.object not in named][:_MOST_OTHERS]
+    return tuple(Finding(other.object, other.reason, other.message, rule=other.rule) for other in others)
 
 
 def for_good(failure: Failure, snapshot: Snapshot, needed: Sequence[str], within: float) -> str | None:
@@ -147,16 +131,14 @@ def _stays(finding: Finding, snapshot: Snapshot, wait_seconds: float) -> bool:
     return age > (_LASTING_SECONDS if rule and rule.repeats else max(wait_seconds, _LASTING_SECONDS))
 
 
-def _of_objects(failure: Failure, snapshot: Snapshot, needed: Sequence[str]) -> list[Candidate]:
-    outages = [
-        objects.candidate(snapshot, cause) for cause in objects.behind_needed_objects(snapshot, needed)
-    ]
-    named = [objects.candidate(snapshot, cause) for cause in objects.behind_named_objects(failure, snapshot)]
+def _of_objects(failure: Failure, snapshot: Snapshot, needed: Sequence[str]) -> list[Finding]:
+    outages = [objects.traced(snapshot, cause) for cause in objects.behind_needed_objects(snapshot, needed)]
+    named = [objects.traced(snapshot, cause) for cause in objects.behind_named_objects(failure, snapshot)]
     # That a controller has not got to an object is no cause beside the controller's own outage.
     return [*outages, *(cause for cause in named if not (outages and cause.rule is NOT_RECONCILED))]
 
 
-def _refused_logins(failure: Failure) -> Iterator[Candidate]:
+def _refused_logins(failure: Failure) -> Iterator[Finding]:
     """Yield the error that an application or the identity provider has shown at a login."""
     for party, page in starts.refusals(failure):
         # A page's first line may be a mere heading, and a summary shows only that line.
@@ -169,17 +151,17 @@ def _refused_logins(failure: Failure) -> Iterator[Candidate]:
             subject = Ref(
                 "Client" if _CLIENT_IS_MISREGISTERED.search(message) else "Application", "", party.lower()
             )
-        yield Candidate.of(LOGIN_REFUSED, subject, message)
+        yield Finding.of(LOGIN_REFUSED, subject, message)
 
 
-def _with_safe_advice(cause: Candidate, snapshot: Snapshot) -> Candidate:
+def _with_safe_advice(cause: Finding, snapshot: Snapshot) -> Finding:
     """The remediation of a rule about objects may delete or open something, so a suspect is only looked at."""
-    if not cause.suspect or cause.rule in request_rules.BY_REASON.values():
+    if not cause.suspect or cause.rule is ERROR_ANSWER:
         return cause
     return replace(cause, remediation=objects.inspection(snapshot, cause))
 
 
-def _without_the_explained(found: list[Candidate]) -> list[Candidate]:
+def _without_the_explained(found: list[Finding]) -> list[Finding]:
     """Beside a conclusive cause, a suspect or a refused login stays only for a host that nothing else explains."""
     conclusive = [cause for cause in found if cause.conclusive]
     if not conclusive:
@@ -192,11 +174,10 @@ def _without_the_explained(found: list[Candidate]) -> list[Candidate]:
     ]
 
 
-def _distinct(found: Iterable[Candidate]) -> list[Candidate]:
+def _distinct(found: Iterable[Finding]) -> tuple[Finding, ...]:
     """Return one cause for each object and reason, with all that it affects; the confirmed ones first."""
-    merged: dict[tuple[Ref, str], Candidate] = {}
+    merged: dict[Finding, Finding] = {}
     for cause in sorted(found, key=lambda cause: cause.suspect):
-        key = cause.subject, cause.reason
-        first = merged.get(key, cause)
-        merged[key] = replace(first, affects=tuple(dict.fromkeys(first.affects + cause.affects)))
-    return list(merged.values())
+        first = merged.get(cause, cause)
+        merged[cause] = replace(first, affects=tuple(dict.fromkeys(first.affects + cause.affects)))
+    return tuple(merged.values())

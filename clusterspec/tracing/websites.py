@@ -10,13 +10,14 @@ from http import HTTPStatus
 from urllib.parse import urlsplit
 
 from clusterspec import health
-from clusterspec.diagnosis.candidate import Candidate, Link
 from clusterspec.diagnosis.request_rules import (
     ERROR_ANSWER,
     HOST_OUTSIDE_ZONE,
     NAME_NOT_PUBLISHED,
     TARGET_PORT_CLOSED,
 )
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.path import AFFECTED, BROKEN, Link
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.causes.graph import routes
 from clusterspec.health.ingress.hosts import host_named, published_hosts
@@ -24,7 +25,7 @@ from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused
 from clusterspec.tracing import answers, gateways, objects
-from clusterspec.tracing.hops import AFFECTED, BROKEN, Trace
+from clusterspec.tracing.hops import Trace
 from clusterspec.tracing.starts import Failure
 
 _MOST_PODS = 3
@@ -53,7 +54,7 @@ class _Request:
 
     @property
     def hops(self) -> tuple[Link, ...]:
-        return tuple(map(Link.read, self.trace.hops))
+        return self.trace.hops
 
     @property
     def down(self) -> tuple[str, ...]:
@@ -61,13 +62,17 @@ class _Request:
         return () if self.trace.works or not self.trace.hops else (self.host,)
 
     @property
-    def broken_hop(self) -> Candidate | None:
-        return replace(Candidate.read(self.trace.cause), affects=self.down) if self.trace.cause else None
+    def broken_hop(self) -> Finding | None:
+        return replace(self.trace.cause, affects=self.down) if self.trace.cause else None
 
 
-def causes(url: str, failure: Failure, snapshot: Snapshot | None, network: Network) -> list[Candidate]:
+def causes(url: str, failure: Failure, snapshot: Snapshot | None, network: Network) -> list[Finding]:
     """Return the causes or the suspects of one URL. snapshot: None if the API does not answer."""
     request = _Request(url, _repeat(url, failure, network), network)
+    return [replace(cause, symptom=request.trace.symptom) for cause in _causes(request, failure, snapshot)]
+
+
+def _causes(request: _Request, failure: Failure, snapshot: Snapshot | None) -> list[Finding]:
     trace, broken_hop = request.trace, request.broken_hop
     if not trace.inside:
         if broken_hop and snapshot and broken_hop.rule is HOST_OUTSIDE_ZONE:
@@ -101,12 +106,12 @@ def _repeat(url: str, failure: Failure, network: Network) -> Trace:
     return trace
 
 
-def _in_the_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Candidate], tuple[Link, ...]]:
+def _in_the_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Finding], tuple[Link, ...]]:
     """Return what the objects behind the host show, and the path of the request through them."""
     trace, broken_hop = request.trace, request.broken_hop
     walked = health.trace(snapshot, request.url, trace.symptom)
     path = objects.path_of(snapshot, walked, request.hops)
-    found = [objects.candidate(snapshot, cause, request.hops) for cause in objects.flattened(walked)]
+    found = [objects.traced(snapshot, cause, request.hops) for cause in objects.flattened(walked)]
     if request.down and _only_suspects(found) and (unaccepted := _unaccepted(request, snapshot)):
         return unaccepted, path
     if broken_hop and trace.symptom != "dns":
@@ -116,7 +121,7 @@ def _in_the_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Candida
         # The name servers have answered, so their Services are no suspects.
         found = [cause for cause in found if not cause.suspect]
         for finding in answers.ingress_class_findings(snapshot, request.host):
-            found.append(objects.candidate(snapshot, health.explain(snapshot, finding), request.hops))
+            found.append(objects.explained(snapshot, finding, request.hops))
     elif request.down and trace.symptom not in {"dns", "tls"} and _only_suspects(found):
         found = _by_connecting_to_pods(request, snapshot, found, path)
         if _only_suspects(found):
@@ -124,29 +129,29 @@ def _in_the_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Candida
     return found, path
 
 
-def _unaccepted(request: _Request, snapshot: Snapshot) -> list[Candidate]:
+def _unaccepted(request: _Request, snapshot: Snapshot) -> list[Finding]:
     """Return the route that would get the request, if no listener accepts it."""
     host = host_named(published_hosts(snapshot), request.host)
     rule = host.path_for(urlsplit(request.url).path or "/") if host else None
     finding = gateways.unaccepted(snapshot, host, rule.route) if host and rule else None
-    return [objects.candidate(snapshot, health.explain(snapshot, finding), request.hops)] if finding else []
+    return [objects.explained(snapshot, finding, request.hops)] if finding else []
 
 
-def _only_suspects(found: list[Candidate]) -> bool:
+def _only_suspects(found: list[Finding]) -> bool:
     return all(cause.suspect for cause in found)
 
 
-def _unexplained_error(request: _Request, path: tuple[Link, ...]) -> Candidate:
-    message = f"{request.trace.hops[-1].detail}; no object behind it shows why"
-    error = Candidate.of(ERROR_ANSWER, Ref("Host", "", request.host), message)
+def _unexplained_error(request: _Request, path: tuple[Link, ...]) -> Finding:
+    message = f"{request.trace.hops[-1].note}; no object behind it shows why"
+    error = Finding.of(ERROR_ANSWER, Ref("Host", "", request.host), message)
     return replace(error, suspect=True, affects=request.down, path=path)
 
 
-def _at_its_routes(broken_hop: Candidate, host: str, snapshot: Snapshot) -> list[Candidate]:
+def _at_its_routes(broken_hop: Finding, host: str, snapshot: Snapshot) -> list[Finding]:
     """The mistake is in the Ingresses and routes that ask for the name."""
     hops = tuple(replace(hop, state=AFFECTED) for hop in broken_hop.path)
     return [
-        replace(broken_hop, subject=route, path=(*hops, Link(route, BROKEN, broken_hop.reason)))
+        replace(broken_hop, object=route, path=(*hops, Link(route, BROKEN, broken_hop.reason)))
         for route in routes(snapshot, host)
     ] or [broken_hop]
 
@@ -155,7 +160,7 @@ def _first_service(path: tuple[Link, ...]) -> Link | None:
     return next((link for link in path if link.subject.kind == "Service"), None)
 
 
-def _is_behind_controller(cause: Candidate, snapshot: Snapshot) -> bool:
+def _is_behind_controller(cause: Finding, snapshot: Snapshot) -> bool:
     """Whether its path has a Service that the host's routes lead to, rather than that of their controller."""
     service = _first_service(cause.path)
     return not service or part(snapshot.get(service.subject), "spec").get("type") not in {
@@ -165,8 +170,8 @@ def _is_behind_controller(cause: Candidate, snapshot: Snapshot) -> bool:
 
 
 def _by_connecting_to_pods(
-    request: _Request, snapshot: Snapshot, suspects: list[Candidate], path: tuple[Link, ...]
-) -> list[Candidate]:
+    request: _Request, snapshot: Snapshot, suspects: list[Finding], path: tuple[Link, ...]
+) -> list[Finding]:
     """Connect to the ready pods from their own nodes, which no NetworkPolicy filters."""
     outcomes: dict[str, Connected | NetworkFailure] = {}
     for pod, address, port in health.backends(snapshot, request.url)[:_MOST_PODS]:
@@ -176,22 +181,20 @@ def _by_connecting_to_pods(
     evidence = tuple(f"{pod}, from its node: {outcome}" for pod, outcome in outcomes.items())
     kinds = set(map(type, outcomes.values()))
     if kinds == {Connected} and request.trace.symptom == "timeout":
-        policies = [cause for cause in suspects if cause.subject.kind == "NetworkPolicy"]
-        confirmed = [
-            replace(policy, suspect=False, evidence=(*policy.evidence, *evidence)) for policy in policies
-        ]
+        policies = [cause for cause in suspects if cause.object.kind == "NetworkPolicy"]
+        confirmed = [replace(policy, suspect=False).quoting(*evidence) for policy in policies]
         return confirmed or suspects
     if kinds == {Refused} and (service := _first_service(path)):
         message = "its ready pods refuse connections at its targetPort"
         to_service = (*path[: path.index(service)], Link(service.subject, BROKEN, message))
-        closed = Candidate.of(TARGET_PORT_CLOSED, service.subject, message)
-        return [replace(closed, evidence=evidence, path=to_service)]
+        closed = Finding.of(TARGET_PORT_CLOSED, service.subject, message, *evidence)
+        return [replace(closed, path=to_service)]
     return suspects
 
 
 def _by_asking_a_pod(
-    request: _Request, snapshot: Snapshot, suspects: list[Candidate], path: tuple[Ref, ...]
-) -> list[Candidate]:
+    request: _Request, snapshot: Snapshot, suspects: list[Finding], path: tuple[Ref, ...]
+) -> list[Finding]:
     """The pod's own answer may name the cause, or confirm one of the suspects."""
     finding = None
     if request.network.ask:
@@ -204,7 +207,7 @@ def _by_asking_a_pod(
     doubtful = bool(suspects) and finding.rule is ERROR_ANSWER
     walked = health.explain(snapshot, replace(finding, suspect=finding.suspect or doubtful))
     found = [
-        objects.candidate(snapshot, replace(cause, path=(*before, *cause.path)), request.hops)
+        objects.traced(snapshot, replace(cause, path=(*before, *cause.path)), request.hops)
         for cause in objects.flattened(walked)
     ]
     return [*suspects, *found] if doubtful else found

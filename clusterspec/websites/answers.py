@@ -10,6 +10,8 @@ from urllib.parse import urlsplit
 
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER, NO_CONNECTION, TARGET_PORT_CLOSED
 from clusterspec.diagnosis.website_rules import DEFAULT_PAGE, FAILS_SOMETIMES, REDIRECT_LOOP
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.health import Snapshot
 from clusterspec.health.fields import Pods, desired
 from clusterspec.health.ingress.hosts import Path, PublishedHost
@@ -22,12 +24,10 @@ from clusterspec.probes.outcomes import TimedOut, TlsFailed
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
-from clusterspec.reports.model import Cause
-from clusterspec.tracing import gateways
-from clusterspec.websites import causes
+from clusterspec.tracing import gateways, requests
+from clusterspec.tracing.requests import FailedRequest, with_way
 from clusterspec.websites.browsing import Answer, alike, described, fails, leads_inside, looks_like_a_proxy
-from clusterspec.websites.causes import Failure, located
-from clusterspec.websites.outcome import Kept, Result, Undecided, cause_of
+from clusterspec.websites.outcome import Kept, Result, Undecided
 from clusterspec.websites.pods import NOT_ASKED, Pod
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import is_private
@@ -51,7 +51,7 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     working = [address for address, results in by_address.items() if not any(map(_is_problem, results))]
     for address, results in by_address.items():
         for result in results:
-            if not (isinstance(result, Cause) and _is_problem(result)):
+            if not (isinstance(result, Finding) and _is_problem(result)):
                 yield result
             elif working:
                 yield _of_one_address(host, visits[address], result, working)
@@ -63,17 +63,17 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
 
 
 def _is_problem(result: Result) -> bool:
-    return isinstance(result, Cause) and not result.warning
+    return isinstance(result, Finding) and not result.warning
 
 
-def _of_one_address(host: PublishedHost, visit: Visit, cause: Cause, working: Sequence[str]) -> Cause:
+def _of_one_address(host: PublishedHost, visit: Visit, cause: Finding, working: Sequence[str]) -> Finding:
     """While another address serves the host, its route and pods are not to blame."""
     endpoint = visit.endpoint
     seen = described(visit.failure or visit.answer or TimedOut())
     rule = NO_CONNECTION if visit.no_connection else ERROR_ANSWER if visit.failure else DEFAULT_PAGE
     message = f"{host.name} works at {', '.join(working)}, and not at {endpoint}: {seen}"
-    found = cause_of(rule, f"Address {endpoint.address}", message, *cause.evidence[-1:])
-    found = located(found, Failure(host, endpoint, host.served[0], seen))
+    found = Finding.of(rule, Ref("Address", "", endpoint.address), message, *cause.evidence[-1:])
+    found = with_way(found, FailedRequest(host, endpoint, host.served[0], seen))
     advice = "Serve the host at this address too, or take the address out of its DNS records."
     return replace(found, remediation=advice, evidence=tuple(dict.fromkeys(found.evidence)))
 
@@ -92,7 +92,7 @@ def _of_visit(survey: Survey, host: PublishedHost, visit: Visit) -> Iterator[Res
     endpoint, path = visit.endpoint, front_page(host)[0] or host.served[0]
     if visit.no_connection:
         yield from _without_connection(
-            survey, Failure(host, endpoint, path, str(visit.no_connection), "timeout")
+            survey, FailedRequest(host, endpoint, path, str(visit.no_connection), "timeout")
         )
     elif visit.answer is not None:
         yield from _of_answer(survey, host, endpoint, path, visit.answer)
@@ -105,12 +105,12 @@ def _of_visit(survey: Survey, host: PublishedHost, visit: Visit) -> Iterator[Res
         )
     if visit.earlier is not None and visit.failure is None:
         message = f"the first of two requests to {endpoint} failed: {described(visit.earlier)}"
-        yield cause_of(FAILS_SOMETIMES, f"Host {host.name}", message)
+        yield Finding.of(FAILS_SOMETIMES, Ref("Host", "", host.name), message)
 
 
-def _without_connection(survey: Survey, failure: Failure) -> Iterator[Result]:
+def _without_connection(survey: Survey, failure: FailedRequest) -> Iterator[Result]:
     host, endpoint = failure.host, failure.endpoint
-    if found := causes.at_the_entrance(survey.snapshot, failure):
+    if found := requests.at_the_entrance(survey.snapshot, failure):
         yield from found
         return
     may_be_elsewhere = is_private(endpoint.address) and not ip_address(endpoint.address).is_loopback
@@ -119,14 +119,14 @@ def _without_connection(survey: Survey, failure: Failure) -> Iterator[Result]:
         yield Undecided(host.name, why, blocked=True)
         return
     message = f"port {endpoint.port}, from {endpoint.vantage.name}: {failure.seen}"
-    cause = cause_of(NO_CONNECTION, f"Address {endpoint.address}", message)
+    cause = Finding.of(NO_CONNECTION, Ref("Address", "", endpoint.address), message)
     if own := _accepting_address(survey, failure):
         advice = f"Point the record of {host.name} to {own}, or make {endpoint.address} forward to it."
         cause = replace(cause, message=f"{message}; the cluster itself accepts at {own}", remediation=advice)
-    yield located(cause, failure, connected=False)
+    yield with_way(cause, failure, connected=False)
 
 
-def _accepting_address(survey: Survey, failure: Failure) -> str:
+def _accepting_address(survey: Survey, failure: FailedRequest) -> str:
     """Return the load balancer of a host, if that accepts a connection and its name leads elsewhere."""
     workstation = survey.visitor.workstation
     for address in failure.host.addresses[:1]:
@@ -145,7 +145,7 @@ def _of_answer(
         path = host.path_for(last.path) or path
     is_silent = isinstance(answer, TimedOut) or status == HTTPStatus.GATEWAY_TIMEOUT
     symptom = "tls" if isinstance(answer, TlsFailed) else "timeout" if is_silent else "http"
-    failure = Failure(host, endpoint, path, described(answer), symptom)
+    failure = FailedRequest(host, endpoint, path, described(answer), symptom)
     kept = Kept(host.name, str(failure))
     wants_certificate = isinstance(answer, TlsFailed) and "CERTIFICATE_REQUIRED" in answer.reason
     demands = {guard.demands for guard in path.guards}
@@ -162,7 +162,7 @@ def _of_answer(
         yield from _of_error(survey, failure, answer)
     elif path.logins and (answer.asks or status in REDIRECTS):
         # The login hides the application, so only its objects can tell that it is down.
-        yield from causes.in_the_objects(survey.snapshot, failure) or [kept]
+        yield from requests.in_the_objects(survey.snapshot, failure) or [kept]
     else:
         yield from list(_of_another_server(survey, failure, answer)) or [kept]
 
@@ -175,9 +175,9 @@ def _is_idle(snapshot: Snapshot, path: Path) -> bool:
     )
 
 
-def _of_error(survey: Survey, failure: Failure, answer: Answer) -> Iterator[Result]:
+def _of_error(survey: Survey, failure: FailedRequest, answer: Answer) -> Iterator[Result]:
     snapshot, path = survey.snapshot, failure.path
-    if found := causes.in_the_objects(snapshot, failure):
+    if found := requests.in_the_objects(snapshot, failure):
         yield from found
         return
     pod = survey.pod(failure.endpoint, path) if path.protocol == "http" and failure.symptom != "tls" else None
@@ -189,42 +189,44 @@ def _of_error(survey: Survey, failure: Failure, answer: Answer) -> Iterator[Resu
         workload = snapshot.derived(Pods).top(pod.ref)
         logged = errors.last_logged(snapshot, pod.ref)
         evidence += map(str, logged.evidence if logged else ())
-        cause = cause_of(rule, workload, f"its ready pod itself answers {failure.seen}", *evidence)
+        cause = Finding.of(rule, workload, f"its ready pod itself answers {failure.seen}", *evidence)
         advice = cause.remediation if misleads else f"Read its log: `{pod.ref.kubectl('logs')}`"
         # Only at its front page must an application answer a plain GET.
-        cause = replace(cause, remediation=advice, warning=path.sample != "/")
-        yield located(cause, failure, pod.service, pod.ref)
+        cause = replace(cause, remediation=advice, level="problem" if path.sample == "/" else "warning")
+        yield with_way(cause, failure, pod.service, pod.ref)
     elif pod and not direct and _has_status(answer, HTTPStatus.BAD_GATEWAY):
         message = f"its ready pods do not answer by HTTP at its targetPort {pod.endpoint.port}"
-        yield located(cause_of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
-    elif doubtful := causes.suspects(snapshot, failure):
+        yield with_way(Finding.of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
+    elif doubtful := requests.suspects(snapshot, failure):
         is_filtered = direct is not None and failure.symptom == "timeout"
-        guards = {str(guard.object) for guard in path.logins if guard.object != path.route}
+        guards = {guard.object for guard in path.logins if guard.object != path.route}
         for cause in doubtful:
-            is_policy = cause.object.startswith("NetworkPolicy ")
-            is_of_login = direct is not None and not guards.isdisjoint(hop.name for hop in cause.path[:-1])
+            is_policy = cause.object.kind == "NetworkPolicy"
+            is_of_login = direct is not None and not guards.isdisjoint(
+                link.subject for link in cause.path[:-1]
+            )
             suspect = not (is_filtered if is_policy else is_of_login)
-            yield located(replace(cause, suspect=suspect, evidence=(*cause.evidence, *evidence)), failure)
+            yield with_way(replace(cause, suspect=suspect).quoting(*evidence), failure)
     else:
         although = f", although its pod answers {described(direct)}" if direct else ""
-        cause = cause_of(rule, path.route, f"{failure.url} gives {failure.seen}{although}", *evidence)
+        cause = Finding.of(rule, path.route, f"{failure.url} gives {failure.seen}{although}", *evidence)
         if direct or not path.backends:
             advice = "Check its filters and annotations, and read the log of its controller."
-            yield located(replace(cause, remediation=advice), failure)
+            yield with_way(replace(cause, remediation=advice), failure)
         else:
-            yield located(replace(cause, suspect=True), failure)
+            yield with_way(replace(cause, suspect=True), failure)
 
 
 def _has_status(answer: Answer, status: int) -> bool:
     return isinstance(answer, Page) and answer.response.status == status
 
 
-def _of_another_server(survey: Survey, failure: Failure, page: Page) -> Iterator[Result]:
+def _of_another_server(survey: Survey, failure: FailedRequest, page: Page) -> Iterator[Result]:
     """Yield why an answer that is no error is not the application's; nothing if it is."""
     snapshot, host, path, response = survey.snapshot, failure.host, failure.path, page.response
     is_refusal = response.status >= HTTPStatus.BAD_REQUEST
     if gateways.unaccepted(snapshot, host, path.route):
-        yield from causes.in_the_objects(snapshot, failure)
+        yield from requests.in_the_objects(snapshot, failure)
         return
     if not path.backends or (page.redirects and not is_refusal):
         return
@@ -233,7 +235,7 @@ def _of_another_server(survey: Survey, failure: Failure, page: Page) -> Iterator
     if direct and alike(direct, response):
         return
     is_suspicious = looks_like_a_proxy(response) or _is_shared(survey, host, response)
-    if (is_refusal or is_suspicious) and (found := causes.in_the_objects(snapshot, failure)):
+    if (is_refusal or is_suspicious) and (found := requests.in_the_objects(snapshot, failure)):
         yield from found
     elif pod is None or direct is None:
         # Two instances of one application have the same page too.
@@ -242,7 +244,7 @@ def _of_another_server(survey: Survey, failure: Failure, page: Page) -> Iterator
         )
         if is_default and not path.rewrites and path.sample == "/":
             message = f"{failure.url} gives {failure.seen}, with what looks like the proxy's own page"
-            yield located(cause_of(DEFAULT_PAGE, path.route, message, warning=True), failure)
+            yield with_way(Finding.of(DEFAULT_PAGE, path.route, message, level="warning"), failure)
             yield Undecided(host.name, NOT_ASKED)
     elif response.status in _REFUSALS:
         yield Undecided(host.name, "something in front of their applications refuses this visitor")
@@ -251,8 +253,15 @@ def _of_another_server(survey: Survey, failure: Failure, page: Page) -> Iterator
         message = f"{failure.url} gives {failure.seen}, and its pod answers {other}"
         rule = DEFAULT_PAGE if response.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else ERROR_ANSWER
         is_sure = is_suspicious or (is_refusal and direct.status < HTTPStatus.BAD_REQUEST)
-        yield located(
-            cause_of(rule, path.route, message, f"{pod} was asked directly", warning=not is_sure), failure
+        yield with_way(
+            Finding.of(
+                rule,
+                path.route,
+                message,
+                f"{pod} was asked directly",
+                level="problem" if is_sure else "warning",
+            ),
+            failure,
         )
 
 

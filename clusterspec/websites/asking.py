@@ -71,7 +71,7 @@ def findings(snapshot: Snapshot, hosts: Iterable[str] | None, visitor: Visitor) 
 
 def of_all_promises(survey: Survey) -> tuple[Finding, ...]:
     """Return the problems and warnings of the hosts of a survey, each once."""
-    return Outcome.of(cause for scenario in PROMISES for cause in outcome(survey, scenario).causes).findings
+    return Outcome.of(found for scenario in PROMISES for found in outcome(survey, scenario).findings).findings
 
 
 def why_unsupported(survey: Survey, scenario: str, undecided: Outcome) -> str:

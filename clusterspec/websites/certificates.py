@@ -11,6 +11,7 @@ from clusterspec.diagnosis.website_rules import (
     SERVED_CERTIFICATE_ENDING,
     SERVED_CERTIFICATE_INVALID,
 )
+from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.health.references.index import References, covers
@@ -18,9 +19,9 @@ from clusterspec.health.snapshot import moment
 from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.web.exchange import Endpoint
-from clusterspec.websites import causes
-from clusterspec.websites.causes import Failure, located
-from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided, cause_of
+from clusterspec.tracing import requests
+from clusterspec.tracing.requests import FailedRequest, with_way
+from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import is_private
 from clusterspec.websites.visits import front_page
@@ -47,7 +48,7 @@ def _of_handshake(
 ) -> Iterator[Result]:
     """is_alone: another address of the host has a better certificate."""
     snapshot, now = survey.snapshot, datetime.now(UTC)
-    failure = Failure(host, endpoint, front_page(host)[0] or host.served[0], str(shown), "tls")
+    failure = FailedRequest(host, endpoint, front_page(host)[0] or host.served[0], str(shown), "tls")
     declared = _certificates(snapshot, host.name)
     is_current = shown.covers(host.name) and shown.not_before <= now < shown.not_after
     # What passes the proxy unopened is often for clients that know its authority.
@@ -55,25 +56,27 @@ def _of_handshake(
         is_private(endpoint.address) and any(_has_private_issuer(snapshot, ref) for ref in declared)
     )
     is_usable = shown.verified or (is_current and is_for_own_clients and not is_alone)
-    subject = f"Address {endpoint.address}" if is_alone else f"Host {host.name}"
+    subject = Ref("Address", "", endpoint.address) if is_alone else Ref("Host", "", host.name)
     if not is_usable:
         why = (
             shown.why_not
             if shown.covers(host.name)
             else f"it is for {', '.join(shown.sans) or shown.subject}"
         )
-        cause = cause_of(
+        cause = Finding.of(
             SERVED_CERTIFICATE_INVALID, subject, f"the certificate of {host.name} at {endpoint}: {why}"
         )
         if is_current:
             advice = "Serve the whole chain of a public authority; if yours is private, name it by --ca-file."
             cause = replace(cause, remediation=advice)
-        found = [] if is_alone else causes.in_the_objects(snapshot, failure)
+        found = [] if is_alone else requests.in_the_objects(snapshot, failure)
         affects = () if is_alone else (host.name,)
-        yield from (replace(cause, affects=affects) for cause in found or [located(cause, failure)])
+        yield from (replace(cause, affects=affects) for cause in found or [with_way(cause, failure)])
         return
     if not shown.verified:
-        yield cause_of(PRIVATE_AUTHORITY, f"Authority {shown.issuer}", f"it has signed for {host.name}")
+        yield Finding.of(
+            PRIVATE_AUTHORITY, Ref("Authority", "", shown.issuer), f"it has signed for {host.name}"
+        )
     if shown.not_after - now > _LEAST_TIME_LEFT or any(
         _renews(item, shown, now) for item in declared.values()
     ):
@@ -82,7 +85,7 @@ def _of_handshake(
         message = (
             f"the certificate of {host.name} at {endpoint} expires at {shown.not_after:%Y-%m-%d %H:%M} UTC"
         )
-        yield replace(located(cause_of(SERVED_CERTIFICATE_ENDING, subject, message), failure), latent=True)
+        yield replace(with_way(Finding.of(SERVED_CERTIFICATE_ENDING, subject, message), failure), latent=True)
 
 
 def _certificates(snapshot: Snapshot, host: str) -> dict[Ref, JsonObject]:

@@ -33,12 +33,7 @@ def of_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[Scen
             continue
         seen = [Observation(kept.host, kept.seen) for kept in outcome.kept]
         scenario = _judged(written[promise], outcome.findings, seen, survey.snapshot, accepted)
-        traced = {(cause.object, cause.reason): cause for cause in outcome.causes}
-        diagnosis = tuple(
-            replace(cause, path=(way := traced[cause.object, cause.reason]).path, change=way.change)
-            for cause in scenario.diagnosis
-        )
-        yield replace(scenario, diagnosis=diagnosis, not_judged=(*outcome.gaps, *asking.stand_in(survey)))
+        yield replace(scenario, not_judged=(*outcome.gaps, *asking.stand_in(survey)))
 
 
 def of_alerts(api: Api, snapshot: Snapshot, accepted: Sequence[Acceptance]) -> Scenario:

@@ -12,14 +12,15 @@ from http import HTTPStatus
 from typing import TypeGuard
 
 from clusterspec.diagnosis.website_rules import INTERNAL_HOST_PUBLIC
+from clusterspec.findings.finding import Finding
 from clusterspec.health.ingress.hosts import Path, PublishedHost
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import exchange
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
+from clusterspec.tracing.requests import FailedRequest, with_way
 from clusterspec.websites.browsing import alike, described, looks_like_a_proxy
-from clusterspec.websites.causes import Failure, located
-from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided, cause_of
+from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import is_private
 from clusterspec.websites.visits import front_page, is_for_the_inside
@@ -44,16 +45,18 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         yield Undecided(host.name, "they are internal, and no public address of the cluster answers")
     for entrance, is_sure in list(entrances.items())[:_MOST_ADDRESSES]:
         answer = exchange.ask(entrance, rule.sample)
-        failure = Failure(host, entrance, rule, described(answer))
+        failure = FailedRequest(host, entrance, rule, described(answer))
         if inside and _is_of_the_application(answer) and _is_the_same(answer, inside):
             internal = next((listener for listener in host.listeners if listener.internal), None)
             meant = f"it is meant for {internal}" if internal else "it admits only private addresses"
             message = f"{host.name} is served at {entrance} to {entrance.vantage.name}, although {meant}"
             # With split DNS, the workstation does not see that such a host has a public name too.
             is_doubtful = not is_sure or (is_on_both and survey.visitor.internet is None)
-            cause = cause_of(INTERNAL_HOST_PUBLIC, rule.route, message, warning=is_doubtful)
+            cause = Finding.of(
+                INTERNAL_HOST_PUBLIC, rule.route, message, level="warning" if is_doubtful else "problem"
+            )
             advice = "Take the public Gateway out of its parentRefs, unless it is meant to be public."
-            yield located(replace(cause, remediation=advice) if is_on_both else cause, failure)
+            yield with_way(replace(cause, remediation=advice) if is_on_both else cause, failure)
         elif inside:
             yield Kept(host.name, str(failure))
         else:

@@ -8,13 +8,14 @@ from http import HTTPStatus
 from urllib.parse import urlsplit
 
 from clusterspec.diagnosis.website_rules import LOGIN_NOT_ASKED, PATH_WITHOUT_LOGIN
+from clusterspec.findings.finding import Finding
 from clusterspec.health.ingress.hosts import Path, PublishedHost
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
+from clusterspec.tracing.requests import FailedRequest, with_way
 from clusterspec.websites.browsing import described, fails, looks_like_a_proxy
-from clusterspec.websites.causes import Failure, located
-from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided, cause_of
+from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
 
 _MOST_PATHS = 20
@@ -63,7 +64,7 @@ def _endpoints(survey: Survey, host: PublishedHost, path: Path) -> Iterator[Endp
 
 def _of_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path) -> Iterator[Result]:
     page = survey.page(endpoint, path.sample)
-    failure = Failure(host, endpoint, path, described(page))
+    failure = FailedRequest(host, endpoint, path, described(page))
     bypassed = _bypassed(host, path)
     if isinstance(page, Page) and (how := _login(page, host.name)):
         yield Kept(host.name, f"{failure.url} at {endpoint}: {how}")
@@ -73,7 +74,10 @@ def _of_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path
         message = f"{failure.url} is served without a login, although {bypassed.logins[0]} protects {bypassed.value}"
         # A route of its own for a path is how an exception is made on purpose.
         is_meant = bypassed.route != path.route and path.sample != bypassed.sample
-        yield located(cause_of(PATH_WITHOUT_LOGIN, path.route, message, warning=is_meant), failure)
+        yield with_way(
+            Finding.of(PATH_WITHOUT_LOGIN, path.route, message, level="warning" if is_meant else "problem"),
+            failure,
+        )
     elif endpoint.vantage is not survey.visitor.internet and len(path.logins) < len(path.guards):
         yield Undecided(
             host.name, "they may spare the workstation the login because of its address", blocked=True
@@ -81,7 +85,7 @@ def _of_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path
     else:
         guard = path.logins[0]
         message = f"{failure.url} gives a stranger {failure.seen}, in spite of its {guard.setting}"
-        yield located(cause_of(LOGIN_NOT_ASKED, guard.object, message), failure)
+        yield with_way(Finding.of(LOGIN_NOT_ASKED, guard.object, message), failure)
 
 
 def _login(page: Page, host: str) -> str:

@@ -7,11 +7,12 @@ from dataclasses import replace
 
 from clusterspec import health
 from clusterspec.diagnosis.request_rules import NAME_NOT_RESOLVED
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.path import BROKEN, Link
+from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress.hosts import PublishedHost
-from clusterspec.reports.model import Hop
 from clusterspec.tracing import answers, gateways, objects
-from clusterspec.tracing.hops import BROKEN
-from clusterspec.websites.outcome import Kept, Result, Undecided, cause_of
+from clusterspec.websites.outcome import Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visits import is_for_the_inside
 
@@ -36,13 +37,15 @@ def _causes(snapshot: health.Snapshot, host: PublishedHost, seen: str) -> Iterat
     unaccepted = filter(None, (gateways.unaccepted(snapshot, host, route) for route in host.routes))
     defects = [*answers.ingress_class_findings(snapshot, host.name), *(() if host.listeners else unaccepted)]
     for defect in defects:
-        cause = objects.candidate(snapshot, health.explain(snapshot, defect)).written()
-        yield replace(cause, affects=(host.name,), evidence=(*cause.evidence, seen))
+        cause = objects.explained(snapshot, defect)
+        yield replace(cause, affects=(host.name,)).quoting(seen)
     if not defects:
-        cause = cause_of(NAME_NOT_RESOLVED, f"Name {host.name}", seen, f"{host.routes[0]} publishes it")
+        cause = Finding.of(
+            NAME_NOT_RESOLVED, Ref("Name", "", host.name), seen, f"{host.routes[0]} publishes it"
+        )
         yield replace(
             cause,
             remediation="Add its record to the zone, or read the log of what writes the records.",
             affects=(host.name,),
-            path=(Hop(cause.object, BROKEN, seen),),
+            path=(Link(cause.object, BROKEN, seen),),
         )

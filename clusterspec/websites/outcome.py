@@ -6,10 +6,8 @@ from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.rule import Rule
-from clusterspec.reports.causes import finding_of
-from clusterspec.reports.model import Cause, NotJudged
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.reports.model import NotJudged
 from clusterspec.text import counted, listed
 
 
@@ -33,47 +31,42 @@ class Undecided:
     blocked: bool = False
 
 
-Result = Kept | Undecided | Cause
+Result = Kept | Undecided | Finding
 NO_ANSWER = "they do not answer"
 
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """The results of all hosts. causes: each once, with all hosts that it takes down."""
+    """The results of all hosts. findings: each once, with all hosts that it takes down."""
 
     kept: tuple[Kept, ...]
     undecided: tuple[Undecided, ...]
-    causes: tuple[Cause, ...]
+    findings: tuple[Finding, ...]
 
     @classmethod
     def of(cls, results: Iterable[Result]) -> Outcome:
         """Sort results."""
-        results = tuple(dict.fromkeys(results))
-        merged: dict[tuple[str, str], Cause] = {}
-        causes = (result for result in results if isinstance(result, Cause))
-        for cause in sorted(causes, key=lambda cause: (cause.warning, cause.suspect)):
-            first = merged.get((cause.object, cause.reason), cause)
-            further = () if cause.message == first.message else (f"also: {cause.message}",)
-            merged[cause.object, cause.reason] = replace(
+        results = tuple(results)
+        merged: dict[Finding, Finding] = {}
+        findings = (result for result in results if isinstance(result, Finding))
+        for finding in sorted(findings, key=lambda finding: (finding.warning, finding.suspect)):
+            first = merged.get(finding, finding)
+            further = () if finding.message == first.message else (Evidence("also", finding.message),)
+            merged[finding] = replace(
                 first,
-                affects=tuple(dict.fromkeys((*first.affects, *cause.affects))),
-                evidence=tuple(dict.fromkeys((*first.evidence, *further))),
+                affects=tuple(dict.fromkeys((*first.affects, *finding.affects))),
+                evidence=tuple({str(quote): quote for quote in (*first.evidence, *further)}.values()),
             )
         return cls(
-            tuple(result for result in results if isinstance(result, Kept)),
-            tuple(result for result in results if isinstance(result, Undecided)),
+            tuple(dict.fromkeys(result for result in results if isinstance(result, Kept))),
+            tuple(dict.fromkeys(result for result in results if isinstance(result, Undecided))),
             tuple(merged.values()),
         )
 
     @property
-    def findings(self) -> tuple[Finding, ...]:
-        """The causes as a step hands them over, which is without their paths."""
-        return tuple(map(finding_of, self.causes))
-
-    @property
     def is_decided(self) -> bool:
         """Whether any host was judged."""
-        return bool(self.kept or self.causes)
+        return bool(self.kept or self.findings)
 
     @property
     def obstacle(self) -> str:
@@ -92,9 +85,3 @@ class Outcome:
             NotJudged(len(hosts), counted(len(hosts), "host"), why, tuple(hosts))
             for why, hosts in by_reason.items()
         )
-
-
-def cause_of(rule: Rule, subject: object, message: str, *evidence: str, warning: bool = False) -> Cause:
-    """Return a cause with the reason, the remediation and the level of a rule."""
-    is_warning = warning or rule.level == "warning"
-    return Cause(str(subject), rule.reason, message, rule.remediation, evidence, warning=is_warning)

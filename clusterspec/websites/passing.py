@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from http import HTTPStatus
 
 from clusterspec.diagnosis.website_rules import ENCODED_PATH_REFUSED, UPLOAD_REFUSED, WEBSOCKET_REFUSED
+from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.ingress.hosts import Path, PublishedHost
 from clusterspec.health.ingress.routes import entrances
@@ -25,9 +26,9 @@ from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
 from clusterspec.text import listed
+from clusterspec.tracing.requests import FailedRequest, with_way
 from clusterspec.websites.browsing import described, fails
-from clusterspec.websites.causes import Failure, located
-from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided, cause_of
+from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
 from clusterspec.websites.pods import NOT_ASKED
 from clusterspec.websites.survey import Survey
 
@@ -56,8 +57,8 @@ class _Way:
     def unused(self) -> str:
         return f"{self.path.sample.rstrip('/')}/{_UNUSED_NAME}"
 
-    def failure(self, seen: str) -> Failure:
-        return Failure(self.host, self.endpoint, self.path, seen)
+    def failure(self, seen: str) -> FailedRequest:
+        return FailedRequest(self.host, self.endpoint, self.path, seen)
 
 
 def _way(survey: Survey, host: PublishedHost) -> _Way | Undecided:
@@ -137,8 +138,10 @@ def _encoded_refused(
     message = f"a path of {way.host.name} with {codes} gets {seen}, and one without gets HTTP {plain.status}"
     witness = "its pod takes the same path" if is_witnessed else "its pod could not be asked"
     subject = _proxy(survey, way, "encodedCharacters")
-    cause = cause_of(ENCODED_PATH_REFUSED, subject, message, witness, warning=not is_sure)
-    return located(cause, way.failure(seen))
+    cause = Finding.of(
+        ENCODED_PATH_REFUSED, subject, message, witness, level="problem" if is_sure else "warning"
+    )
+    return with_way(cause, way.failure(seen))
 
 
 def _proxy(survey: Survey, way: _Way, setting: str) -> Ref:
@@ -195,8 +198,9 @@ def uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     witness = f"{pod} does not refuse it" if pod else "its pod could not be asked"
     # The default of ingress-nginx is 1 MB, which does no harm to an application that takes no uploads.
     subject = limit or _proxy(survey, way, "buffering")
-    yield located(
-        cause_of(UPLOAD_REFUSED, subject, message, witness, warning=not limit), way.failure("HTTP 413")
+    yield with_way(
+        Finding.of(UPLOAD_REFUSED, subject, message, witness, level="problem" if limit else "warning"),
+        way.failure("HTTP 413"),
     )
 
 
@@ -284,4 +288,4 @@ def _websocket_at(survey: Survey, way: _Way, path: str) -> Result | None:
     ):
         return Undecided(way.host.name, _BEHIND_A_LOGIN)
     message = f"a WebSocket at {way.endpoint.url(path)} gets {described(answer)}, and {pod} opens it"
-    return located(cause_of(WEBSOCKET_REFUSED, way.path.route, message), way.failure(described(answer)))
+    return with_way(Finding.of(WEBSOCKET_REFUSED, way.path.route, message), way.failure(described(answer)))

@@ -7,10 +7,10 @@ from dataclasses import replace
 import pytest
 
 from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.candidate import Candidate
 from clusterspec.diagnosis.causes import Naming, discover
 from clusterspec.findings.finding import Finding
 from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.reports.causes import cause_of, finding_of
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict
 from clusterspec.reports.roots import roots
@@ -78,13 +78,13 @@ def test_of_a_failed_wait_only_the_elements_that_fail_are_observed(value, until,
 def test_a_known_issue_does_not_confirm_an_optional_key_of_its_object():
     optional = Cause("ConfigMap shop/web", "KeyNotFound", "it has no key debug", suspect=True)
     known = Cause(optional.object, "object-not-in-git", "It was installed by hand.", slug="object-not-in-git")
-    assert decide([Candidate.read(optional)], [Candidate.read(known)], {}) == [Candidate.read(known)]
+    assert list(map(cause_of, decide([finding_of(optional)], [finding_of(known)], {}))) == [known]
 
 
 def test_advice_about_a_cycle_stands_beside_the_cycle_and_not_beside_a_finding_of_its_object():
     subject, cycle = "Deployment secrets/operator", discover()["dependson-cycle"]
-    finding = Candidate.read(Cause(subject, "ScaledToZero", "it is scaled to 0", "Scale it up."))
-    issue = Candidate.read(Cause(subject, cycle.slug, cycle.cause, cycle.remediation, slug=cycle.slug))
+    finding = finding_of(Cause(subject, "ScaledToZero", "it is scaled to 0", "Scale it up."))
+    issue = finding_of(Cause(subject, cycle.slug, cycle.cause, cycle.remediation, slug=cycle.slug))
     (cause,) = decide([finding], [issue], {})
     assert (cause.message, cause.remediation) == (cycle.cause, cycle.remediation)
     assert cause.evidence == (f"{subject}: ScaledToZero: it is scaled to 0",)

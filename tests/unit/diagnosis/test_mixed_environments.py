@@ -24,4 +24,4 @@ def test_the_issuer_of_the_website_is_named(name, issuer, named):
         websites={**CERTIFICATES.websites, "shop.example.org": staged},
         certificates=(RESOURCE, replace(RESOURCE, names=(name,), issuer=issuer)),
     )
-    assert [one.object for one in discover()["profile-mixed"].causes(made([snapshot]), SETTINGS)] == [named]
+    assert [one.object for one in discover()["profile-mixed"].findings(made([snapshot]), SETTINGS)] == [named]

@@ -20,7 +20,7 @@ INGRESSES = (Ingress("git", "web", ("git.example",)), Ingress("shop", "web", ("s
 def test_the_limit_of_uploads_is_that_of_the_refusing_host():
     observed = facts.encode({"git.example": Announced(413), "shop.example": Announced(100)})
     evidence = Evidence(None, (observed,), {ingress.Snapshot: ingress.Snapshot((), INGRESSES, ())})
-    assert [each.object for each in ISSUES["upload-limit"].causes(evidence, {})] == ["Ingress git/web"]
+    assert [each.object for each in ISSUES["upload-limit"].findings(evidence, {})] == ["Ingress git/web"]
 
 
 @pytest.mark.parametrize("ready", [False, True])
@@ -38,5 +38,5 @@ def test_a_permanent_token_is_named_by_its_secret():
     (issue,) = (
         each for each in control_plane_issues.KNOWN_ISSUES if each.slug == "bootstrap-token-permanent"
     )
-    (found,) = issue.causes(Evidence(None, (Redactor().data(facts.encode(token)),)), {})
+    (found,) = issue.findings(Evidence(None, (Redactor().data(facts.encode(token)),)), {})
     assert found.object == "Secret kube-system/bootstrap-token-abcdef"

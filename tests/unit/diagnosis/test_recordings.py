@@ -127,7 +127,7 @@ def test_the_cause_of_a_recording_has_the_object_of_its_fault() -> None:
     for recording in (each for each in RECORDINGS if each.endswith(RUN)):
         one, wanted = discover()[cause_of(recording)], filled(TARGET, FAULTS[fault_of(recording)].object)
         for each in filter(one.matches, evidence(recording)):
-            assert fnmatch.filter([cause.object for cause in one.causes(each, SETTINGS)], wanted), recording
+            assert fnmatch.filter([cause.object for cause in one.findings(each, SETTINGS)], wanted), recording
 
 
 @pytest.mark.parametrize("recording", [each for each in EVERY if each not in RECORDINGS])

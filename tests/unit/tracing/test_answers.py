@@ -7,8 +7,10 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 import pytest
 
 from clusterspec import health
+from clusterspec.diagnosis.request_rules import NAME_NOT_PUBLISHED
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.path import Link
 from clusterspec.probes.network.tcp import Connected
-from clusterspec.reports.model import Cause, Hop
 from clusterspec.tracing import hops, walk
 from tests.unit.tracing.test_hops import VIP, Place
 from tests.unit.tracing.test_walk import SNAPSHOT, application, failure, short
@@ -71,7 +73,7 @@ def test_the_pod_s_own_answer_tells_who_fails(monkeypatch, serve, outer, inner, 
         lambda _, *asked: hops.as_proxy(place, *asked),
     )
     snapshot = health.of_objects(application("blog"), logs=logs, taken=SNAPSHOT.taken)
-    found = walk.causes(failure(f"{HOST}: HTTP {outer[-1]}"), snapshot, (), network)
+    found = walk.trace(failure(f"{HOST}: HTTP {outer[-1]}"), snapshot, (), network)
     assert short(found) == [cause] * bool(cause)
     assert all(words in each.message and each.affects == (HOST,) for each in found)
 
@@ -80,8 +82,8 @@ def test_a_name_is_not_published_because_no_controller_serves_its_ingress():
     items = [*application("blog"), *application("wiki")]
     items[0]["spec"]["ingressClassName"], items[0]["status"] = "gone", {}
     items.append({"apiVersion": "networking.k8s.io/v1", "kind": "IngressClass", "metadata": {"name": "gone"}})
-    end = Cause(f"Name {HOST}", "NameNotPublished")
-    trace = replace(hops.Trace((Hop(end.object, "broken"),), end), symptom="dns")
+    end = Finding.of(NAME_NOT_PUBLISHED, health.Ref("Name", "", HOST), "")
+    trace = replace(hops.Trace((Link(end.object, "broken"),), end), symptom="dns")
     network = walk.Network(lambda _: trace, lambda *_: Connected())
-    found = walk.causes(failure(HOST), health.of_objects(items, taken=SNAPSHOT.taken), (), network)
+    found = walk.trace(failure(HOST), health.of_objects(items, taken=SNAPSHOT.taken), (), network)
     assert short(found) == [(ROUTE, "ClassNotServed", False)]

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import json
 import threading
 from dataclasses import dataclass, replace
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
 
+from clusterspec.diagnosis import facts
 from clusterspec.probes.outcomes import Refused
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.tracing import hops
@@ -74,8 +76,12 @@ def test_the_first_hop_that_fails_is_the_cause(monkeypatch, port, answers, end):
     monkeypatch.setattr(hops.lookup, "addresses", lambda *_: (VPS,))
     found = hops.trace(f"http://{HOST}/", way(port, *answers))
     assert ends(found) == end
+    shared = facts.decode(json.loads(json.dumps(facts.encode(found))))
+    assert (shared, shared.cause and shared.cause.rule) == (found, found.cause and found.cause.rule)
     assert found.works is (not end)
-    assert [hop.name for hop in found.hops if hop.state == hops.BROKEN] == ([end[0]] if found.cause else [])
+    assert [hop.subject for hop in found.hops if hop.state == hops.BROKEN] == (
+        [end[0]] if found.cause else []
+    )
 
 
 @pytest.mark.parametrize(

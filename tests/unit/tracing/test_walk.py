@@ -10,7 +10,11 @@ import pytest
 from clusterspec import health
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.causes import Naming, discover
+from clusterspec.diagnosis.request_rules import TUNNEL_BROKEN
 from clusterspec.faults.fault import relation
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.path import Link
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.browser import outcomes
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import Refused
@@ -18,6 +22,7 @@ from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html, summary
+from clusterspec.reports.causes import cause_of, finding_of
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Cause, Hop, Run, Scenario, Step, Verdict
 from clusterspec.reports.roots import also_broken, roots
@@ -28,8 +33,10 @@ from clusterspec.tracing.hops import Trace
 from clusterspec.tracing.starts import Failure
 
 THEN = "2026-01-01T10:00:00Z"
-FAILS = Trace((Hop("Resolver", "ok"), Hop("Controller", "affected", "HTTP 503")), symptom="http")
-WORKS = Trace((Hop("Resolver", "ok"), Hop("Controller", "ok", "HTTP 200")), works=True)
+FAILS = Trace(
+    (Link(Ref.read("Resolver"), "ok"), Link(Ref.read("Controller"), "affected", "HTTP 503")), symptom="http"
+)
+WORKS = Trace((Link(Ref.read("Resolver"), "ok"), Link(Ref.read("Controller"), "ok", "HTTP 200")), works=True)
 
 
 def application(name, *, replicas=1, secret="", target=80):
@@ -125,7 +132,11 @@ def failure(observed="", text="each website answers", fact=None, chapter="mine",
 
 
 def causes(failed, trace=FAILS, at_pod: Connected | Refused = Connected(), needed=()):  # noqa: B008
-    return walk.causes(failed, SNAPSHOT, needed, walk.Network(lambda _: trace, lambda *_: at_pod))
+    return walk.trace(failed, SNAPSHOT, needed, walk.Network(lambda _: trace, lambda *_: at_pod))
+
+
+def stored(found):
+    return tuple(map(cause_of, found))
 
 
 def short(found):
@@ -141,7 +152,9 @@ def test_three_outages_are_three_causes_and_the_decoy_is_apart(tmp_path):
         ("Service blog/blog", "TargetPortClosed", False),
     ]
     assert [hop.state for hop in found[0].path][-1] == "broken"
-    traced = replace(failed.scenario, diagnosis=found, also_broken=walk.apart(SNAPSHOT, found))
+    traced = replace(
+        failed.scenario, diagnosis=stored(found), also_broken=stored(walk.other_problems(SNAPSHOT, found))
+    )
     run = Run("1", "c", "t", "", scenarios=(named(traced, Naming(relation())),))
     judged = judge(run)
     lines = list(summary.lines(every := roots(run, judged), also_broken(judged, every)))
@@ -164,11 +177,12 @@ def test_what_is_behind_a_host_that_answers_is_only_a_suspect():
 
 
 def test_a_broken_hop_hides_what_the_request_never_reached():
-    end = Cause("Tunnel vps", "TunnelBroken")
+    end = Finding.of(TUNNEL_BROKEN, Ref.read("Tunnel vps"), "")
     found = causes(
-        failure("wiki.example.org: reset"), Trace((Hop("Tunnel vps", "broken"),), end, inside=False)
+        failure("wiki.example.org: reset"),
+        Trace((Link(Ref.read("Tunnel vps"), "broken"),), end, inside=False),
     )
-    assert found == (replace(end, affects=("wiki.example.org",)),)
+    assert stored(found) == stored([replace(end, affects=("wiki.example.org",))])
 
 
 def test_a_host_that_was_only_mentioned_is_not_followed():
@@ -234,10 +248,10 @@ def beside_an_ingress_without_tls(name, *traced):
 
 
 def test_a_host_outside_the_zone_is_the_mistake_of_its_ingress_whatever_else_that_lacks():
-    end = Cause("Name blog.example.org", "HostOutsideZone")
-    trace = Trace((Hop(end.object, "broken"),), end, "dns", inside=False)
+    end = finding_of(Cause("Name blog.example.org", "HostOutsideZone"))
+    trace = Trace((Link(end.object, "broken"),), end, "dns", inside=False)
     traced = causes(failure("blog.example.org: no address"), trace)
-    assert beside_an_ingress_without_tls("blog", *traced) == [
+    assert beside_an_ingress_without_tls("blog", *stored(traced)) == [
         ("Ingress blog/blog", "HostOutsideZone", ("blog.example.org",))
     ]
 
@@ -259,9 +273,9 @@ def test_a_known_issue_of_one_ingress_explains_only_the_answer_of_its_host(name,
 def test_a_name_server_s_service_is_a_suspect_only_if_it_is_silent(reason, suspects):
     items = application("dns")
     items[1]["spec"] |= {"type": "LoadBalancer", "ports": [{"port": 53, "protocol": "UDP"}]}
-    end = Cause("Name dns.example.org", reason)
-    network = walk.Network(lambda _: Trace((Hop(end.object, "broken"),), end, "dns"), lambda *_: Connected())
-    found = walk.causes(
+    end = finding_of(Cause("Name dns.example.org", reason))
+    network = walk.Network(lambda _: Trace((Link(end.object, "broken"),), end, "dns"), lambda *_: Connected())
+    found = walk.trace(
         failure("dns.example.org"), health.of_objects(items, taken=SNAPSHOT.taken), (), network
     )
     assert short(found) == [(end.object, reason, False), *[("Service dns/dns", "NoAddress", True)] * suspects]
@@ -279,7 +293,7 @@ def test_a_broken_object_is_found_behind_many_healthy_ones():
     names = [f"app{number}" for number in range(30)]
     items = [one for name in names for one in application(name, secret="url" * (name == names[-1]))]
     failed = failure(", ".join(f"Deployment {name}/{name}" for name in names), fact="x")
-    found = walk.causes(failed, health.of_objects(items, taken=SNAPSHOT.taken), (), None)
+    found = walk.trace(failed, health.of_objects(items, taken=SNAPSHOT.taken), (), None)
     assert short(found) == [("Secret app29/app29", "KeyNotFound", False)]
 
 
@@ -294,7 +308,7 @@ def test_what_only_lacks_the_witness_has_not_failed_a_wait():
 )
 def test_an_expired_certificate_explains_no_failure_of_another_host(monkeypatch, observed, count):
     issue = replace(discover()["expired-certificate"], finds=lambda _: ["blog.example.org"])
-    monkeypatch.setattr(Naming, "issues", lambda *_: issue.candidates(None, {}))
+    monkeypatch.setattr(Naming, "issues", lambda *_: issue.findings(None, {}))
     assert len(named(failure(observed).scenario, Naming({})).diagnosis) == count
 
 

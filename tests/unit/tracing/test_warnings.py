@@ -25,7 +25,7 @@ def logging_errors(level):
 
 
 def test_a_warning_on_the_path_of_a_failure_is_its_cause():
-    (found,) = walk.causes(NAMES_IT, logging_errors("warning"), (), None)
+    (found,) = walk.trace(NAMES_IT, logging_errors("warning"), (), None)
     assert short([found]) == [(str(WORKLOAD), "ErrorLogged", False)]
     assert not found.warning
 
@@ -34,7 +34,7 @@ def test_a_warning_on_the_path_of_a_failure_is_its_cause():
 def test_a_warning_ends_no_wait_and_is_not_also_broken(level, *, counts):
     snapshot = logging_errors(level)
     assert bool(walk.for_good(NAMES_IT, snapshot, (), 180.0)) is counts
-    assert bool(walk.apart(snapshot, ())) is counts
+    assert bool(walk.other_problems(snapshot, ())) is counts
 
 
 def test_a_warning_that_a_step_only_recorded_is_no_cause():
@@ -42,7 +42,7 @@ def test_a_warning_that_a_step_only_recorded_is_no_cause():
         [Finding(str(WORKLOAD), "ErrorLogged", warning=True), Finding("Node a", "NotReady")]
     )
     step = replace(NAMES_IT.step, observations=(Observation("findings", "two", fact=recorded),))
-    handed = arbitration.handed(replace(NAMES_IT.scenario, steps=(step,)))
+    handed = arbitration.failed_by(replace(NAMES_IT.scenario, steps=(step,)))
     assert [cause.object for cause in handed] == ["Node a"]
 
 

@@ -63,7 +63,7 @@ def test_silent_resolver_decides_nothing(monkeypatch, code, is_decided):
     monkeypatch.setattr(socket, "getaddrinfo", resolve)
     survey = asking.Survey(snapshot(*SITE), asking.Visitor(LocalVantage("here")))
     outcome = asking.outcome(survey, "hosts-resolve")
-    assert (bool(outcome.causes), bool(outcome.obstacle)) == (is_decided, not is_decided)
+    assert (bool(outcome.findings), bool(outcome.obstacle)) == (is_decided, not is_decided)
 
 
 def test_internal_name_is_no_problem_for_a_workstation_elsewhere(world):
@@ -84,7 +84,7 @@ def test_one_dead_address_is_a_problem_unless_there_is_no_route_to_it(world):
     world.workstation.names[WIKI] = [PUBLIC, IPV6]
     outcome = world.outcome(ANSWER, *SITE)
     assert said(outcome) == [f"Address {IPV6}: NoConnection"]
-    assert outcome.causes[0].affects == ()
+    assert outcome.findings[0].affects == ()
     world.workstation.has_ipv6 = False
     outcome = world.outcome(ANSWER, *SITE)
     assert said(outcome) == []
@@ -102,7 +102,7 @@ def test_address_of_another_server_is_named(world):
 def test_record_that_leads_past_the_load_balancer_gets_its_address(world):
     world.proxy(wiki)
     world.workstation.names[WIKI] = ["192.0.2.7"]
-    (cause,) = world.outcome(ANSWER, *SITE).causes
+    (cause,) = world.outcome(ANSWER, *SITE).findings
     assert cause.remediation.startswith(f"Point the record of {WIKI} to {PUBLIC}")
 
 
@@ -168,14 +168,14 @@ def test_single_failure_is_a_warning(world):
 def test_failure_is_traced_to_the_workload(world):
     world.proxy(always(503))
     objects = (gateway(), route(), *backend(replicas=0))
-    (cause,) = world.outcome(ANSWER, *objects).causes
+    (cause,) = world.outcome(ANSWER, *objects).findings
     assert cause.affects == (WIKI,)
-    assert [hop.name for hop in cause.path] == [
+    assert [hop.subject for hop in cause.path] == [
         *(f"Name {WIKI}", f"Address {PUBLIC}", "Gateway network/edge", "Listener https"),
         *("HTTPRoute shop/wiki", "Service shop/wiki", "Deployment shop/wiki"),
     ]
     idle = snapshot(*objects).expecting(Expectations(idle_workloads=("shop/wiki",)))
-    assert asking.outcome(asking.Survey(idle, world.visitor()), ANSWER).causes == ()
+    assert asking.outcome(asking.Survey(idle, world.visitor()), ANSWER).findings == ()
 
 
 def test_closed_target_port_is_named(world):
@@ -194,7 +194,7 @@ def test_login_server_without_pods_is_named(world):
         *backend(),
         *backend("door", replicas=0),
     )
-    assert [cause.object for cause in world.outcome(ANSWER, *objects).causes] == ["Deployment shop/door"]
+    assert [cause.object for cause in world.outcome(ANSWER, *objects).findings] == ["Deployment shop/door"]
 
 
 @pytest.mark.parametrize(
@@ -209,13 +209,13 @@ def test_route_that_no_listener_accepts_is_named(world, edge, reference, why):
     world.proxy(NO_ROUTE)
     outcome = world.outcome(ANSWER, gateway("edge", edge), route(**reference), *backend())
     assert said(outcome) == ["HTTPRoute shop/wiki: NoListener"]
-    assert outcome.causes[0].message.endswith(why)
+    assert outcome.findings[0].message.endswith(why)
 
 
 def test_broken_second_backend_takes_no_host_down(world):
     world.proxy(lambda request: (503, {}, b"") if request.path == "/api" else wiki(request))
     objects = (gateway(), route("wiki", rule(), rule("/api", "api")), *backend(), *backend("api", replicas=0))
-    (cause,) = world.outcome(ANSWER, *objects).causes
+    (cause,) = world.outcome(ANSWER, *objects).findings
     assert (cause.object, cause.affects) == ("Deployment shop/api", ())
 
 
@@ -301,7 +301,7 @@ def test_host_is_not_blamed_for_another_to_which_it_redirects(world):
     world.proxy(always(302, Location="https://shop.example.org/"))
     world.workstation.names["shop.example.org"] = ["192.0.2.7"]
     outcome = world.outcome(ANSWER, *SITE, route("shop", hosts=["shop.example.org"]))
-    assert [cause.affects for cause in outcome.causes] == [("shop.example.org",)]
+    assert [cause.affects for cause in outcome.findings] == [("shop.example.org",)]
 
 
 def test_absent_middleware_is_named(world):
@@ -321,5 +321,5 @@ def test_absent_login_server_is_confirmed_by_a_pod_that_answers(world):
     login = middleware("door", forwardAuth={"address": "http://gone.shop.svc.cluster.local/"})
     (cause,) = world.outcome(
         ANSWER, gateway(), route("wiki", rule(filters=through("door"))), login, *backend()
-    ).causes
+    ).findings
     assert (cause.object, cause.reason, cause.suspect) == ("Service shop/gone", "NotFound", False)

@@ -146,4 +146,4 @@ class World:
 
 def said(outcome):
     """Return the causes of an outcome, each as object and reason."""
-    return [f"{cause.object}: {cause.reason}{' (warning)' * cause.warning}" for cause in outcome.causes]
+    return [f"{cause.object}: {cause.reason}{' (warning)' * cause.warning}" for cause in outcome.findings]

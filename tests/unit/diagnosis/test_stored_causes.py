@@ -3,9 +3,9 @@
 import pytest
 
 from clusterspec.diagnosis import named, request_rules
-from clusterspec.diagnosis.candidate import Candidate
 from clusterspec.diagnosis.signs import SIGNS
 from clusterspec.health import Ref
+from clusterspec.reports.causes import cause_of, finding_of
 from clusterspec.reports.model import Cause, Hop
 
 
@@ -27,12 +27,12 @@ def test_a_recorded_cause_is_written_as_it_was_read(name, detail):
     cause = Cause(
         name, "Why", "so", "Do.", ("seen",), path=(Hop(name, "ok", detail),), latent=True, since="then"
     )
-    assert Candidate.read(cause).written() == cause
+    assert cause_of(finding_of(cause)) == cause
 
 
 def test_a_recorded_cause_has_its_object_and_its_rule():
-    read = Candidate.read(Cause("Service shop/web", "ErrorAnswer"))
-    assert (read.subject, read.rule, read.shallow) == (
+    read = finding_of(Cause("Service shop/web", "ErrorAnswer"))
+    assert (read.object, read.rule, read.shallow) == (
         Ref("Service", "shop", "web"),
         request_rules.ERROR_ANSWER,
         True,

@@ -1,0 +1,154 @@
+"""Causes as releases passed them on: as a `Candidate`, or in the stored form. Living code passes a `Finding`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import fields, replace
+from typing import Any
+
+from clusterspec.diagnosis import request_rules, website_rules
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.path import Link
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.reports import causes
+from clusterspec.reports.model import Cause
+from clusterspec.tracing import arbitration, requests, walk
+
+_OF_A_CANDIDATE = (
+    *("subject", "reason", "message", "remediation", "evidence", "suspect", "slug", "change", "affects"),
+    *("path", "rule", "hosts", "recorded"),
+)
+OF_HOPS = (
+    request_rules.NAME_NOT_RESOLVED,
+    request_rules.NAME_NOT_PUBLISHED,
+    request_rules.NAME_SERVER_SILENT,
+    request_rules.ZONE_OUTDATED,
+    request_rules.WRONG_ADDRESS,
+    request_rules.NO_CONNECTION,
+    request_rules.TUNNEL_BROKEN,
+    request_rules.NOT_FORWARDED,
+)
+_OF_REQUESTS = (*vars(request_rules).values(), *vars(website_rules).values())
+BY_REASON = {
+    reason: rule
+    for rule in _OF_REQUESTS
+    if isinstance(rule, Rule)
+    for reason in (rule.reason, *rule.former_reasons)
+}
+OF_WEBSITES = tuple(rule for rule in vars(website_rules).values() if isinstance(rule, Rule))
+REMEDIES = {reason: rule.remediation for reason, rule in BY_REASON.items() if rule in OF_HOPS}
+SHALLOW = frozenset(reason for reason, rule in BY_REASON.items() if rule.shallow)
+
+
+class Candidate(Finding):
+    """A `Finding` with its arguments in another order, which remembers the cause that it was read from."""
+
+    def __init__(self, *given: Any, **named: Any) -> None:
+        named.update(zip(_OF_A_CANDIDATE, given, strict=False))
+        vars(self)["recorded"] = named.pop("recorded", None)
+        if "subject" in named:
+            named["object"] = named.pop("subject")
+        super().__init__(**named)
+
+    @classmethod
+    def read(cls, cause: Cause) -> Candidate:
+        """Return the candidate that a record has."""
+        finding = causes.finding_of(cause)
+        return cls(**{field.name: getattr(finding, field.name) for field in fields(finding)}, recorded=cause)
+
+
+def written(self: Finding) -> Cause:
+    """`Candidate.written`."""
+    cause, read = causes.cause_of(self), getattr(self, "recorded", None)
+    return replace(cause, accepted=read.accepted, commit=read.commit, revert=read.revert) if read else cause
+
+
+def _stored(field: str) -> property:
+    return property(lambda finding: getattr(causes.cause_of(finding), field))
+
+
+subject = property(lambda finding: finding.object)
+name, statement, headline = _stored("name"), _stored("statement"), _stored("headline")
+accepted, commit, revert = _stored("accepted"), _stored("commit"), _stored("revert")
+recorded = property(
+    lambda finding: getattr(finding, "__dict__", {}).get("recorded") or causes.cause_of(finding)
+)
+name_of_link = property(lambda link: str(link.subject))
+detail_of_link = property(lambda link: causes.hop_of(link).detail)
+read_link = staticmethod(causes.link_of)
+
+
+def written_link(self: Link) -> Any:
+    """`Link.written`."""
+    return causes.hop_of(self)
+
+
+def written_ref(ref: Ref) -> str:
+    """Return the text that `Ref.read` takes."""
+    return str(ref)
+
+
+def is_among(ref: Ref, patterns: Iterable[str]) -> bool:
+    """`Ref.is_among`."""
+    return ref.is_among(patterns)
+
+
+def _read(value: Any) -> Any:
+    if isinstance(value, list | tuple) and any(isinstance(each, Cause) for each in value):  # pyright: ignore[reportUnknownVariableType]
+        return tuple(map(_read, value))  # pyright: ignore[reportUnknownArgumentType]
+    return causes.finding_of(value) if isinstance(value, Cause) else value  # pyright: ignore[reportUnknownVariableType]
+
+
+def _in_stored_form(function: Callable[..., Iterable[Finding]], result: type = tuple) -> Callable[..., Any]:
+    """Let a function of findings take and return causes."""
+
+    def call(*given: Any, **named: Any) -> Any:
+        found = function(*map(_read, given), **{key: _read(value) for key, value in named.items()})
+        return result(map(causes.cause_of, found))
+
+    return call
+
+
+handed = _in_stored_form(arbitration.failed_by)
+traced = _in_stored_form(walk.trace)
+apart = _in_stored_form(walk.other_problems)
+in_the_objects = _in_stored_form(requests.in_the_objects, list)
+at_the_entrance = _in_stored_form(requests.at_the_entrance, list)
+suspects = _in_stored_form(requests.suspects, list)
+
+
+def diagnosis(self: Any, scenario: Any, slugs: Any, settings: Any) -> list[Cause]:
+    """`Naming.diagnosis`."""
+    return [*map(causes.cause_of, self.issues(scenario, slugs, settings))]
+
+
+def of_known_issue(self: Any, evidence: Any, settings: Any) -> tuple[Cause, ...]:
+    """`KnownIssue.causes`."""
+    return tuple(map(causes.cause_of, self.findings(evidence, settings)))
+
+
+def with_paths(handed: Iterable[Cause], snapshot: Any) -> tuple[Cause, ...]:
+    """`walk.located`."""
+    return _in_stored_form(walk.with_paths)(tuple(handed), snapshot)
+
+
+def with_ways(found: Any, asked: Any, failure: Any, snapshot: Any, network: Any) -> tuple[Cause, ...]:
+    """`walk.with_ways`, for which the paths came apart from the findings."""
+    ways = {(cause.object, cause.reason): cause for cause in map(_read, asked)}
+    traced = [
+        replace(own, path=way.path, change=way.change) if (way := ways.get((own.object, own.reason))) else own
+        for own in map(_read, found)
+    ]
+    return _in_stored_form(walk.beyond_the_visitor)(traced, failure, snapshot, network)
+
+
+def located(cause: Cause, failure: Any, *behind: Ref, connected: bool = True) -> Cause:
+    """`websites.causes.located`."""
+    return causes.cause_of(requests.with_way(_read(cause), failure, *behind, connected=connected))
+
+
+def cause_of(rule: Rule, subject: object, message: str, *evidence: str, warning: bool = False) -> Cause:
+    """`websites.outcome.cause_of`."""
+    level = "warning" if warning else None
+    return causes.cause_of(Finding.of(rule, Ref.read(str(subject)), message, *evidence, level=level))

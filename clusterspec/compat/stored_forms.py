@@ -1,0 +1,29 @@
+"""Lets what takes findings and links now take causes and hops too."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from clusterspec.reports.causes import finding_of, link_of
+from clusterspec.reports.model import Cause, Hop
+
+
+def _typed(value: Any) -> Any:
+    return (
+        finding_of(value) if isinstance(value, Cause) else link_of(value) if isinstance(value, Hop) else value
+    )
+
+
+def in_a_trace(initialise: Callable[..., None]) -> Callable[..., None]:
+    """For `Trace.__init__`."""
+
+    def accept(self: Any, hops: Any, cause: Any = None, *given: Any, **named: Any) -> None:
+        initialise(self, tuple(map(_typed, hops)), _typed(cause), *given, **named)
+
+    return accept
+
+
+def among_results(of: Callable[..., Any]) -> Any:
+    """For `Outcome.of`."""
+    return staticmethod(lambda results: of(map(_typed, results)))  # pyright: ignore[reportUnknownLambdaType, reportUnknownArgumentType]
