@@ -22,14 +22,14 @@ Feature: Logins work and cannot be forged, with any provider
 
   @id:foreign-redirect-refused
   Scenario: No provider sends a login to a foreign address
-    RFC 9700, section 4.1. The witness is the same request with the client's own redirect URI.
+    RFC 9700, section 4.1. As a control, the same request is sent with the client's own redirect URI.
 
     When the request of every login is repeated with foreign redirect URIs
     Then no provider redirects to one of them
 
   @id:forged-identity-refused
   Scenario: A forged cookie, token or identity header opens no website
-    The witness is the demand for a login that the same request gets without the forgery.
+    As a control, the same request without the forgery must be asked for a login.
 
     When every website that asks for a login gets a made-up cookie, an unsigned token and identity headers
     Then none of them opens it

@@ -1,5 +1,5 @@
 @needs:nodes @needs:talos-nodes
-Feature: Talos is healthy, as planned, and closed to strangers
+Feature: Talos is healthy, as planned, and closed to anonymous clients
   When this fails, an upgrade or a reboot does not end, or anybody on the network can configure a node.
   Not covered: the machine configuration, upgrades, disk encryption, the roles of client certificates.
 

@@ -24,7 +24,7 @@ Feature: Alerts arrive
     Then an alert with the labels of each critical rule would be sent now, and at every hour of the week
 
   @id:warnings-sent
-  Scenario: No warning is muted for good
+  Scenario: No warning is muted permanently
     Then every warning that has a route to somebody would be sent at some hour of the week
 
   @id:notifications-delivered
@@ -32,7 +32,7 @@ Feature: Alerts arrive
     Then the last notifications by every integration were delivered
 
   @id:notifications-steady
-  Scenario: Notifications neither cease nor flood
+  Scenario: Notifications neither stop nor flood
     Then notifications that never paused for a week go on, and none are sent at five times their earlier rate
 
   @id:no-critical-alert

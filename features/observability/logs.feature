@@ -1,6 +1,6 @@
 @conformance
 @needs:logs
-Feature: A line that a pod prints is found
+Feature: The logs of pods are collected and kept
   When this fails, the log of a crash is gone with its pod. In time is within 60 seconds, unless the inventory says otherwise.
   Not covered: logs of the nodes' own services; whether lines are deleted after their retention.
 
@@ -36,7 +36,7 @@ Feature: A line that a pod prints is found
 
   @id:logs-kept
   Scenario: Lines are kept for as long as promised
-    Then the log store has the promised retention, a line of last night, and one as old as promised or as itself
+    Then the log store has the promised retention, a line of last night, and one as old as its retention or its own age
 
   @id:logs-have-room
   Scenario: The log store has room for its retention

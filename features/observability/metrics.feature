@@ -11,15 +11,15 @@ Feature: Metrics are collected and kept
 
   @id:node-series-stored
   @needs:nodes
-  Scenario: The figures of every node are stored
-    Then every job for nodes stores samples, and every node has its processor, memory, disk and network figures
+  Scenario: The metrics of every node are stored
+    Then every job for nodes stores samples, and every node has its processor, memory, disk and network metrics
 
   @id:rules-have-series
   Scenario: Alerts get the series that they read
     Then no metric that an alert reads is dropped after its scrape, or stored under another job
 
   @id:series-steady
-  Scenario: Series neither vanish nor multiply
+  Scenario: No series disappears, and cardinality does not explode
     Then every pod, job and metric of an alert that had series still has them, and no job has ten times as many
 
   @id:targets-up
@@ -36,7 +36,7 @@ Feature: Metrics are collected and kept
 
   @id:metrics-kept
   Scenario: Samples are kept for as long as promised
-    Then Prometheus has the promised retention, and a sample as old as that or as itself
+    Then Prometheus has the promised retention, and a sample as old as its retention or its own age
 
   @id:metrics-have-room
   Scenario: Prometheus has room for its retention

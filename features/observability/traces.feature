@@ -1,6 +1,6 @@
 @conformance
 @needs:traces @needs:probe @needs:nodes
-Feature: A span is found
+Feature: Traces are collected
   When this fails, requests cannot be followed across services.
   Not covered: OTLP over gRPC; a collector that keeps only a sample of the traces.
 

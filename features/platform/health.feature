@@ -18,7 +18,7 @@ Feature: Every object is healthy, whatever it is
 
   @id:nothing-terminating
   Scenario: Nothing is stuck Terminating
-    Then every deletion has ended in time
+    Then no object has been Terminating for too long
 
   @id:objects-ready
   Scenario: Every object with conditions is Ready

@@ -1,7 +1,7 @@
 @conformance
 Feature: Nothing is running out
-  When this fails, something is nearly full, or will be full or expire within the planned days; the finding has the date.
-  Not covered: the hypervisor's storage; disks of the VPS; the domain's registration; tokens whose form hides their end.
+  When this fails, something is nearly full, or will be full or expire within cluster.days_left of the inventory; the finding has the date.
+  Not covered: the hypervisor's storage; disks of the VPS; the domain's registration; opaque tokens, whose expiry cannot be read.
 
   @id:space-left @needs:probe @needs:reach=node-proxy
   Scenario: Nodes, volumes and containers have room
@@ -13,23 +13,23 @@ Feature: Nothing is running out
 
   @id:addresses-left @readonly @health @smoke
   Scenario: There are pods and addresses left
-    Then no node runs out of pods, no range or pool out of addresses, and no ConfigMap out of its size
+    Then no node is near its pod limit, no range or pool is out of addresses, and no ConfigMap is near 1 MiB
 
   @id:etcd-space-left @readonly @needs:etcd
   Scenario: etcd is below its quota
     Then no member of etcd runs out of its quota
 
   @id:stored-credentials-last
-  Scenario: No certificate or token in a Secret ends soon
-    Then every certificate, kubeconfig and JWT in a Secret or ConfigMap lasts for the planned days
+  Scenario: No certificate or token in a Secret expires soon
+    Then every certificate, kubeconfig and JWT in a Secret or ConfigMap stays valid for the planned days
 
   @id:vault-tokens-last
   @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
-  Scenario: No token of Vault ends soon, and nothing in Vault
-    Then every token of Vault in a Secret is valid, and lasts for the planned days
-    And nothing in Vault ends within the planned days
+  Scenario: No Vault token and nothing in Vault expires soon
+    Then every Vault token in a Secret is valid, and stays so for the planned days
+    And nothing in Vault expires within the planned days
 
   @id:issued-credentials-last @needs:credentials.identity-admin @needs:identity
-  Scenario: No key or token of the identity provider or of an application ends soon
-    Then nothing in the identity provider ends within the planned days
-    And nothing in the applications ends within the planned days
+  Scenario: No key or token of the identity provider or of an application expires soon
+    Then nothing in the identity provider expires within the planned days
+    And nothing in the applications expires within the planned days

@@ -1,6 +1,6 @@
 @conformance
-Feature: The data is where it seems, and could be brought back
-  When this fails, all still runs, and the next lost disk takes data along that Git does not have.
+Feature: Volumes are mounted and backed up
+  When this fails, everything still runs, but the next disk failure loses data that Git does not have.
   Data that never had a backup fails only if the inventory promises one.
   Not covered: whether a copy can be restored; backups that no object declares; permissions of files; pools of a hypervisor.
 

@@ -1,5 +1,5 @@
 @conformance @readonly @next-node
-Feature: The next node can be taken
+Feature: The next node can be drained and restarted
   When this fails, draining and restarting a node would stop something that works, or would not end.
   What is down already does not count. What passes by itself, such as a running backup, counts only in the profile next-node.
   Not covered: what the new version of a node breaks; workloads with one replica, which every drain interrupts.
@@ -10,24 +10,24 @@ Feature: The next node can be taken
 
   @id:evictions-safe
   Scenario: Pods can be evicted now
-    Then no budget would stop a drain, and no drain would take the last replicas of a workload
+    Then no PodDisruptionBudget would block a drain, and no drain would evict the last replicas of a workload
 
   @id:moved-pods-start
   Scenario: Every pod that works would start again
-    Then every such pod would find a node with room, and the objects that it names
+    Then every such pod could be scheduled on another node, and the objects that it refers to exist
 
   @id:moved-pods-admitted
   Scenario: No admission webhook would refuse an evicted pod
-    Then every webhook that fails closed for pods has a ready pod, and would get it back
+    Then every webhook that fails closed for pods has a ready pod, which could be recreated
 
   @id:storage-not-degraded
   Scenario: Replicated storage has all its copies
     Then no volume of Longhorn and no cluster of Ceph is degraded
 
   @id:no-backup-running
-  Scenario: No backup would be broken off
+  Scenario: No backup would be interrupted
     Then no backup is in progress
 
   @id:versions-compatible
-  Scenario: The versions of kubelets and API servers go together
+  Scenario: The versions of kubelets and API servers are compatible
     Then no kubelet and no API server is outside the version skew that Kubernetes supports

@@ -1,26 +1,26 @@
 @conformance
-Feature: Everything would come back
-  When this fails, all still runs, and the next restart, renewal or lost node ends that.
+Feature: Everything would survive a restart
+  When this fails, everything still runs, but only until the next restart, renewal or node failure.
   Not covered: whether a program accepts its settings; the files of a node; registries' mirrors; rate limits of ACME.
 
   @id:next-pods-have-objects @readonly @health @smoke
-  Scenario: The next pod of every workload finds what it names
+  Scenario: The objects that pod templates refer to exist
     Then every ConfigMap, key, account, claim, class and Service that a pod template names exists
 
   @id:next-pods-have-secrets
-  Scenario: The next pod of every workload finds its Secrets
+  Scenario: The Secrets that pod templates refer to exist
     Then every Secret and key that a pod template names exists
 
   @id:next-pods-schedulable @readonly @health @smoke
-  Scenario: The next pod of every workload finds a node
+  Scenario: The next pod of every workload can be scheduled
     Then the pods of every workload would be scheduled again, also in a rolling update
 
   @id:webhooks-restartable @readonly @health @smoke
-  Scenario: No admission webhook stands in the way of its own pods
+  Scenario: No admission webhook blocks its own pods
     Then no webhook that fails closed must admit its own pods
 
   @id:one-node-dispensable @readonly @needs:pod-nodes=2 @needs:redundancy
-  Scenario: The loss of one node takes nothing along that has replicas
+  Scenario: Replicated workloads survive the loss of one node
     Then no node has all replicas or the majority of a workload, and the other nodes have room for its pods
 
   @id:pods-have-controllers @readonly
@@ -36,12 +36,12 @@ Feature: Everything would come back
     Then the registry of every image of a ready pod that a drain moves serves it
 
   @id:next-start-reads-same @needs:probe
-  Scenario: No container would start with values that no start has tried
+  Scenario: No container would restart with untested configuration
     Then every container has the present values of its Secrets and ConfigMaps
 
   @id:database-passwords-valid
   @needs:program=kubectl @needs:reach=pods
-  Scenario: The password of every database still opens it
+  Scenario: Every database still accepts its stored password
     Then every database accepts the password in its Secret
 
   @id:unseal-keys-valid
@@ -51,5 +51,5 @@ Feature: Everything would come back
 
   @id:renewals-possible @needs:node.resolvers @needs:pod-nodes=1 @needs:probe @needs:services.cert-manager
   Scenario: Every certificate could be renewed now
-    Then every issuer has its Secrets, a valid account, a solver that may write, and the consent of CAA
+    Then every issuer has its Secrets, a valid account, a solver that may write its records, and CAA records that allow it
     And every certificate of cert-manager that is in use has one Certificate

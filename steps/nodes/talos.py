@@ -1,4 +1,4 @@
-"""Talos is healthy, as planned, and closed to strangers."""
+"""Talos is healthy, as planned, and closed to anonymous clients."""
 
 from __future__ import annotations
 

@@ -21,6 +21,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Requires, Settles
 from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
+from clusterspec.steps.vocabulary.subjects import first_named
 from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 
 scenarios("observability/alerts.feature")
@@ -163,8 +164,8 @@ def _counting(monitoring: Monitoring, unsupported: SayUnsupported) -> Server:
     return server
 
 
-def _alertmanager(monitoring: Monitoring) -> str:
-    return f"Service {monitoring.alerts.service}"
+def _alertmanager(monitoring: Monitoring) -> Ref:
+    return first_named("Service", [monitoring.alerts.service])
 
 
 @then("there are critical alerting rules, and none of them fires")

@@ -1,4 +1,4 @@
-"""A line that a pod prints is found."""
+"""The logs of pods are collected and kept."""
 
 from __future__ import annotations
 
@@ -136,7 +136,7 @@ def lines_are_steady(
 
 
 @then(
-    "the log store has the promised retention, a line of last night, and one as old as promised or as itself"
+    "the log store has the promised retention, a line of last night, and one as old as its retention or its own age"
 )
 def lines_are_kept(settles: Settles, pipeline: Callable[[], Pipeline], inventory: Planned) -> None:
     table = inventory.logs

@@ -46,7 +46,7 @@ def nodes_are_exported(settles: Settles, monitoring: Monitoring, node_jobs: tupl
 
 
 @then(
-    "every job for nodes stores samples, and every node has its processor, memory, disk and network figures"
+    "every job for nodes stores samples, and every node has its processor, memory, disk and network metrics"
 )
 def node_series_are_stored(settles: Settles, monitoring: Monitoring, node_jobs: tuple[str, ...]) -> None:
     settles(
@@ -88,7 +88,7 @@ def samples_are_fresh(settles: Settles, monitoring: Monitoring) -> None:
     settles(lambda: prometheus.stale(monitoring.metrics()), "no job's newest sample is overdue")
 
 
-@then("Prometheus has the promised retention, and a sample as old as that or as itself")
+@then("Prometheus has the promised retention, and a sample as old as its retention or its own age")
 def samples_are_kept(settles: Settles, monitoring: Monitoring, inventory: Planned) -> None:
     promised = inventory.metrics.retention
     settles(

@@ -1,4 +1,4 @@
-"""A stranger gets no logs or metrics."""
+"""Logs and metrics are closed to anonymous clients."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _PRODUCTS = {"metrics": "prometheus", "alerts": "alertmanager", "dashboards": "g
 
 @then(
     parsers.parse(
-        "the server for {store} answers the operator, and no Ingress, route or Service lets a stranger ask it"
+        "the server for {store} answers the operator, and no Ingress, route or Service exposes it anonymously"
     )
 )
 def strangers_get_nothing(settles: Settles, monitoring: Monitoring, target: Target, store: str) -> None:

@@ -1,4 +1,4 @@
-"""A span is found."""
+"""Traces are collected."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from pytest_bdd import scenarios, then, when
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import traces
@@ -30,7 +31,7 @@ def _refused(api: Api, inventory: Planned, pod: Vantage, trace: Trace) -> Iterat
     service, port = inventory.traces.collector, inventory.traces.collector_port
     Backend(api, service, port).found()
     namespace, _, name = service.partition("/")
-    return traces.refused(pod, f"Service {service}", f"http://{name}.{namespace}:{port}", trace)
+    return traces.refused(pod, Ref("Service", namespace, name), f"http://{name}.{namespace}:{port}", trace)
 
 
 @then("the store has each span with its parent, name, duration and attribute")

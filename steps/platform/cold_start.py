@@ -168,7 +168,9 @@ def workloads_start(cold: ColdStart, eventually: Wait, record: Recorder, timeout
 
 @then("Flux fetches the platform's repository")
 def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
-    with blaming_last(NOT_STARTED_AFTER_POWER_CUT, lambda found: Ref("GitRepository", found.namespace, found.name)):
+    with blaming_last(
+        NOT_STARTED_AFTER_POWER_CUT, lambda found: Ref("GitRepository", found.namespace, found.name)
+    ):
         eventually(
             own_flux.platform.source,
             lambda found: found.ready,

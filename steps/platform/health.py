@@ -25,7 +25,7 @@ def jobs_have_succeeded(unhealthy: Unhealthy) -> None:
     no_findings(unhealthy("jobs"))
 
 
-@then("every deletion has ended in time")
+@then("no object has been Terminating for too long")
 def nothing_is_terminating(unhealthy: Unhealthy) -> None:
     no_findings(unhealthy("terminating"))
 

@@ -86,7 +86,7 @@ def _further(found: Iterable[Finding], snapshot: Snapshot) -> list[Finding]:
     return [finding for finding in found if (finding.object, finding.reason) not in judged]
 
 
-@then("no node runs out of pods, no range or pool out of addresses, and no ConfigMap out of its size")
+@then("no node is near its pod limit, no range or pool is out of addresses, and no ConfigMap is near 1 MiB")
 def addresses_are_left(
     unhealthy: Unhealthy, judged_objects: JudgedObjects, inventory: Planned, running_out: RunningOut
 ) -> None:
@@ -107,7 +107,7 @@ def etcd_has_space(
     no_findings(unaccepted(running_out(counts.of_etcd(states, workstation.name))))
 
 
-@then("every certificate, kubeconfig and JWT in a Secret or ConfigMap lasts for the planned days")
+@then("every certificate, kubeconfig and JWT in a Secret or ConfigMap stays valid for the planned days")
 def stored_credentials_last(listing: Listing, inventory: Planned, some: Some, ending: Ending) -> None:
     window, rotated = timedelta(days=inventory.cluster.days_left), _rotated_by_operators(listing, inventory)
     no_findings(ending(some("certificate", list(credentials.in_objects(listing, window, rotated)))))
@@ -123,7 +123,7 @@ def _rotated_by_operators(listing: Listing, inventory: Planned) -> set[str]:
     return {str(ref) for ref, secret in secrets.objects.items() if is_transient(secrets, secret)}
 
 
-@then("every token of Vault in a Secret is valid, and lasts for the planned days")
+@then("every Vault token in a Secret is valid, and stays so for the planned days")
 def vault_tokens_last(listing: Listing, products: Products, ending: Ending, unaccepted: Unaccepted) -> None:
     ends, dead = credentials.vault_tokens(listing, products.vault())
     no_findings(unaccepted([*dead, *ending(ends)]))
@@ -131,7 +131,7 @@ def vault_tokens_last(listing: Listing, products: Products, ending: Ending, unac
 
 @then(
     parsers.re(
-        "nothing in (?P<source>Vault|the identity provider|the applications) ends within the planned days"
+        "nothing in (?P<source>Vault|the identity provider|the applications) expires within the planned days"
     )
 )
 def nothing_ends(source: str, products: Products, ending: Ending, unaccepted: Unaccepted) -> None:

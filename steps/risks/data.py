@@ -1,4 +1,4 @@
-"""The data is where it seems, and could be brought back."""
+"""Volumes are mounted and backed up."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A stranger can do nothing."""
+"""Anonymous users have no access."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from pytest_bdd import scenarios, then
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.strangers import providers, vault, visitor
@@ -34,7 +35,7 @@ def applications_are_closed(
             _of_each(
                 lambda name: APPLICATIONS[name].open_to(
                     Visitor(
-                        f"Application {name}",
+                        Ref("Application", "", name),
                         hosts[name],
                         internet,
                         inventory.public_roots,
@@ -59,7 +60,7 @@ def provider_is_closed(
 ) -> None:
     identity = inventory.identity
     guest = Visitor(
-        f"Application {identity.kind}",
+        Ref("Application", "", identity.kind),
         host_of(identity.issuer),
         internet,
         inventory.public_roots,
@@ -83,7 +84,7 @@ def internals_are_private(
         unaccepted(
             _of_each(
                 lambda host: visitor.internals(
-                    Visitor(f"Host {host}", host, internet, inventory.public_roots)
+                    Visitor(Ref("Host", "", host), host, internet, inventory.public_roots)
                 ),
                 record("the websites", hosts, internet),
             )
@@ -96,7 +97,7 @@ def nothing_is_granted_to_all(unhealthy: Unhealthy) -> None:
     no_findings(unhealthy("grants"))
 
 
-@then("only pods of Flux and of kube-system may do everything")
+@then("only pods of Flux and of kube-system have the rights of cluster-admin")
 def no_pod_administers(unhealthy: Unhealthy) -> None:
     no_findings(unhealthy("administrators"))
 

@@ -1,4 +1,4 @@
-"""The next node can be taken."""
+"""The next node can be drained and restarted."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ def nodes_are_in_service(unhealthy: Unhealthy) -> None:
     no_findings(unhealthy("in-service"))
 
 
-@then("no budget would stop a drain, and no drain would take the last replicas of a workload")
+@then("no PodDisruptionBudget would block a drain, and no drain would evict the last replicas of a workload")
 def evictions_are_safe(unhealthy: Unhealthy) -> None:
     no_findings(unhealthy("evictions"))
 
 
-@then("every such pod would find a node with room, and the objects that it names")
+@then("every such pod could be scheduled on another node, and the objects that it refers to exist")
 def moved_pods_start(unhealthy: Unhealthy) -> None:
     no_findings(unhealthy("comeback"))
 
 
-@then("every webhook that fails closed for pods has a ready pod, and would get it back")
+@then("every webhook that fails closed for pods has a ready pod, which could be recreated")
 def moved_pods_are_admitted(unhealthy: Unhealthy) -> None:
     no_findings(unhealthy("admission"))
 

@@ -1,4 +1,4 @@
-"""Everything would come back."""
+"""Everything would survive a restart."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import pytest
 from pytest_bdd import scenarios, then
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.inventory.needs import lacking
 from clusterspec.probes.cluster.listing import Listing, values_of
@@ -179,7 +180,7 @@ def _sample(servers: VaultServers) -> unseal.Sealed:
 
 def _wrong_keys(listing: Listing, sealed: unseal.Sealed, namespace: str, name: str) -> list[Finding]:
     secret = listing.get("Secret", namespace, name)
-    return unseal.wrong_keys(sealed, f"Secret {namespace}/{name}", values_of(secret) if secret else None)
+    return unseal.wrong_keys(sealed, Ref("Secret", namespace, name), values_of(secret) if secret else None)
 
 
 @pytest.fixture
@@ -199,7 +200,9 @@ def surroundings(
     return renewal.Surroundings(namespace, outside, node, ask, tmp_path)
 
 
-@then("every issuer has its Secrets, a valid account, a solver that may write, and the consent of CAA")
+@then(
+    "every issuer has its Secrets, a valid account, a solver that may write its records, and CAA records that allow it"
+)
 def renewals_are_possible(
     listing: Listing, surroundings: renewal.Surroundings, record: Recorder, some: Some, unaccepted: Unaccepted
 ) -> None:

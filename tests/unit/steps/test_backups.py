@@ -1,0 +1,61 @@
+"""A CronJob that succeeds and leaves no new snapshot is named, with both facts and a next step."""
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from clusterspec.findings.blame import blamed
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.probes.cluster import backups
+from clusterspec.probes.cluster.backups import CronJob, Folder, Snapshot
+from clusterspec.steps.platform.backups import Name, snapshot_is_there
+from clusterspec.steps.platform.rules import SNAPSHOT_OUTDATED
+
+JOB = Name("kube-system", "etcd-snapshot")
+
+
+def snapshot(name: str, age: timedelta, size: int = 4096) -> Snapshot:
+    return Snapshot(f"/proc/1/root/var/lib/backups/{name}.db", size, datetime.now(UTC) - age)
+
+
+@pytest.fixture
+def cause(monkeypatch):
+    """The cause with which the step fails for a folder with these snapshots; None if it passes."""
+
+    def of(*snapshots: Snapshot) -> Finding | None:
+        monkeypatch.setattr(backups, "folder", lambda *_: Folder("controlplane0", "/var/lib/backups"))
+        monkeypatch.setattr(backups, "snapshots_on", lambda *_: snapshots)
+        cron_job = CronJob("17 3 * * *", suspended=False, last=datetime.now(UTC) - timedelta(minutes=12))
+        try:
+            snapshot_is_there(None, str, lambda _what, value: value, JOB, cron_job, 25)
+        except AssertionError as failure:
+            found = blamed(failure)
+        else:
+            return None
+        assert found is not None
+        return found
+
+    return of
+
+
+def test_retention_that_deletes_each_new_snapshot(cause):
+    found = cause(snapshot("a", timedelta(days=3)), snapshot("b", timedelta(days=5)))
+    assert (found.object, found.rule) == (Ref("CronJob", "kube-system", "etcd-snapshot"), SNAPSHOT_OUTDATED)
+    assert found.message == (
+        "CronJob kube-system/etcd-snapshot succeeded 12 min ago, but its newest snapshot is 3 days old"
+    )
+    assert "which files its retention deletes" in found.remediation
+
+
+def test_a_new_snapshot_that_is_empty(cause):
+    found = cause(snapshot("a", timedelta(hours=30)), snapshot("b", timedelta(minutes=12), size=0))
+    assert found.message.endswith("succeeded 12 min ago, but its newest snapshot is empty")
+
+
+def test_a_folder_without_a_snapshot(cause):
+    assert cause().message.endswith("succeeded 12 min ago, but its folder has no snapshot")
+
+
+def test_a_new_snapshot_passes_although_its_name_sorts_first(cause):
+    assert cause(snapshot("a", timedelta(minutes=12)), snapshot("b", timedelta(days=3))) is None
