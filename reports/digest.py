@@ -222,7 +222,7 @@ def _has_failed(entry: Entry) -> bool:
 def _gravest_first(entry: Entry) -> tuple[bool, ...]:
     """Within each grade the order of `roots` stays: what explains most comes first."""
     cause = entry.cause
-    return not cause.affects, not cause.object, cause.warning, cause.latent, cause.suspect
+    return not cause.affects, not cause.object, cause.blamed, cause.warning, cause.latent, cause.suspect
 
 
 def _warnings(judged: Judged, found: Sequence[Root]) -> tuple[Entry, ...]:

@@ -347,7 +347,8 @@ def _causes(run: Run, results: Sequence[Result]) -> tuple[KnownCause, ...]:
         if each.verdict in RED:
             for cause in each.scenario.causes:
                 seen.setdefault(cause, []).append(each.scenario)
-            for tag in each.scenario.incidents if not each.scenario.causes else ():
+            blamed = {cause.reason for cause in each.scenario.diagnosis if cause.blamed}
+            for tag in each.scenario.incidents if blamed.issuperset(each.scenario.causes) else ():
                 candidates.setdefault(tag, []).append(each.scenario)
     best = Counter(cause for each in results if each.verdict in RED for cause in each.scenario.causes[:1])
     return tuple(

@@ -93,30 +93,6 @@ class Attachment:
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
-    """One Given, When or Then. ``expected`` and ``observed`` are short; ``error`` is the whole message.
-
-    A step that was not reached has the verdict ``NOT_RUN``. ``fact`` is the last observation of a wait that
-    failed.
-    """
-
-    keyword: str
-    text: str
-    verdict: Verdict = Verdict.UNKNOWN
-    vantage: str = ""
-    seconds: float = 0.0
-    error: str = ""
-    expected: str = ""
-    observed: str = ""
-    line: int = 0
-    table: tuple[tuple[str, ...], ...] = ()
-    docstring: str = ""
-    fact: Any = None
-    observations: tuple[Observation, ...] = ()
-    attachments: tuple[Attachment, ...] = ()
-
-
-@dataclass(frozen=True, slots=True)
 class Finding:
     """A place in the owner's repository that violates a decision, or where the decision cannot be checked.
 
@@ -188,6 +164,8 @@ class Cause:
     """How the request failed that was traced to it: ``tls``, ``http``, ``timeout`` or ``dns``."""
     hosts: tuple[str, ...] = ()
     """The only websites that it concerns, whether or not they are down."""
+    blamed: bool = False
+    """It is only what the failed step has seen: nothing deeper was confirmed."""
 
     @property
     def name(self) -> str:
@@ -204,6 +182,32 @@ class Cause:
     def headline(self) -> str:
         """The statement, which begins with "Suspect" unless it is confirmed."""
         return f"Suspect: {self.statement}" if self.suspect else self.statement
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """One Given, When or Then. ``expected`` and ``observed`` are short; ``error`` is the whole message.
+
+    A step that was not reached has the verdict ``NOT_RUN``. ``fact`` is the last observation of a wait that
+    failed.
+    """
+
+    keyword: str
+    text: str
+    verdict: Verdict = Verdict.UNKNOWN
+    vantage: str = ""
+    seconds: float = 0.0
+    error: str = ""
+    expected: str = ""
+    observed: str = ""
+    line: int = 0
+    table: tuple[tuple[str, ...], ...] = ()
+    docstring: str = ""
+    fact: Any = None
+    observations: tuple[Observation, ...] = ()
+    attachments: tuple[Attachment, ...] = ()
+    blamed: Cause | None = None
+    """What the step itself holds to be wrong (`findings.blame`)."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -269,6 +273,8 @@ class Scenario:
     """What it has found, and the owner accepts."""
     matched: tuple[str, ...] = ()
     """The entries of ``Run.acceptances`` that have matched something that it found."""
+    tls_failed_at: tuple[str, ...] = ()
+    """If its step has failed at a TLS handshake, the hosts that the step names."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -458,3 +464,5 @@ class Run:
     """The ids of the scenarios, of any profile, that are newer than the pins."""
     vanished: tuple[str, ...] = ()
     """The ids in the pins that no scenario has any more."""
+    nodes: tuple[str, ...] = ()
+    """The names of all nodes, in a check that could list them."""

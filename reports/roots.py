@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import shlex
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, cast
 
 from clusterspec import text
+from clusterspec.reports import same_failure
 from clusterspec.reports.judge import Judged, Result
 from clusterspec.reports.model import Cause, Incident, Run, Scenario, Verdict
 
@@ -75,6 +76,7 @@ def roots(run: Run, judged: Judged) -> tuple[Root, ...]:
     """Every red scenario under each of its causes.
 
     First come the causes that users notice, then the other known ones; among these, those that explain most.
+    Causes that are one failure are one root, in the place of the first of them.
     """
     incidents = {incident.slug: incident for incident in run.incidents}
     since = {result.scenario.id: failure.since for failure in judged.failures for result in failure.results}
@@ -89,7 +91,81 @@ def roots(run: Run, judged: Judged) -> tuple[Root, ...]:
         _root(run, key, group, incidents, since, _merged(causes.get(key, [])))
         for key, group in groups.items()
     )
-    return tuple(sorted(found, key=_rank))
+    merged = _absorbed(sorted(found, key=_rank), _explains_tls)
+    return tuple(_absorbed(_of_all_nodes(merged, same_failure.nodes_of(run)), _explains_blame))
+
+
+def _explains_tls(root: Root, other: Root) -> bool:
+    if root.cause is None or (other.cause is None and other.incident):
+        return False
+    scenarios = [result.scenario for result in other.results]
+    return same_failure.follows_from_tls(root.cause, other.cause, scenarios)
+
+
+def _explains_blame(root: Root, other: Root) -> bool:
+    """Scenarios that share a suspect are one problem, whatever each of them blames."""
+    if not (root.cause and other.cause and other.cause.blamed) or root.cause.blamed:
+        return False
+    return {result.scenario.id for result in other.results} < {result.scenario.id for result in root.results}
+
+
+def _absorbed(found: Sequence[Root], explains: Callable[[Root, Root], bool]) -> list[Root]:
+    """Return the roots without those that another one explains; their scenarios become its consequences."""
+    places: list[Root | None] = list(found)
+    for index in range(len(places)):
+        other = places[index]
+        for at, root in enumerate(places):
+            if other and root and at != index and explains(root, other):
+                places[max(at, index)], places[min(at, index)] = None, _with_consequences(root, other)
+                break
+    return [root for root in places if root]
+
+
+def _with_consequences(root: Root, other: Root) -> Root:
+    known = {result.scenario.id for result in root.results}
+    further = (result for result in other.results if result.scenario.id not in known)
+    cause = root.cause
+    if cause and other.cause and not other.cause.suspect:
+        cause = replace(cause, evidence=(*cause.evidence, f"With it: {other.cause.statement}"))
+        if other.cause.slug and not other.affects:
+            # A known issue beside the fault, such as an edited Secret, says how it came about.
+            cause = replace(cause, change=cause.change or other.cause.statement)
+    return replace(root, cause=cause, consequences=(*root.consequences, *further))
+
+
+def _of_all_nodes(found: Sequence[Root], nodes: frozenset[str]) -> list[Root]:
+    """Return the roots with one for each failure that every node has."""
+    alike: dict[object, dict[str, Root]] = {}
+    for root in found:
+        if failure := same_failure.failure_of_a_node(root.cause):
+            alike.setdefault(failure[1], {})[failure[0]] = root
+    merged = list(found)
+    for by_node in alike.values():
+        if len(nodes) > 1 and nodes <= by_node.keys():
+            first, *others = by_node.values()
+            merged[merged.index(first)] = _as_one(first, others)
+            merged = [root for root in merged if not any(root is other for other in others)]
+    return merged
+
+
+def _as_one(first: Root, others: Sequence[Root]) -> Root:
+    every = (first, *others)
+    own, *causes = (root.cause for root in every if root.cause)
+    cause = replace(
+        own,
+        message=f"all {len(every)} nodes fail as this one does: {own.message}",
+        evidence=(*own.evidence, *(f"Likewise: {cause.statement}" for cause in causes)),
+        affects=tuple(dict.fromkeys(host for root in every for host in root.affects)),
+    )
+    shown = {result.scenario.id: result for root in every for result in root.shown}
+    following = {result.scenario.id: result for root in every for result in root.consequences}
+    return replace(
+        first,
+        title=cause.headline,
+        cause=cause,
+        shown=tuple(shown.values()),
+        consequences=tuple(result for name, result in following.items() if name not in shown),
+    )
 
 
 def _by_diagnosis(red: Sequence[Result]) -> tuple[dict[_Key, list[Result]], dict[_Key, list[Cause]]]:
@@ -117,20 +193,33 @@ def _by_diagnosis(red: Sequence[Result]) -> tuple[dict[_Key, list[Result]], dict
 
 def also_broken(judged: Judged, found: Iterable[Root]) -> tuple[Cause, ...]:
     """What else was wrong when scenarios failed, and explains none of them."""
-    named = {root.cause.object for root in found if root.cause}
+    causes = (cause for result in judged.results if result.red for cause in result.scenario.diagnosis)
+    # Those that have become part of another root count too.
+    named = {
+        cause.object for cause in (*causes, *(root.cause for root in found)) if cause and not cause.blamed
+    }
     others = (cause for result in judged.results if result.red for cause in result.scenario.also_broken)
     return tuple({cause.object: cause for cause in others if cause.object not in named}.values())
 
 
 def _rank(root: Root) -> tuple[object, ...]:
-    return root.incident is None, root.certainty == SUSPECT, not root.affects, -len(root.results)
+    is_untraced = root.incident is None or bool(root.cause and root.cause.blamed)
+    only_blamed = [result for result in root.results if _only_blames(result.scenario)]
+    explained = len(root.results) - (0 if is_untraced else len(only_blamed))
+    return is_untraced, root.certainty == SUSPECT, not root.affects, -explained
+
+
+def _only_blames(scenario: Scenario) -> bool:
+    return bool(scenario.diagnosis) and all(cause.blamed for cause in scenario.diagnosis)
 
 
 def _merged(causes: Sequence[Cause]) -> Cause | None:
     """One cause as several scenarios found it: the most certain, with the longest path, and all that it affects."""
     if not causes:
         return None
-    best = min(causes, key=lambda cause: (cause.suspect, -len(cause.path), -len(cause.evidence)))
+    best = min(
+        causes, key=lambda cause: (cause.blamed, cause.suspect, -len(cause.path), -len(cause.evidence))
+    )
     others = list(dict.fromkeys(cause.object for cause in causes if cause.object != best.object))
     likewise = [f"Likewise: {text.listed(others)}"] if others else []
     return replace(

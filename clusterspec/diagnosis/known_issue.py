@@ -126,6 +126,7 @@ class KnownIssue:
     hides: likewise, the objects whose findings are only its symptoms.
     reasons: the only reasons of traced causes that it can be behind; empty for any.
     is_structural: it lies between objects, so that a finding of one of them does not say what its remediation mends.
+    breaks_tls: it belongs to a broken certificate of one of its hosts, if that is seen too.
     """
 
     slug: str
@@ -147,6 +148,7 @@ class KnownIssue:
     describes: Callable[[Evidence], str] | None = None
     host: str = ""
     is_structural: bool = False
+    breaks_tls: bool = False
 
     def __post_init__(self) -> None:
         if self.finds is not nothing:
@@ -166,6 +168,7 @@ class KnownIssue:
                 self.remediation,
                 slug=self.slug,
                 hosts=self._hosts(value, settings),
+                symptom="tls" if self.breaks_tls else "",
             ).quoting(*([str(value)] if is_dataclass(value) else []))
             for name, value in found.items()
         )

@@ -26,7 +26,7 @@ def with_causes(run: Run, folder: Path) -> Run:
     for scenario in sorted(red, key=lambda scenario: (scenario.started, scenario.id)):
         # Every scenario is named, because its snapshots also serve the later ones.
         again[scenario.id] = named(scenario, naming, run.settings)
-        if scenario.diagnosis:  # a trace cannot be repeated
+        if any(not cause.blamed for cause in scenario.diagnosis):  # a trace cannot be repeated
             causes = tuple(_with_safe_advice(cause, run.settings) for cause in scenario.diagnosis)
             again[scenario.id] = replace(scenario, diagnosis=causes)
     scenarios = tuple(again.get(scenario.id, scenario) for scenario in run.scenarios)

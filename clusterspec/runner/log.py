@@ -15,6 +15,7 @@ from pytest_bdd.parser import Step as BddStep
 
 from clusterspec import text
 from clusterspec.diagnosis import facts
+from clusterspec.findings.blame import blamed
 from clusterspec.findings.finding import Finding as ObjectFinding
 from clusterspec.findings.finding import Found
 from clusterspec.health.settings.acceptance import ACCEPTED, Sorted
@@ -141,6 +142,9 @@ class Log:
         elif isinstance(error, AssertionError):
             details, message = self._asserted(verdicts.message_of(error), compared)
         self._change(verdict=verdicts.of(error), error=message, **details)
+        if finding := blamed(error):
+            cause = cause_of(replace(finding, message=_in_one_line(self.current)))
+            self._change(blamed=replace(cause, blamed=True))
         if not isinstance(error, AssertionError) and verdicts.of(error) is Verdict.UNKNOWN:
             # Only an error of the suite's own code needs its traceback.
             self.attach("traceback", "".join(traceback.format_exception(error)))
@@ -185,10 +189,7 @@ class Log:
     def _contradiction(self, outcome: Outcome) -> str:
         """The observation that contradicts the specification, or that ended a wait; else ""."""
         step = next((each for each in self._steps if each.error and each.verdict is outcome.verdict), None)
-        if step and step.error.startswith("expected: ") and step.observed:
-            verb = "observed " * (step.verdict is Verdict.FAIL)
-            return f"{verb}{text.first_line(step.observed)}; {text.first_line(step.error)}"
-        return text.first_line(step.error) if step and step.verdict is Verdict.FAIL else ""
+        return _in_one_line(step) if step and (_has_waited(step) or step.verdict is Verdict.FAIL) else ""
 
     def _change(self, **changes: Any) -> None:
         self._steps[self._at] = replace(self._steps[self._at], **changes)
@@ -235,6 +236,18 @@ def skeleton(item: pytest.Item) -> Scenario:
         steps=tuple(map(_step, found.steps)),
         incidents=tuple(tag.partition(":")[2] for tag in tags if tag.startswith(f"{INCIDENT}:")),
     )
+
+
+def _has_waited(step: Step) -> bool:
+    return step.error.startswith("expected: ") and bool(step.observed)
+
+
+def _in_one_line(step: Step) -> str:
+    """What a step that did not pass has observed, and what it expected."""
+    if not _has_waited(step):
+        return text.first_line(step.error)
+    verb = "observed " * (step.verdict is Verdict.FAIL)
+    return f"{verb}{text.first_line(step.observed)}; {text.first_line(step.error)}"
 
 
 def _short(observed: object) -> str:

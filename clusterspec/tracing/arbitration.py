@@ -4,6 +4,7 @@
 2. A finding of an object stays. A known issue of the same object gives it its name and its remediation.
 3. A broken hop stays only if no known issue explains it.
 4. A known issue that is only a suspect is named if there is nothing else.
+5. What the step itself blames follows the suspects, unless something is confirmed or the failure is a consequence.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.health.references.missing import KEY_NOT_FOUND, covers
 from clusterspec.reports.causes import cause_of, finding_of, headline
 from clusterspec.reports.model import Cause, Scenario
+from clusterspec.tracing import starts
 
 _MOST_PLACES = 20
 _KINDS_OF_ONE_WEBSITE = ("Ingress", "Certificate")
@@ -34,12 +36,14 @@ def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None
     slugs = naming.causes(scenario)
     if not slugs and _cannot_be_named_again(scenario):
         return scenario
-    traced = [finding_of(cause) for cause in scenario.diagnosis] or failed_by(scenario)
+    traced = [finding_of(cause) for cause in scenario.diagnosis if not cause.blamed] or failed_by(scenario)
     traced = [replace(cause, slug=signs.slug_of(cause)) for cause in traced]
     root = "" if slugs else naming.root(scenario)
     issues = naming.issues(scenario, [root] if root and traced else slugs, settings)
     issues = [issue for issue in issues if not _is_of_another_website(issue, scenario)]
     causes = _violations(scenario, slugs) or [cause_of(cause) for cause in decide(traced, issues, settings)]
+    if not root and all(cause.suspect for cause in causes):
+        causes += (step.blamed for step in scenario.steps if step.blamed)
     names = [name for cause in causes for name in (cause.name, cause.reason)]
     if any(not issue.suspect for issue in issues):
         names += slugs
@@ -48,6 +52,7 @@ def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None
         causes=tuple(dict.fromkeys(names)),
         root=names[0] if names else root,
         diagnosis=tuple(causes),
+        tls_failed_at=starts.hosts_of_a_tls_failure(scenario),
     )
 
 

@@ -10,7 +10,7 @@ from clusterspec.health import Ref, Snapshot
 from clusterspec.health.ingress import listeners
 from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.kube import routes
-from clusterspec.probes.jsonobjects import table, tables
+from clusterspec.kube.routes import declared_listeners
 from clusterspec.text import listed
 
 
@@ -26,7 +26,7 @@ def unaccepted(snapshot: Snapshot, host: PublishedHost, route: Ref) -> Finding |
 
 def _reasons(snapshot: Snapshot, host: str, route: Ref) -> Iterator[str]:
     for parent, reference in routes.parents(route, snapshot.get(route)):
-        declared = tables(table(snapshot.get(parent), "spec").get("listeners"))
+        declared = declared_listeners(snapshot.get(parent))
         meant = [listener for listener in declared if routes.is_named_by(reference, listener)]
         if parent not in snapshot.objects:
             yield f"{parent} does not exist"

@@ -23,6 +23,7 @@ from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.describe import describe
 from clusterspec.probes.oidc.relying_party import Refusal
 from clusterspec.probes.oidc.signin import Denied
+from clusterspec.probes.outcomes import NetworkFailure, TlsFailed, Untrusted
 from clusterspec.reports.model import Observation, Scenario, Step
 
 Asked = Literal["page", "certificate", "name"]
@@ -139,6 +140,21 @@ def urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
     if requested := next((url for url in written if not url.endswith(".")), None):
         by_host[urlsplit(requested).hostname or ""] = requested
     return list(by_host.values())[:MOST]
+
+
+def hosts_of_a_tls_failure(scenario: Scenario) -> tuple[str, ...]:
+    """Return all that looks like a host in the step that failed, if what it saw last was a failure of TLS."""
+    step = next((step for step in scenario.steps if step.error), None)
+    if step is None:
+        return ()
+    last = step.observations[-1:] if step.fact is None else ()
+    seen = [step.fact, *(observation.fact for observation in last)]
+    failures = list(facts.facts(seen, NetworkFailure))
+    if not failures or not all(isinstance(failure, Untrusted | TlsFailed) for failure in failures):
+        return ()
+    subject = step.blamed.object if step.blamed else ""
+    words = (step.text, step.expected, step.observed, subject, *(observation.what for observation in last))
+    return tuple(dict.fromkeys(_HOST.findall(" ".join(words))))
 
 
 def is_ours(ref: Ref) -> bool:

@@ -1,0 +1,29 @@
+"""How a wait shows its progress."""
+
+from __future__ import annotations
+
+import pytest
+
+from clusterspec.probes.waiting import Progress
+from clusterspec.runner.progress import note, waiting, waits
+
+
+def on_terminal(config: pytest.Config, what: str) -> Progress:
+    """Progress of a wait on the terminal; ``what`` names the waiting scenario or fault."""
+
+    def progress(expected: str, observed: object, elapsed: float, within: float) -> None:
+        waits(config, what, expected, observed, elapsed, within)
+
+    return progress
+
+
+def once_per_change(config: pytest.Config, what: str) -> Progress:
+    """Progress of a wait in the details only, a line whenever the observation changes."""
+    printed: list[object] = []
+
+    def progress(expected: str, observed: object, elapsed: float, within: float) -> None:
+        if printed[-1:] != [observed]:
+            printed.append(observed)
+            note(config, waiting(what, expected, observed, elapsed, within))
+
+    return progress

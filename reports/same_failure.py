@@ -1,0 +1,53 @@
+"""Which causes are one failure, although their objects or their reasons differ."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from clusterspec.findings.ref import Ref
+from clusterspec.reports.causes import finding_of
+from clusterspec.reports.model import Cause, Run, Scenario
+
+
+def breaks_tls(cause: Cause | None) -> tuple[str, ...]:
+    """Return the hosts at which a confirmed cause was seen to break TLS."""
+    return cause.affects if cause and cause.symptom == "tls" and not cause.suspect else ()
+
+
+def follows_from_tls(fault: Cause, cause: Cause | None, scenarios: Sequence[Scenario]) -> bool:
+    """Tell whether the broken certificate of a host explains another cause, or these scenarios without one."""
+    hosts = breaks_tls(fault)
+    if not hosts:
+        return False
+    if cause is None or cause.blamed:
+        return all(_failed_only_at(hosts, scenario) for scenario in scenarios)
+    if cause.symptom != "tls":
+        return False
+    if not cause.affects:
+        return any(name in {host, f"*.{_domain(host)}"} for name in cause.hosts for host in hosts)
+    says_less = cause.suspect or (finding_of(cause).shallow and finding_of(fault).conclusive)
+    return says_less and {*cause.affects} <= {*hosts}
+
+
+def _failed_only_at(hosts: Collection[str], scenario: Scenario) -> bool:
+    """A step's words have names of files too, so only those in the domains of these hosts count."""
+    domains = set(map(_domain, hosts))
+    named = {name for name in scenario.tls_failed_at if _domain(name) in domains}
+    return bool(named) and named <= {*hosts}
+
+
+def _domain(host: str) -> str:
+    return host.partition(".")[2]
+
+
+def nodes_of(run: Run) -> frozenset[str]:
+    """Return the names of all nodes: as the run has seen them, or else as its inventory has them."""
+    planned = (name for key, name in run.settings.items() if key == f"nodes.{name}.name")
+    return frozenset(run.nodes or planned)
+
+
+def failure_of_a_node(cause: Cause | None) -> tuple[str, tuple[str, bool]] | None:
+    """Return the node of a cause, and what is equal if another node fails in the same way."""
+    if cause is None or (subject := Ref.read(cause.object)).kind != "Node":
+        return None
+    return subject.name, (cause.reason, cause.suspect)

@@ -1,0 +1,84 @@
+"""What a step blames is the cause of its scenario only where nothing else is."""
+
+from dataclasses import replace
+
+import pytest
+
+from clusterspec.diagnosis.causes import Naming
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.reports import codec
+from clusterspec.reports.digest import digest
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict
+from clusterspec.runner.log import Log
+from clusterspec.runner.verdicts import Outcome
+from clusterspec.tracing.arbitration import named
+
+STALE = Rule("IndexStale", "An index is old.", "Build it again.")
+CONFIRMED = Cause("Secret wiki/db", "Absent")
+SUSPECT = Cause("NetworkPolicy wiki/all", "Closed", suspect=True)
+
+
+def asserts():
+    raise AssertionError("assert {'age': 3, ...} == {}")
+
+
+def waits():
+    eventually(lambda: "3 days", lambda _: False, expected="a fresh index", timeouts=Timeouts(0))
+
+
+def failed(*traced, name="wiki", step=asserts):
+    log = Log(Scenario(name, "Mine", name, steps=(Step("Then", "it is fresh"),), diagnosis=traced), keep=None)
+    log.step_begins()
+    with pytest.raises(AssertionError) as error, blaming(STALE, Ref("CronJob", name, "index")):
+        step()
+    log.step_ends(error.value, ("3 days", "less than 1 day"))
+    sent = codec.to_json(log.finished(Outcome(Verdict.FAIL), worker=""))
+    return named(codec.from_json(Scenario, sent), Naming({}))
+
+
+def problems(*scenarios):
+    run = Run("1", "c", "t", "", scenarios=scenarios)
+    return [entry.cause.object for entry in digest(run, judge(run)).problems]
+
+
+@pytest.mark.parametrize(
+    ("step", "message"),
+    [(asserts, "3 days, expected less than 1 day"), (waits, "observed 3 days; expected: a fresh index")],
+)
+def test_it_has_an_object_what_was_observed_and_a_next_step(step, message):
+    (cause,) = failed(step=step).diagnosis
+    assert (cause.object, cause.reason, cause.remediation) == (
+        "CronJob wiki/index",
+        "IndexStale",
+        STALE.remediation,
+    )
+    assert cause.message.startswith(message)
+
+
+def test_it_does_not_join_a_confirmed_cause():
+    assert failed(CONFIRMED).causes == ("Absent",)
+
+
+def test_a_consequence_stays_one(monkeypatch):
+    monkeypatch.setattr(Naming, "root", lambda *_: "provider-closed")
+    scenario = failed()
+    assert (scenario.root, scenario.diagnosis) == ("provider-closed", ())
+
+
+def test_it_follows_every_traced_cause_however_many_scenarios_have_it():
+    many = [replace(failed(), id=name) for name in "abc"]
+    found = problems(*many, failed(SUSPECT, name="shop"), failed(CONFIRMED, name="blog"))
+    assert found == [CONFIRMED.object, SUSPECT.object, "CronJob wiki/index", "CronJob shop/index"]
+
+
+def test_scenarios_that_share_a_suspect_are_one_problem():
+    assert problems(failed(SUSPECT), failed(SUSPECT, name="shop")) == [SUSPECT.object]
+
+
+def test_it_is_named_once_however_often_a_run_is_judged():
+    scenario = failed(SUSPECT)
+    assert named(replace(scenario, causes=()), Naming({})) == scenario

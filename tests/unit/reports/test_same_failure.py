@@ -1,0 +1,87 @@
+"""One failure is one problem, and what only looks like it stays apart."""
+
+from dataclasses import replace
+
+import pytest
+
+from clusterspec.diagnosis import facts
+from clusterspec.diagnosis.causes import Naming
+from clusterspec.probes.outcomes import Refused, Untrusted
+from clusterspec.reports.digest import digest
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Cause, Observation, Run, Scenario, Step, Verdict
+from clusterspec.tracing.arbitration import named
+
+CHAT, WIKI = "chat.example.org", "wiki.example.org"
+CUT = Cause(f"Host {CHAT}", "ServedCertificateInvalid", "no issuer", affects=(CHAT,), symptom="tls")
+ERROR = Cause(f"Host {CHAT}", "ErrorAnswer", suspect=True, affects=(CHAT,), symptom="tls")
+EDITED = Cause("Secret chat/tls", "edited", "It was edited.", slug="edited", hosts=(CHAT,), symptom="tls")
+BLAMED = Cause("Application chat", "LoginFails", blamed=True)
+NOT_TRUSTED = Untrusted("no issuer")
+
+
+def red(name, *causes, seen=None, what=f"the login at {CHAT}", blamed=None):
+    observations = (Observation(what, "", fact=facts.encode(seen)),)
+    step = Step("Then", "it works", Verdict.FAIL, error="no", observations=observations, blamed=blamed)
+    return named(Scenario(name, "Mine", name, Verdict.FAIL, steps=(step,), diagnosis=causes), Naming({}))
+
+
+def problems(*scenarios, **more):
+    run = Run("1", "c", "t", "", scenarios=scenarios, **more)
+    return digest(run, judge(run)).problems
+
+
+def test_a_missing_intermediate_certificate_is_one_problem():
+    (problem,) = problems(
+        red("pages", ERROR, blamed=replace(BLAMED, reason="PageFails")),
+        red("room", seen=NOT_TRUSTED),
+        red("login", seen=NOT_TRUSTED, blamed=BLAMED),
+        red("git", EDITED),
+        red("certificates", CUT),
+    )
+    assert (problem.cause.reason, problem.cause.change) == (CUT.reason, "Secret chat/tls: It was edited.")
+    assert sorted(problem.scenarios) == ["certificates", "git", "login", "pages", "room"]
+    assert [result.scenario.id for result in problem.root.shown] == ["certificates"]
+
+
+@pytest.mark.parametrize(
+    "other",
+    [
+        pytest.param(red("other", replace(ERROR, symptom="http")), id="an error page of that host"),
+        pytest.param(red("other", replace(ERROR, object=f"Host {WIKI}", affects=(WIKI,))), id="another host"),
+        pytest.param(red("other", replace(EDITED, hosts=(WIKI,))), id="the Secret of another host"),
+        pytest.param(red("other", seen=Refused()), id="a closed port of that host"),
+        pytest.param(red("other", seen=NOT_TRUSTED, what=WIKI), id="a step at another host"),
+        pytest.param(red("other", seen=NOT_TRUSTED, what=f"{CHAT}, {WIKI}"), id="a step at both"),
+        pytest.param(red("other", seen=NOT_TRUSTED, what="the login"), id="a step without a host"),
+    ],
+)
+def test_a_broken_certificate_explains_nothing_else(other):
+    assert len(problems(red("certificates", CUT), other)) == 2
+
+
+@pytest.mark.parametrize("fault", [replace(CUT, suspect=True), replace(CUT, affects=())])
+def test_a_certificate_that_was_not_seen_to_break_its_host_explains_nothing(fault):
+    assert len(problems(red("certificates", fault), red("room", seen=NOT_TRUSTED))) == 2
+
+
+def test_why_a_certificate_is_invalid_goes_before_that_it_is():
+    lost = Cause("Issuer chat/ca", "NotFound", affects=(CHAT,), symptom="tls")
+    (problem,) = problems(red("certificates", CUT), red("again", CUT), red("issuers", lost))
+    assert (problem.cause.object, len(problem.scenarios)) == (lost.object, 3)
+
+
+@pytest.mark.parametrize(
+    "known", [{"nodes": tuple("abc")}, {"settings": {f"nodes.{n}.name": n for n in "abc"}}]
+)
+@pytest.mark.parametrize(
+    ("reasons", "count"), [(["Full"] * 3, 1), (["Full"] * 2, 2), (["Full", "Full", "Slow"], 3)]
+)
+def test_only_the_same_failure_on_all_nodes_is_one_problem(known, reasons, count):
+    rows = [
+        red(name, Cause(f"Node {name}", why, "no room")) for name, why in zip("abc", reasons, strict=False)
+    ]
+    found = problems(*rows, **known)
+    assert len(found) == count
+    assert found[0].cause.message.startswith("all 3 nodes") is (count == 1)
+    assert sum(len(problem.scenarios) for problem in found) == len(rows)
