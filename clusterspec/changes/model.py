@@ -9,7 +9,7 @@ from typing import Literal
 
 from clusterspec import text
 from clusterspec.findings.ref import Ref
-from clusterspec.health.snapshot import EVERYWHERE
+from clusterspec.kube.objects import EVERYWHERE
 
 HIDDEN = "#"
 """Begins a value that is not kept. Its keyed digest follows, if there was a key."""

@@ -14,7 +14,7 @@ from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF, INVALID_IMA
 from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, READINESS_PROBE_FAILED, STARTUP_PROBE_FAILED
 from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
-from clusterspec.probes.cluster.listing import quantity
+from clusterspec.kube.quantities import quantity
 
 _Test = Callable[[Difference, Field], bool]
 

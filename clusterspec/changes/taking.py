@@ -13,10 +13,11 @@ from clusterspec.changes.model import Fingerprint, Revision, State
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import is_scratch, owner
 from clusterspec.health.references.index import ROUTES, References
-from clusterspec.health.snapshot import Snapshot, ref_of
+from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots import files, live
 from clusterspec.health.snapshots.live import Secrets
 from clusterspec.kube import routes
+from clusterspec.kube.objects import ref_of
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import JsonObject, table, tables

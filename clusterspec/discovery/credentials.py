@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
-from clusterspec.discovery.reading import place
 from clusterspec.discovery.workloads import Workload
+from clusterspec.kube.fields import place
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 Reference = tuple[str, str, str]

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
-from clusterspec.discovery.reading import place
+from clusterspec.kube.fields import place
 from clusterspec.kube.flux import OWNER, branch
 from clusterspec.probes.jsonobjects import JsonObject, part
 

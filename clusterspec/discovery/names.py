@@ -11,8 +11,8 @@ from urllib.parse import urlsplit
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known, is_ipv4
-from clusterspec.discovery.reading import place
 from clusterspec.discovery.workloads import services_of
+from clusterspec.kube.fields import place
 from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer

@@ -10,9 +10,9 @@ from urllib.parse import urlsplit
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known, is_ipv4
-from clusterspec.discovery.reading import place
 from clusterspec.health.nodes import roles
 from clusterspec.inventory import CONTROLPLANE, WORKER
+from clusterspec.kube.fields import place
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 _SAFE = frozenset(

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
-from clusterspec.discovery.reading import place
 from clusterspec.discovery.settings import Setting, settings, values
 from clusterspec.discovery.workloads import Workload, services_of
+from clusterspec.kube.fields import place
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 _PORTS: Mapping[str, tuple[int, ...]] = {

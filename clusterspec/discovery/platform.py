@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
 from clusterspec.discovery.products import PROVIDERS
-from clusterspec.discovery.reading import place
 from clusterspec.discovery.workloads import Workload, hosts_of
+from clusterspec.kube.fields import place
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.web import ingresses

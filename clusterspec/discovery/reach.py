@@ -20,8 +20,8 @@ from clusterspec import extras
 from clusterspec.discovery import gitops, networks
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
-from clusterspec.discovery.reading import place
 from clusterspec.inventory.reach import Place, Program
+from clusterspec.kube.fields import place
 from clusterspec.probes.cluster.apiserver import HttpStatus, api_health
 from clusterspec.probes.cluster.etcd import ETCD_PORT
 from clusterspec.probes.cluster.kubeapi import Api

@@ -8,6 +8,7 @@ from functools import cached_property, partial
 
 from clusterspec.health.ingress import hosts
 from clusterspec.health.ingress.hosts import PublishedHost
+from clusterspec.kube.fields import place
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
@@ -80,12 +81,6 @@ class Reading:
         """Return the data of a ConfigMap; empty if it does not exist."""
         found = (one for one in self.of("configmaps") if place(one) == (namespace, name))
         return {key: str(value) for one in found for key, value in part(one, "data").items()}
-
-
-def place(item: JsonObject) -> tuple[str, str]:
-    """Return the namespace ("" without one) and the name of an object."""
-    metadata = part(item, "metadata")
-    return str(metadata.get("namespace") or ""), str(metadata.get("name") or "")
 
 
 def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Reading:

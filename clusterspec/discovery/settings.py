@@ -14,8 +14,9 @@ from typing import Any
 
 import yaml
 
-from clusterspec.discovery.reading import Reading, place
+from clusterspec.discovery.reading import Reading
 from clusterspec.discovery.workloads import Workload
+from clusterspec.kube.fields import place
 from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.scripts import options
 from clusterspec.repository.values import walk

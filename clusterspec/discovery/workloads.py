@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
-from clusterspec.discovery.reading import Reading, place
+from clusterspec.discovery.reading import Reading
+from clusterspec.kube.fields import place
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 _KINDS = {"deployments": "Deployment", "statefulsets": "StatefulSet", "daemonsets": "DaemonSet"}

@@ -9,7 +9,7 @@ from clusterspec.drills import findings
 from clusterspec.drills.model import CannotDrill
 from clusterspec.drills.site import Shell, Site
 from clusterspec.findings.ref import Ref
-from clusterspec.probes.cluster.listing import quantity
+from clusterspec.kube.quantities import quantity
 from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.probes.outcomes import CannotObserve
 

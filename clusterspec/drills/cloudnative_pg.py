@@ -28,7 +28,7 @@ from clusterspec.drills.recovery_network import CLUSTER_LABEL, policy
 from clusterspec.drills.site import Site, statuses
 from clusterspec.drills.workshop import Workshop
 from clusterspec.findings.ref import Ref
-from clusterspec.probes.cluster.listing import quantity
+from clusterspec.kube.quantities import quantity
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 

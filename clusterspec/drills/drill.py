@@ -17,7 +17,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import data as all_data
 from clusterspec.health.backups.data import Data
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.cluster.listing import quantity
+from clusterspec.kube.quantities import quantity
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.text import listed

@@ -5,7 +5,7 @@ from __future__ import annotations
 from clusterspec.drills.model import Origin, Place
 from clusterspec.drills.site import Site
 from clusterspec.health.backups.objects import Users
-from clusterspec.probes.cluster.listing import quantity
+from clusterspec.kube.quantities import quantity
 from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.outcomes import CannotObserve
 

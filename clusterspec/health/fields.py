@@ -9,8 +9,9 @@ from typing import Any
 
 from clusterspec.findings.finding import Evidence
 from clusterspec.findings.ref import Ref
-from clusterspec.health.snapshot import Snapshot, kind_of
-from clusterspec.probes.cluster import listing
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube import selectors
+from clusterspec.kube.objects import kind_of
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
 
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController")
@@ -65,7 +66,7 @@ def labels(item: JsonObject) -> Mapping[str, str]:
 
 def selects(selector: JsonObject, found: Mapping[str, str]) -> bool:
     """Whether a LabelSelector, or a term of a node's affinity, matches these labels."""
-    return listing.selects(selector, found)
+    return selectors.selects(selector, found)
 
 
 def template(item: JsonObject) -> JsonObject:

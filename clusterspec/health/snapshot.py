@@ -5,53 +5,15 @@ from __future__ import annotations
 import copy
 import math
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
-from typing import Any, TypeVar, cast
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.health.snapshots.omissions import LeftOut
+from clusterspec.kube.objects import Objects, kind_of
 from clusterspec.probes.jsonobjects import JsonObject, part
-
-T = TypeVar("T")
-EVERYWHERE = "*"
-"""Among the namespaces in which a kind is complete: all of them."""
-_HOMES: Mapping[str, str] = {
-    kind: group
-    for group, kinds in {
-        "": "ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolume PersistentVolumeClaim Pod "
-        "ResourceQuota Secret Service ServiceAccount",
-        "apiregistration.k8s.io": "APIService",
-        "apps": "DaemonSet Deployment ReplicaSet StatefulSet",
-        "batch": "CronJob Job",
-        "cert-manager.io": "Certificate CertificateRequest ClusterIssuer Issuer",
-        "external-secrets.io": "ClusterSecretStore ExternalSecret SecretStore",
-        "gateway.networking.k8s.io": "Gateway GatewayClass GRPCRoute HTTPRoute TCPRoute TLSRoute UDPRoute",
-        "helm.toolkit.fluxcd.io": "HelmRelease",
-        "kustomize.toolkit.fluxcd.io": "Kustomization",
-        "networking.k8s.io": "Ingress IngressClass NetworkPolicy",
-        "rbac.authorization.k8s.io": "ClusterRole ClusterRoleBinding Role RoleBinding",
-        "source.toolkit.fluxcd.io": "Bucket GitRepository HelmChart HelmRepository OCIRepository",
-        "storage.k8s.io": "StorageClass VolumeAttachment",
-    }.items()
-    for kind in kinds.split()
-}
-"""The group that may use the plain name of a kind. Longhorn has a Node, Knative a Service, k3s a HelmChart."""
-
-
-def kind_of(kind: str, api_version: str | None) -> str:
-    """Return the kind as a `Ref` has it. api_version: "apps/v1"; None if a reference does not say."""
-    group = (api_version or "").rpartition("/")[0]
-    return kind if not api_version or _HOMES.get(kind, group) == group else f"{kind}.{group}"
-
-
-def ref_of(item: JsonObject) -> Ref:
-    """Return the name of an object that has its kind."""
-    metadata = part(item, "metadata")
-    kind = kind_of(item["kind"], item.get("apiVersion"))
-    return Ref(kind, metadata.get("namespace") or "", metadata["name"])
 
 
 def moment(stamp: object) -> datetime | None:
@@ -99,14 +61,10 @@ class UnreadLog:
     detail: str = ""
 
 
-class Snapshot:
-    """It redacts nothing itself: `take`, `load` and `of_objects` make one.
+class Snapshot(Objects):
+    """Objects without their values. It redacts nothing itself: `take`, `load` and `of_objects` make one.
 
     Attributes:
-        taken: when; ages are counted from here.
-        namespace: the only one that was looked at; "" for all.
-        complete: for each kind, the namespaces in which it has all its objects. Elsewhere an absent one is unknown.
-        unread: why the API did not list a kind.
         logs: the ends of those of failing containers, and a few lines of others.
         unread_logs: those that were refused, beyond a limit, switched off, or not in the file.
         clock_inferred: `taken` is only the latest time in a file, so the newest objects may be older than they seem.
@@ -128,59 +86,30 @@ class Snapshot:
         unread_logs: Iterable[UnreadLog] = (),
         clock_inferred: bool = False,
     ) -> None:
-        self.taken, self.namespace, self.unread = taken, namespace, dict(unread or {})
-        self.complete = {kind: frozenset(places) for kind, places in complete.items()}
         self.logs, self.unread_logs = tuple(logs), tuple(unread_logs)
         self.clock_inferred = clock_inferred
         self.left_out: tuple[LeftOut, ...] = ()
         self.incomplete = ""
         self.expectations = Expectations()
-        self.objects: dict[Ref, JsonObject] = {}
         self.warnings: list[JsonObject] = []
-        self._kinds = defaultdict[tuple[str, str | None], dict[Ref, JsonObject]](dict)
         self._about = defaultdict[Ref, list[JsonObject]](list)
-        self._derived: dict[object, Any] = {}
-        for item in items:
-            self._add(item)
+        super().__init__(items, taken, complete, namespace=namespace, unread=unread)
 
-    def _add(self, item: JsonObject) -> None:
-        ref = ref_of(item)
-        if ref.kind == "Event":
-            about = part(item, "involvedObject")
-            kind = kind_of(str(about.get("kind")), about.get("apiVersion"))
-            within = "" if kind == "Node" else about.get("namespace") or ""
-            self.warnings.append(item)
-            self._about[Ref(kind, within, str(about.get("name")))].append(item)
+    def _add(self, ref: Ref, item: JsonObject) -> None:
+        if ref.kind != "Event":
+            super()._add(ref, item)
             return
-        if self.objects.get(ref, item).get("apiVersion") != item.get("apiVersion"):
-            ref = Ref(f"{ref.kind}.{str(item.get('apiVersion')).rpartition('/')[0]}", ref.namespace, ref.name)
-        self.objects[ref] = self._kinds[ref.kind, None][ref] = item
-        self._kinds[ref.kind, ref.namespace][ref] = item
-
-    def __repr__(self) -> str:
-        return f"Snapshot({len(self.objects)} objects)"
+        about = part(item, "involvedObject")
+        kind = kind_of(str(about.get("kind")), about.get("apiVersion"))
+        within = "" if kind == "Node" else about.get("namespace") or ""
+        self.warnings.append(item)
+        self._about[Ref(kind, within, str(about.get("name")))].append(item)
 
     def expecting(self, expectations: Expectations) -> Snapshot:
         """Return the same objects, to be judged by what their owner says."""
         other = copy.copy(self)
         other.expectations, other._derived = expectations, {}  # noqa: SLF001
         return other
-
-    def get(self, ref: Ref) -> JsonObject:
-        """Return an object; empty if the snapshot does not have it."""
-        return self.objects.get(ref) or {}
-
-    def of(self, kind: str, namespace: str | None = None) -> Mapping[Ref, JsonObject]:
-        """Return the objects of a kind; namespace: only those in it."""
-        return self._kinds.get((kind, namespace), {})
-
-    def knows(self, kind: str, namespace: str = EVERYWHERE) -> bool:
-        """Whether it has all objects of a kind in a namespace."""
-        return not self.complete.get(kind, frozenset()).isdisjoint((EVERYWHERE, namespace))
-
-    def lacks(self, ref: Ref) -> bool:
-        """Whether an object is known not to exist."""
-        return ref not in self.objects and self.knows(ref.kind, ref.namespace)
 
     def events(self, ref: Ref, *reasons: str) -> Sequence[JsonObject]:
         """Return the warnings about an object, the latest first; reasons: only with one of these."""
@@ -202,12 +131,6 @@ class Snapshot:
         """Return the seconds from a time to the snapshot; infinite if there is no time."""
         then = moment(stamp)
         return (self.taken - then).total_seconds() if then else math.inf
-
-    def derived(self, derive: Callable[[Snapshot], T]) -> T:
-        """Return the result of a pure function of the snapshot, which is called only once."""
-        if derive not in self._derived:
-            self._derived[derive] = derive(self)
-        return cast("T", self._derived[derive])
 
 
 def _logs(snapshot: Snapshot) -> dict[tuple[Ref, str, bool], str]:

@@ -17,9 +17,10 @@ from clusterspec.health.operators.descriptions import is_transient
 from clusterspec.inventory import Planned
 from clusterspec.inventory.expectations import expectations_of
 from clusterspec.inventory.planned import as_written
+from clusterspec.kube.fields import name_of
 from clusterspec.probes.capacity import counts, credentials, levels, space
 from clusterspec.probes.capacity.levels import Expiry, Level
-from clusterspec.probes.cluster.listing import Listing, name_of
+from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary import etcd

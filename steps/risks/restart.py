@@ -13,7 +13,8 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.inventory.needs import lacking
-from clusterspec.probes.cluster.listing import Listing, values_of
+from clusterspec.kube.fields import values_of
+from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.outcomes import NetworkFailure

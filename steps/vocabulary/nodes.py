@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from clusterspec.health.nodes.optional_nodes import is_optional
 from clusterspec.inventory import Planned
+from clusterspec.kube.fields import name_of
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeobjects import Node
-from clusterspec.probes.cluster.listing import name_of
 from clusterspec.probes.kubernetes import Api
 
 

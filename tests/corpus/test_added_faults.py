@@ -21,7 +21,7 @@ from bench.corpus.replay import RecordedApi
 from clusterspec import health
 from clusterspec.health.fields import WORKLOADS, is_ready, template
 from clusterspec.health.scenarios import coverage
-from clusterspec.health.snapshot import ref_of
+from clusterspec.kube.objects import ref_of
 from tests.apiserver.objects import waiting
 from tests.apiserver.site import Site
 from tests.unit.health import examples

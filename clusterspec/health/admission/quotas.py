@@ -11,7 +11,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.cluster.listing import quantity
+from clusterspec.kube.quantities import quantity
 from clusterspec.probes.jsonobjects import part
 
 QUOTA_EXCEEDED = Rule(

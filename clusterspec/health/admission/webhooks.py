@@ -10,7 +10,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, is_ready, labels, selects
 from clusterspec.health.references.index import WEBHOOKS
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.cluster.listing import occupies_node
+from clusterspec.kube.fields import occupies_node
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 

@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from clusterspec.health.fields import containers
 from clusterspec.health.logs.sources import Run
-from clusterspec.health.snapshot import ref_of
+from clusterspec.kube.objects import ref_of
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 _FIELD_END = re.compile(r"[/_\s]")

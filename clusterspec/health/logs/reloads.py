@@ -11,7 +11,8 @@ from clusterspec.findings.rule import LOGS, Rule
 from clusterspec.health.fields import Pods, containers, is_ready, line
 from clusterspec.health.logs import lines
 from clusterspec.health.logs.levels import without_zero_counts
-from clusterspec.health.snapshot import Snapshot, ref_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.objects import ref_of
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 RELOAD_FAILED = Rule(

@@ -8,7 +8,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import Pods, condition, created, is_ready
 from clusterspec.health.logs import reloads
 from clusterspec.health.logs.sources import Run
-from clusterspec.health.snapshot import Snapshot, ref_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.objects import ref_of
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 MOST_FAILING = 40

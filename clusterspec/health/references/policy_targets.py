@@ -9,7 +9,8 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import created, labels, selects
-from clusterspec.health.snapshot import Snapshot, kind_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.objects import kind_of
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 from clusterspec.text import listed
 

@@ -8,9 +8,11 @@ from datetime import UTC, datetime
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Check
 from clusterspec.health.scenarios.definitions import scenario_of
-from clusterspec.health.snapshot import EVERYWHERE, Snapshot
+from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.files import of_objects
-from clusterspec.probes.cluster.listing import Listing, api_version
+from clusterspec.kube.objects import EVERYWHERE
+from clusterspec.probes.cluster.listing import Listing
+from clusterspec.probes.cluster.snapshots import api_version
 from clusterspec.probes.recovery.templates import Template
 
 

@@ -11,7 +11,7 @@ from clusterspec.health.nodes.roles import (
     reserves,
 )
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.cluster.listing import quantity
+from clusterspec.kube.quantities import quantity
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.recovery.scheduler import objections
 

@@ -14,7 +14,7 @@ from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.scheduling.listing import SnapshotObjects, pod_templates
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.cluster.listing import occupies_node
+from clusterspec.kube.fields import occupies_node
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.recovery import scheduler
 from clusterspec.probes.recovery.scheduler import Cluster, Pod

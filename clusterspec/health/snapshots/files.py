@@ -16,12 +16,13 @@ from clusterspec.health.fields import conditions, created
 from clusterspec.health.logs import excerpts as log_excerpts
 from clusterspec.health.logs.files import FileLogs
 from clusterspec.health.logs.sources import Run
-from clusterspec.health.snapshot import EVERYWHERE, Log, Snapshot, UnreadLog, last_seen, moment, ref_of
+from clusterspec.health.snapshot import Log, Snapshot, UnreadLog, last_seen, moment
 from clusterspec.health.snapshots import archives, dumps, stored_objects
 from clusterspec.health.snapshots.archives import LARGEST, Unreadable
 from clusterspec.health.snapshots.documents import Partial
 from clusterspec.health.snapshots.omissions import LeftOut, Omissions, Omitted
 from clusterspec.health.snapshots.scrubbing import REDACTED, Scrubber
+from clusterspec.kube.objects import EVERYWHERE, ref_of
 from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.redaction import shapes
 from clusterspec.state import formats

@@ -9,10 +9,11 @@ from dataclasses import dataclass, field
 from typing import Any, cast
 
 from clusterspec.health.fields import created
-from clusterspec.health.snapshot import EVERYWHERE, kind_of, last_seen, ref_of
+from clusterspec.health.snapshot import last_seen
 from clusterspec.health.snapshots import object_kinds
 from clusterspec.health.snapshots.documents import ALWAYS_WITH_STATUS, Partial
 from clusterspec.health.snapshots.omissions import Omissions, Omitted
+from clusterspec.kube.objects import EVERYWHERE, kind_of, ref_of
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 RESOURCES = "cluster-resources/"

@@ -9,7 +9,8 @@ from fnmatch import fnmatchcase
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import WORKLOADS, condition, conditions, owner
 from clusterspec.health.operators import descriptions
-from clusterspec.health.snapshot import Snapshot, kind_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.objects import kind_of
 from clusterspec.probes.jsonobjects import JsonObject, table
 
 # The phase Stopped, the types Paused and cnpg.io/hibernation, and nmstate's Ignored for a policy that matches no node

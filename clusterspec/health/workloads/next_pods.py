@@ -12,7 +12,8 @@ from clusterspec.health.fields import containers
 from clusterspec.health.operators.descriptions import is_transient
 from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.scheduling.listing import SnapshotObjects, pod_templates
-from clusterspec.health.snapshot import Snapshot, ref_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.objects import ref_of
 from clusterspec.probes.jsonobjects import part, parts
 
 NO_CONTROLLER = Rule(

@@ -6,9 +6,11 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import IPv4Network, ip_address, ip_network
 
+from clusterspec.kube.fields import name_of
+from clusterspec.kube.quantities import quantity
 from clusterspec.probes.capacity.levels import BYTES, Level
 from clusterspec.probes.cluster.etcd import Status
-from clusterspec.probes.cluster.listing import Objects, called, name_of, quantity
+from clusterspec.probes.cluster.listing import Objects, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.network.metallb import AddressPool
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure

@@ -12,8 +12,9 @@ from http import HTTPStatus
 from cryptography import x509
 
 from clusterspec.findings.finding import Finding
+from clusterspec.kube.fields import name_of, namespace_of, values_of
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.cluster.listing import Listing, called, name_of, namespace_of, values_of
+from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.secret_stores.vault_reader import Reader
 

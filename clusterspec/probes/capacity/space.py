@@ -9,8 +9,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
+from clusterspec.kube.fields import namespace_of
+from clusterspec.kube.quantities import quantity
 from clusterspec.probes.capacity.levels import BYTES, Level
-from clusterspec.probes.cluster.listing import Listing, called, namespace_of, quantity
+from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import claims_of, templates

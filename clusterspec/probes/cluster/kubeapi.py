@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import copy
 import json
+from functools import partial
 from http import HTTPStatus
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -29,6 +30,7 @@ if TYPE_CHECKING:
     import socket
     from collections.abc import Mapping
 
+    from clusterspec.probes.cluster.list_cache import ListCache
     from clusterspec.probes.vantage import Vantage
 
 PAGE = 500
@@ -63,6 +65,7 @@ class Api:
     """
 
     burst = Burst()  # for a subclass without connections
+    _cache: ListCache | None = None
 
     def __init__(
         self,
@@ -130,6 +133,12 @@ class Api:
         other._recorded = False  # noqa: SLF001 - of this class
         return other
 
+    def caching(self, cache: ListCache) -> Api:
+        """The same API, whose lists come from a cache. Single objects still come from the server."""
+        other = copy.copy(self)
+        other._cache = cache  # noqa: SLF001 - of this class
+        return other
+
     @property
     def server(self) -> str:
         """The URL of the API server."""
@@ -178,8 +187,7 @@ class Api:
             raise CannotObserve(what, self.vantage.name, why)
         return found
 
-    def list(self, what: str, path: str, *, metadata: bool = False, **selectors: str) -> list[JsonObject]:
-        """Return all objects of a collection, page by page. Raises as `get`; metadata: as there."""
+    def _pages(self, what: str, path: str, *, metadata: bool = False, **selectors: str) -> list[JsonObject]:
         items: list[JsonObject] = []
         resume, restarts = "", _RESTARTS
         for _page in range(_PAGES):
@@ -198,6 +206,16 @@ class Api:
             if not resume:
                 return items
         raise CannotObserve(what, self.vantage.name, f"the list did not end within {_PAGES} pages")
+
+    def list(self, what: str, path: str, *, metadata: bool = False, **selectors: str) -> list[JsonObject]:
+        """Return all objects of a collection, page by page. Raises as `get`; metadata: as there."""
+        if self._cache is not None:
+            if self._recorded:
+                rights.need(*rights.of_request("GET", path, {}))
+            whole = partial(self.unrecorded()._pages, what)  # noqa: SLF001 - of this class
+            if (kept := self._cache.answer(path, selectors, whole, metadata=metadata)) is not None:
+                return kept
+        return self._pages(what, path, metadata=metadata, **selectors)
 
     def request(
         self,

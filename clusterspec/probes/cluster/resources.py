@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
+from clusterspec.kube.objects import kind_of
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeobjects import Condition
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, tables
@@ -25,6 +26,21 @@ class Served:
     path: str
     plural: str
     namespaced: bool
+
+    @property
+    def version(self) -> str:
+        """As its objects state it: "apps/v1"."""
+        return self.path.split("/", 2)[2]
+
+    @property
+    def name(self) -> str:
+        """The kind as a `Ref` has it."""
+        return kind_of(self.kind, self.version)
+
+    def collection(self, namespace: str = "") -> str:
+        """Return the path of its objects in a namespace; "" for all."""
+        within = f"/namespaces/{namespace}" if namespace and self.namespaced else ""
+        return f"{self.path}{within}/{self.plural}"
 
 
 @dataclass(frozen=True, slots=True)

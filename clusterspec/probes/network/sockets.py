@@ -10,7 +10,8 @@ from datetime import UTC, datetime, timedelta
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
 from clusterspec.findings.finding import Finding
-from clusterspec.probes.cluster.listing import Listing, called, labels_of, namespace_of
+from clusterspec.kube.fields import labels_of, namespace_of
+from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage

@@ -13,8 +13,9 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from clusterspec.findings.finding import Finding
+from clusterspec.kube.fields import namespace_of, values_of
 from clusterspec.probes.cluster import rights
-from clusterspec.probes.cluster.listing import Listing, called, namespace_of, values_of
+from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.digests import digest
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve

@@ -11,8 +11,9 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 
 from clusterspec.findings.finding import Finding
+from clusterspec.kube.fields import name_of, namespace_of, values_of
 from clusterspec.probes import refusals
-from clusterspec.probes.cluster.listing import Listing, called, name_of, namespace_of, values_of
+from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import readings

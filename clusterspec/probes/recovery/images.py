@@ -16,7 +16,8 @@ from pathlib import Path
 from urllib.parse import urlencode, urlsplit
 
 from clusterspec.findings.finding import Finding
-from clusterspec.probes.cluster.listing import Listing, name_of, values_of
+from clusterspec.kube.fields import name_of, values_of
+from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.jsonobjects import parsed, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.recovery import scheduler

@@ -20,7 +20,8 @@ import dns.tsig
 import dns.update
 
 from clusterspec.findings.finding import Finding
-from clusterspec.probes.cluster.listing import Listing, called, labels_of, namespace_of, values_of
+from clusterspec.kube.fields import labels_of, namespace_of, values_of
+from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.nameservers import dns as names
 from clusterspec.probes.network.pinned import Pinned

@@ -11,16 +11,10 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from clusterspec.probes.cluster.listing import (
-    Objects,
-    called,
-    labels_of,
-    meets,
-    name_of,
-    namespace_of,
-    quantity,
-    selects,
-)
+from clusterspec.kube.fields import labels_of, name_of, namespace_of
+from clusterspec.kube.quantities import quantity
+from clusterspec.kube.selectors import meets, selects
+from clusterspec.probes.cluster.listing import Objects, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.recovery.templates import claims_of
 

@@ -6,7 +6,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Literal
 
-from clusterspec.probes.cluster.listing import Objects, called, labels_of, name_of, namespace_of, selects
+from clusterspec.kube.fields import labels_of, name_of, namespace_of
+from clusterspec.kube.selectors import selects
+from clusterspec.probes.cluster.listing import Objects, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
 
 _SOURCES = {"secret": "Secret", "configMap": "ConfigMap"}

@@ -7,8 +7,8 @@ from datetime import UTC, datetime
 from typing import Any
 from urllib.parse import quote
 
+from clusterspec.kube.fields import SCRATCH
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.cluster.listing import SCRATCH
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, shaped
 from clusterspec.probes.settings.recorded import Settings, flat
 

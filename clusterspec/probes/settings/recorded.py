@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any, cast
 
 from clusterspec.findings.finding import Finding
-from clusterspec.probes.cluster.listing import SCRATCH
+from clusterspec.kube.fields import SCRATCH
 
 Settings = Mapping[str, Mapping[str, str]]
 """By the object as findings name it, then by key. Keys of nested values are joined by dots."""

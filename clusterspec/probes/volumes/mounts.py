@@ -9,7 +9,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from clusterspec.findings.finding import Finding
-from clusterspec.probes.cluster.listing import Listing, called, namespace_of
+from clusterspec.kube.fields import namespace_of
+from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage

@@ -6,6 +6,7 @@ import fnmatch
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from clusterspec.kube.selectors import selects
 from clusterspec.repository.reading import limits, yamls
 from clusterspec.repository.reading.argo_templates import OPEN, PARTIAL, filled, normalized
 from clusterspec.repository.reading.files import Files
@@ -128,8 +129,6 @@ def _with_path(content: Parameters, git: dict[str, Any], folder: str, filename: 
 
 
 def _is_selected(selector: dict[str, Any], parameters: Parameters) -> bool:
-    from clusterspec.probes.cluster.listing import selects  # noqa: PLC0415 - slow to import, and rarely needed
-
     labels = {
         ".".join(map(str, path)): str(value).lower() if isinstance(value, bool) else str(value)
         for path, value in walk(parameters)

@@ -2,8 +2,8 @@
 
 from datetime import UTC, datetime
 
-from clusterspec.health.snapshot import EVERYWHERE
 from clusterspec.health.snapshots.files import of_objects
+from clusterspec.kube.objects import EVERYWHERE
 
 GATEWAY_API = "gateway.networking.k8s.io/v1"
 LONG_AGO = "2020-01-01T00:00:00Z"

@@ -1,0 +1,54 @@
+"""The fields that readers of many kinds need: names, labels, and the values of Secrets and ConfigMaps."""
+
+from __future__ import annotations
+
+import re
+from base64 import b64decode
+from collections.abc import Mapping
+
+from clusterspec.probes.jsonobjects import JsonObject, part
+
+SCRATCH = re.compile(r"clusterspec-(?:[0-9a-f]{8}-)?[0-9a-f]{4,6}-\w+x\d")
+"""A part of the name of everything that a scenario creates, in the cluster and in applications."""
+
+
+def occupies_node(pod: JsonObject) -> bool:
+    """Whether a pod has a node, and has neither ended nor been deleted."""
+    ended = part(pod, "status").get("phase") in {"Succeeded", "Failed"}
+    deleted = part(pod, "metadata").get("deletionTimestamp")
+    return bool(part(pod, "spec").get("nodeName")) and not ended and not deleted
+
+
+def is_ours(item: JsonObject) -> bool:
+    """Whether its label or its name says that a scenario has created an object."""
+    ours = labels_of(item).get("app.kubernetes.io/managed-by") == "clusterspec"
+    return ours or bool(SCRATCH.search(f"{namespace_of(item)}/{name_of(item)}"))
+
+
+def name_of(item: JsonObject) -> str:
+    """Return an object's name."""
+    return str(item["metadata"]["name"])
+
+
+def namespace_of(item: JsonObject) -> str:
+    """Return an object's namespace; "" without one."""
+    return str(item["metadata"].get("namespace") or "")
+
+
+def labels_of(item: JsonObject) -> Mapping[str, str]:
+    """Return the labels of an object or of a template."""
+    return part(item, "metadata", "labels")
+
+
+def place(item: JsonObject) -> tuple[str, str]:
+    """Return the namespace ("" without one) and the name of an object."""
+    metadata = part(item, "metadata")
+    return str(metadata.get("namespace") or ""), str(metadata.get("name") or "")
+
+
+def values_of(item: JsonObject) -> dict[str, bytes]:
+    """Return the values of a Secret or a ConfigMap by key. Those of a Secret must not be recorded."""
+    if item["kind"] == "Secret":
+        return {key: b64decode(value or "") for key, value in part(item, "data").items()}
+    binary = {key: b64decode(value or "") for key, value in part(item, "binaryData").items()}
+    return {**{key: str(value).encode() for key, value in part(item, "data").items()}, **binary}

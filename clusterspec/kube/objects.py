@@ -1,0 +1,129 @@
+"""The objects of a cluster at one moment, by kind and name: the one view from which they are read."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping
+from datetime import datetime
+from typing import Any, Self, TypeVar, cast
+
+from clusterspec.findings.ref import Ref
+from clusterspec.kube.fields import is_ours, occupies_node
+from clusterspec.probes.jsonobjects import JsonObject, part
+
+T = TypeVar("T")
+EVERYWHERE = "*"
+"""Among the namespaces in which a kind is complete: all of them."""
+_HOMES: Mapping[str, str] = {
+    kind: group
+    for group, kinds in {
+        "": "ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolume PersistentVolumeClaim Pod "
+        "ResourceQuota Secret Service ServiceAccount",
+        "apiregistration.k8s.io": "APIService",
+        "apps": "DaemonSet Deployment ReplicaSet StatefulSet",
+        "batch": "CronJob Job",
+        "cert-manager.io": "Certificate CertificateRequest ClusterIssuer Issuer",
+        "external-secrets.io": "ClusterSecretStore ExternalSecret SecretStore",
+        "gateway.networking.k8s.io": "Gateway GatewayClass GRPCRoute HTTPRoute TCPRoute TLSRoute UDPRoute",
+        "helm.toolkit.fluxcd.io": "HelmRelease",
+        "kustomize.toolkit.fluxcd.io": "Kustomization",
+        "networking.k8s.io": "Ingress IngressClass NetworkPolicy",
+        "rbac.authorization.k8s.io": "ClusterRole ClusterRoleBinding Role RoleBinding",
+        "source.toolkit.fluxcd.io": "Bucket GitRepository HelmChart HelmRepository OCIRepository",
+        "storage.k8s.io": "StorageClass VolumeAttachment",
+    }.items()
+    for kind in kinds.split()
+}
+"""The group that may use the plain name of a kind. Longhorn has a Node, Knative a Service, k3s a HelmChart."""
+
+
+def kind_of(kind: str, api_version: str | None) -> str:
+    """Return the kind as a `Ref` has it. api_version: "apps/v1"; None if a reference does not say."""
+    group = (api_version or "").rpartition("/")[0]
+    return kind if not api_version or _HOMES.get(kind, group) == group else f"{kind}.{group}"
+
+
+def ref_of(item: JsonObject) -> Ref:
+    """Return the name of an object that has its kind."""
+    metadata = part(item, "metadata")
+    kind = kind_of(item["kind"], item.get("apiVersion"))
+    return Ref(kind, metadata.get("namespace") or "", metadata["name"])
+
+
+class Objects:
+    """They may have their values, also those of Secrets. Only a `health.Snapshot`, which has none, can be saved.
+
+    Attributes:
+        taken: when; ages are counted from here.
+        namespace: the only one that was looked at; "" for all.
+        complete: for each kind, the namespaces in which it has all its objects. Elsewhere an absent one is unknown.
+        unread: why the API did not list a kind.
+
+    """
+
+    def __init__(
+        self,
+        items: Iterable[JsonObject],
+        taken: datetime,
+        complete: Mapping[str, Iterable[str]],
+        *,
+        namespace: str = "",
+        unread: Mapping[str, str] | None = None,
+    ) -> None:
+        self.taken, self.namespace, self.unread = taken, namespace, dict(unread or {})
+        self.complete = {kind: frozenset(places) for kind, places in complete.items()}
+        self.objects: dict[Ref, JsonObject] = {}
+        self._kinds = defaultdict[tuple[str, str | None], dict[Ref, JsonObject]](dict)
+        self._derived: dict[object, Any] = {}
+        for item in items:
+            self._add(ref_of(item), item)
+
+    def _add(self, ref: Ref, item: JsonObject) -> None:
+        if self.objects.get(ref, item).get("apiVersion") != item.get("apiVersion"):
+            ref = Ref(f"{ref.kind}.{str(item.get('apiVersion')).rpartition('/')[0]}", ref.namespace, ref.name)
+        self.objects[ref] = self._kinds[ref.kind, None][ref] = item
+        self._kinds[ref.kind, ref.namespace][ref] = item
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__}({len(self.objects)} objects)"
+
+    def get(self, ref: Ref) -> JsonObject:
+        """Return an object; empty if it is not among them."""
+        return self.objects.get(ref) or {}
+
+    def of(self, kind: str, namespace: str | None = None) -> Mapping[Ref, JsonObject]:
+        """Return the objects of a kind; namespace: only those in it."""
+        return self._kinds.get((kind, namespace), {})
+
+    def all(self, kind: str, namespace: str | None = None) -> list[JsonObject]:
+        """As `of`, without their names."""
+        return list(self.of(kind, namespace).values())
+
+    def knows(self, kind: str, namespace: str = EVERYWHERE) -> bool:
+        """Whether it has all objects of a kind in a namespace."""
+        return not self.complete.get(kind, frozenset()).isdisjoint((EVERYWHERE, namespace))
+
+    def lacks(self, ref: Ref) -> bool:
+        """Whether an object is known not to exist."""
+        return ref not in self.objects and self.knows(ref.kind, ref.namespace)
+
+    def derived(self, derive: Callable[[Self], T]) -> T:
+        """Return the result of a pure function of the objects, which is called only once."""
+        if derive not in self._derived:
+            self._derived[derive] = derive(self)
+        return cast("T", self._derived[derive])
+
+
+def without_ours(objects: Objects) -> Objects:
+    """Return the objects without those that scenarios create: `snapshot.derived(without_ours)`."""
+    theirs = [item for item in objects.objects.values() if not is_ours(item)]
+    if len(theirs) == len(objects.objects):
+        return objects
+    return Objects(
+        theirs, objects.taken, objects.complete, namespace=objects.namespace, unread=objects.unread
+    )
+
+
+def running_pods(objects: Objects) -> list[JsonObject]:
+    """Return the pods that occupy a node."""
+    return list(filter(occupies_node, objects.all("Pod")))

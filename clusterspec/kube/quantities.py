@@ -1,0 +1,18 @@
+"""Quantities of resources."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import Any, cast
+
+import kubernetes.utils
+
+
+def quantity(written: object) -> float:
+    """Return a quantity such as "500m" or "2Gi" as a number; nothing is 0."""
+    return _parsed_quantity(str(written or 0))
+
+
+@lru_cache(maxsize=4096)
+def _parsed_quantity(text: str) -> float:
+    return float(cast("Any", kubernetes.utils).parse_quantity(text))

@@ -1,0 +1,63 @@
+"""Selectors of labels and fields: as objects have them, and as a request for a list has them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+
+from clusterspec.probes.jsonobjects import JsonObject, part, parts, table
+
+_INTEGER = re.compile(r"-?[0-9]+")
+_REQUIREMENT = re.compile(r"(?P<key>[\w./-]+)(?:(?P<operator>==?|!=)(?P<value>[\w./:-]*))?")
+
+
+def selects(selector: JsonObject | None, labels: Mapping[str, str]) -> bool:
+    """Whether a label selector matches; an empty one matches everything, and None nothing."""
+    return (
+        selector is not None
+        and part(selector, "matchLabels").items() <= labels.items()
+        and all(meets(requirement, labels) for requirement in parts(selector, "matchExpressions"))
+    )
+
+
+def meets(requirement: JsonObject, labels: Mapping[str, str]) -> bool:
+    """Whether labels meet one requirement of a label selector or of a node selector."""
+    value, operator = labels.get(requirement.get("key", "")), requirement.get("operator")
+    wanted: list[str] = requirement.get("values") or []
+    if operator in {"Gt", "Lt"}:
+        if value is None or not wanted or not all(_INTEGER.fullmatch(text) for text in (value, wanted[0])):
+            return False
+        return int(value) > int(wanted[0]) if operator == "Gt" else int(value) < int(wanted[0])
+    holds = value in wanted if operator in {"In", "NotIn"} else value is not None
+    return holds == (operator in {"In", "Exists"})
+
+
+def of_request(labels: str, fields: str) -> Callable[[JsonObject], bool] | None:
+    """Return the test for `labelSelector` and `fieldSelector`; None unless they only compare, or ask for a label."""
+    by_label, by_field = _requirements(labels), _requirements(fields)
+    if by_label is None or by_field is None:
+        return None
+
+    def is_selected(item: JsonObject) -> bool:
+        return all(meets(requirement, table(item, "metadata", "labels")) for requirement in by_label) and all(
+            meets(requirement, _field(item, requirement["key"])) for requirement in by_field
+        )
+
+    return is_selected
+
+
+def _requirements(selector: str) -> list[JsonObject] | None:
+    found: list[JsonObject] = []
+    for written in filter(None, selector.split(",")):
+        words = _REQUIREMENT.fullmatch(written.strip())
+        if words is None:
+            return None
+        operator = {None: "Exists", "!=": "NotIn"}.get(words["operator"], "In")
+        found.append({"key": words["key"], "operator": operator, "values": [words["value"]]})
+    return found
+
+
+def _field(item: JsonObject, path: str) -> dict[str, str]:
+    *above, last = path.split(".")
+    value = table(item, *above).get(last, "")
+    return {path: str(value).lower() if isinstance(value, bool) else str(value)}

@@ -1,0 +1,71 @@
+"""The kinds that an API server lists."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import suppress
+from datetime import UTC, datetime
+from email.utils import parsedate_to_datetime
+from http import HTTPStatus
+
+from clusterspec.probes.cluster import objects
+from clusterspec.probes.cluster.kubeapi import Api, refusal
+from clusterspec.probes.cluster.resources import Served
+from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.together import at_once
+
+_DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json"
+
+
+def asked_as(api: Api, what: str, path: str, accept: str) -> tuple[bytes, Mapping[str, str]]:
+    """Return the body and the headers of the answer in a media type. Raises CannotObserve."""
+    reply = api.request("GET", path, what=what, extra={"Accept": accept})
+    if isinstance(reply, NetworkFailure):
+        raise CannotObserve(what, api.vantage.name, f"{reply} ({api.server})")
+    if reply.status != HTTPStatus.OK:
+        raise CannotObserve(what, api.vantage.name, refusal(reply))
+    return reply.data, reply.headers
+
+
+def listable(api: Api) -> tuple[list[Served], datetime]:
+    """Return the kinds that can be listed, each in its preferred version, and the server's time."""
+    found: dict[tuple[str, str], Served] = {}
+    now = datetime.now(UTC)
+    for root in ("/api", "/apis"):
+        data, headers = asked_as(api, "the kinds of the API", root, _DISCOVERY)
+        with suppress(ValueError):
+            now = parsedate_to_datetime(headers.get("Date", ""))
+        document = parsed(data) or {}
+        if document.get("kind") != "APIGroupDiscoveryList":
+            return _served_by_group(api), now
+        for group in parts(document, "items"):
+            name = part(group, "metadata").get("name", "")
+            for version in parts(group, "versions"):
+                path = "/".join(filter(None, (root, name, version["version"])))
+                for resource in parts(version, "resources") if version.get("freshness") != "Stale" else ():
+                    kind, scope = part(resource, "responseKind").get("kind", ""), resource.get("scope")
+                    if "list" in (resource.get("verbs") or ()):
+                        served = Served(kind, name, path, resource["resource"], scope == "Namespaced")
+                        found.setdefault((name, kind), served)
+    return list(found.values()), now
+
+
+def _served_by_group(api: Api) -> list[Served]:
+    """Before Kubernetes 1.30 each group is asked."""
+
+    def kinds(path: str) -> list[JsonObject]:
+        try:
+            return parts(api.get(f"the kinds of {path}", path) or {}, "resources")
+        except CannotObserve:
+            return []
+
+    groups = {path: group for group, paths in objects.versions(api).items() for path in paths}
+    found: dict[tuple[str, str], Served] = {}
+    for path, resources in at_once(kinds, groups, most=objects.AT_ONCE).items():
+        for resource in resources:
+            name, namespaced = resource["name"], bool(resource.get("namespaced"))
+            if "/" not in name and "list" in (resource.get("verbs") or ()):
+                served = Served(resource["kind"], groups[path], path, name, namespaced)
+                found.setdefault((served.group, served.kind), served)
+    return list(found.values())

@@ -1,0 +1,70 @@
+"""One list of each kind, from which every further list is answered, so that all readers see the same moment.
+
+It has the objects with their values, and only in memory.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import threading
+from collections import defaultdict
+from collections.abc import Callable, Collection, Mapping
+
+from clusterspec.kube import selectors
+from clusterspec.kube.fields import namespace_of
+from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.probes.outcomes import CannotObserve
+
+COLLECTION = re.compile(
+    r"(?P<group>/api/v1|/apis/[^/]+/[^/]+)(?:/namespaces/(?P<namespace>[^/]+))?/(?P<plural>[^/]+)"
+)
+_NEVER_KEPT = frozenset({"events", "secrets"})
+"""Nobody may get more of these than was asked for: Events are too many, and Secrets are secret."""
+
+
+class ListCache:
+    """For `Api.caching`. namespace: lists are widened only to this one. only: the plurals to keep, if not all."""
+
+    def __init__(self, namespace: str = "", only: Collection[str] = ()) -> None:
+        self._namespace, self._only = namespace, only
+        self._lists: dict[str, list[JsonObject] | CannotObserve] = {}
+        self._turns = defaultdict[str, threading.Lock](threading.Lock)
+        self._lock = threading.Lock()
+
+    def answer(
+        self, path: str, query: Mapping[str, str], whole: Callable[[str], list[JsonObject]], *, metadata: bool
+    ) -> list[JsonObject] | None:
+        """Return copies of the objects that a request selects; None if the server must be asked.
+
+        whole: lists a collection without a selector. Raises CannotObserve as that did, once and for all.
+        """
+        asked = COLLECTION.fullmatch(path)
+        is_selected = selectors.of_request(query.get("labelSelector", ""), query.get("fieldSelector", ""))
+        if not asked or not is_selected or query.keys() - {"labelSelector", "fieldSelector"}:
+            return None
+        namespace, plural = asked["namespace"], asked["plural"]
+        if plural in _NEVER_KEPT or (self._only and plural not in self._only):
+            return None
+        wide = f"{asked['group']}/{plural}" if namespace and not self._namespace else path
+        found = self._once(wide, whole)
+        if isinstance(found, CannotObserve):
+            # A role may permit one namespace, or one name.
+            if found.because.startswith("forbidden") and (wide != path or query.get("fieldSelector")):
+                return None
+            raise CannotObserve(found.what, found.vantage, found.because)
+        items = (item for item in found if namespace in {None, namespace_of(item)} and is_selected(item))
+        return json.loads(
+            json.dumps([{"metadata": item["metadata"]} if metadata else item for item in items])
+        )
+
+    def _once(self, path: str, whole: Callable[[str], list[JsonObject]]) -> list[JsonObject] | CannotObserve:
+        with self._lock:
+            turn = self._turns[path]
+        with turn:
+            if path not in self._lists:
+                try:
+                    self._lists[path] = whole(path)
+                except CannotObserve as error:
+                    self._lists[path] = error
+            return self._lists[path]

@@ -1,0 +1,119 @@
+"""A snapshot of a few kinds, with all values: for a scenario that needs fresh objects, or what `health` removes."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from datetime import UTC, datetime
+from typing import TYPE_CHECKING, Any, cast
+
+from clusterspec.kube.fields import is_ours
+from clusterspec.kube.objects import EVERYWHERE, Objects
+from clusterspec.probes.cluster import objects, rights
+from clusterspec.probes.cluster.api_discovery import listable
+from clusterspec.probes.cluster.resources import Served
+from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import at_once
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+_RBAC = "/apis/rbac.authorization.k8s.io/v1"
+_ADMISSION = "/apis/admissionregistration.k8s.io/v1"
+_PATHS = {
+    "APIService": "/apis/apiregistration.k8s.io/v1/apiservices",
+    "Certificate": "/apis/cert-manager.io/v1/certificates",
+    "CiliumNode": "/apis/cilium.io/v2/ciliumnodes",
+    "ClusterIssuer": "/apis/cert-manager.io/v1/clusterissuers",
+    "ClusterRole": f"{_RBAC}/clusterroles",
+    "ClusterRoleBinding": f"{_RBAC}/clusterrolebindings",
+    "ClusterSecretStore": "/apis/external-secrets.io/v1/clustersecretstores",
+    "ConfigMap": "/api/v1/configmaps",
+    "CronJob": "/apis/batch/v1/cronjobs",
+    "CSINode": "/apis/storage.k8s.io/v1/csinodes",
+    "DaemonSet": "/apis/apps/v1/daemonsets",
+    "Deployment": "/apis/apps/v1/deployments",
+    "Ingress": "/apis/networking.k8s.io/v1/ingresses",
+    "IPAddressPool": "/apis/metallb.io/v1beta1/ipaddresspools",
+    "Issuer": "/apis/cert-manager.io/v1/issuers",
+    "Job": "/apis/batch/v1/jobs",
+    "MutatingWebhookConfiguration": f"{_ADMISSION}/mutatingwebhookconfigurations",
+    "Namespace": "/api/v1/namespaces",
+    "Node": "/api/v1/nodes",
+    "PersistentVolume": "/api/v1/persistentvolumes",
+    "PersistentVolumeClaim": "/api/v1/persistentvolumeclaims",
+    "Pod": "/api/v1/pods",
+    "PodDisruptionBudget": "/apis/policy/v1/poddisruptionbudgets",
+    "PriorityClass": "/apis/scheduling.k8s.io/v1/priorityclasses",
+    "ResourceQuota": "/api/v1/resourcequotas",
+    "Role": f"{_RBAC}/roles",
+    "RoleBinding": f"{_RBAC}/rolebindings",
+    "RuntimeClass": "/apis/node.k8s.io/v1/runtimeclasses",
+    "Secret": "/api/v1/secrets",
+    "SecretStore": "/apis/external-secrets.io/v1/secretstores",
+    "Service": "/api/v1/services",
+    "ServiceAccount": "/api/v1/serviceaccounts",
+    "StatefulSet": "/apis/apps/v1/statefulsets",
+    "StorageClass": "/apis/storage.k8s.io/v1/storageclasses",
+    "ValidatingWebhookConfiguration": f"{_ADMISSION}/validatingwebhookconfigurations",
+}
+_SELECTORS = {"Secret": {"fieldSelector": "type!=helm.sh/release.v1"}}
+"""Helm's records are large, and nothing refers to them."""
+
+
+def take(api: Api, *kinds: str, namespace: str = "") -> Objects:
+    """Return the objects of these kinds, without those of scenarios, by one list of each and no other request.
+
+    A kind that the cluster lacks has no objects. namespace: only those in it; all kinds must then have one.
+
+    Raises:
+        CannotObserve: a list has failed.
+
+    """
+    items = [item for kind in kinds for item in _listed(api, kind, namespace) if not is_ours(item)]
+    complete = dict.fromkeys(kinds, (namespace or EVERYWHERE,))
+    return Objects(items, datetime.now(UTC), complete, namespace=namespace)
+
+
+def _listed(api: Api, kind: str, namespace: str) -> list[JsonObject]:
+    group, _, plural = _PATHS[kind].rpartition("/")
+    path = f"{group}/namespaces/{namespace}/{plural}" if namespace else _PATHS[kind]
+    try:
+        found = api.list(f"every {kind}", path, **cast("Any", _SELECTORS.get(kind, {})))
+    except CannotObserve as error:
+        if not error.because.startswith("not found"):
+            raise
+        return []
+    return [{**item, "kind": kind, "apiVersion": api_version(kind)} for item in found]
+
+
+def take_what_is_served(api: Api, kinds: Mapping[str, Collection[str]]) -> Objects:
+    """As `take` for a cluster of which nothing is known: in any version, and a list that fails is only `unread`.
+
+    kinds: by API group. Raises CannotObserve if the API does not answer.
+    """
+
+    def listed(kind: Served) -> list[JsonObject] | CannotObserve:
+        try:
+            found = api.list(f"the {kind.plural}", kind.collection())
+        except CannotObserve as error:
+            return error
+        return [{**item, "kind": kind.kind, "apiVersion": kind.version} for item in found]
+
+    served, now = listable(api)
+    wanted = [kind for kind in served if kind.kind in kinds.get(kind.group, ())]
+    answers = at_once(listed, wanted, most=objects.AT_ONCE).items()
+    lists = {kind.name: answer for kind, answer in answers if isinstance(answer, list)}
+    unread = {kind.name: answer.because for kind, answer in answers if isinstance(answer, CannotObserve)}
+    items = (item for found in lists.values() for item in found)
+    return Objects(items, now, dict.fromkeys(lists, (EVERYWHERE,)), unread=unread)
+
+
+def rights_to_list(*kinds: str) -> list[rights.Right]:
+    """Return the rights to list all objects of these kinds."""
+    return [right for kind in kinds for right in rights.of_request("GET", _PATHS[kind], {})]
+
+
+def api_version(kind: str) -> str:
+    """Return the version in which a kind is listed: "apps/v1"."""
+    return "/".join(_PATHS[kind].split("/")[2:-1])
