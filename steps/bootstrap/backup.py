@@ -9,7 +9,7 @@ from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
-from clusterspec.health.workloads.rules import JOB_FAILED
+from clusterspec.health.workloads.jobs import JOB_FAILED
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn

@@ -1,18 +1,18 @@
 """A CronJob that succeeds and leaves no new snapshot is named, with both facts and a next step."""
 
+import runpy
 from datetime import UTC, datetime, timedelta
 
 import pytest
+import pytest_bdd
 
+from clusterspec import paths
 from clusterspec.findings.blame import blamed
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import CronJob, Folder, Snapshot
-from clusterspec.steps.platform.backups import Name, snapshot_is_there
 from clusterspec.steps.platform.rules import SNAPSHOT_OUTDATED
-
-JOB = Name("kube-system", "etcd-snapshot")
 
 
 def snapshot(name: str, age: timedelta, size: int = 4096) -> Snapshot:
@@ -22,13 +22,17 @@ def snapshot(name: str, age: timedelta, size: int = 4096) -> Snapshot:
 @pytest.fixture
 def cause(monkeypatch):
     """The cause with which the step fails for a folder with these snapshots; None if it passes."""
+    # Only the plugin knows the tags of the feature.
+    monkeypatch.setattr(pytest_bdd, "scenarios", lambda *_: None)
+    steps = runpy.run_path(str(paths.STEPS / "platform/backups.py"))
+    job = steps["Name"]("kube-system", "etcd-snapshot")
 
     def of(*snapshots: Snapshot) -> Finding | None:
         monkeypatch.setattr(backups, "folder", lambda *_: Folder("controlplane0", "/var/lib/backups"))
         monkeypatch.setattr(backups, "snapshots_on", lambda *_: snapshots)
         cron_job = CronJob("17 3 * * *", suspended=False, last=datetime.now(UTC) - timedelta(minutes=12))
         try:
-            snapshot_is_there(None, str, lambda _what, value: value, JOB, cron_job, 25)
+            steps["snapshot_is_there"](None, str, lambda _what, value: value, job, cron_job, 25)
         except AssertionError as failure:
             found = blamed(failure)
         else:
