@@ -95,7 +95,7 @@ quick: setup-test lint ## run the style and type checks, and the tests that need
 
 reference: setup ## generate docs/findings.md, the reference of the inventory and its JSON schema
 	$(RUN) -m inventory.reference
-	$(RUN) -m clusterspec.health.reference
+	$(RUN) -m clusterspec.cli.reference
 
 report: ## judge the newest run again and write its report
 	$(RUN) -m reports

@@ -13,8 +13,8 @@ from bench.corpus.recording import Recording
 from bench.corpus.replay import RecordedApi
 from bench.corpus.scores import Result, Statement
 from clusterspec import health
-from clusterspec.findings import catalogue as findings_catalogue
-from clusterspec.health import analysis, catalogue
+from clusterspec.findings import catalogue
+from clusterspec.health import analysis
 from clusterspec.health.scenarios.definitions import SCENARIOS
 
 
@@ -89,7 +89,7 @@ def judge(recorded: Recording) -> Sequence[Statement]:
         judged = health.judge(snapshot, check, (), snapshot.taken.date())
         for finding in (*judged.open, *judged.warnings):
             defect = defects.get((finding.object, finding.reason))
-            rule = defect.rule if defect else findings_catalogue.rule_of(finding.reason)
+            rule = defect.rule if defect else catalogue.rule_of(finding.reason)
             statements[Statement(finding, rule.reason if rule else finding.reason, not finding.warning)] = (
                 None
             )
@@ -120,7 +120,7 @@ def table(figures: Figures) -> Iterator[str]:
     problems = Counter(alarm.rule for alarm in figures.alarms_that_are(problems=True))
     warnings = Counter(alarm.rule for alarm in figures.alarms_that_are(problems=False))
     explains = Counter(rule for result in figures.results for rule in result.rules)
-    levels = {reason: rule.level for reason, rule in catalogue.all_rules().items()}
+    levels = {reason: rule.level for reason, rule in catalogue.about_objects().items()}
     yield f"{'':<40}{'incidents':>16}{'when healthy':>20}"
     yield f"{'rule':<32}{'level':<8}{'all':>8}{'only it':>8}{'problems':>10}{'warnings':>10}  only it explains"
     for rule in sorted({*explains, *problems, *warnings}):

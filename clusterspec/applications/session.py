@@ -9,14 +9,33 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
 from clusterspec.findings.finding import Finding, Found
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject, parsed
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
+from clusterspec.probes.web.rules import UNANSWERED
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from clusterspec.probes.vantage import Vantage
+
+REQUEST_REFUSED = Rule(
+    "RequestRefused",
+    summary="An application, or its proxy, refuses what a user does every day.",
+    remediation="Read the log of its proxy, and its own.",
+    failing="The proxy answers an upload with 413.",
+    harmless="The application refuses a stranger the same request.",
+)
+NOT_REFUSED = Rule(
+    "NotRefused",
+    summary="Somebody can read or join what is private to another user.",
+    remediation="Check who has access to it.",
+    failing="A visitor can clone a private repository.",
+    harmless="The visitor is sent to the login.",
+)
+
 
 _TIMEOUT_SECONDS = 30.0
 _REFUSING = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND, *http.REDIRECTS})
@@ -63,7 +82,7 @@ class Session:
         """Yield that a request succeeds which must be refused. An error of the server is no refusal."""
         reply = self.ask(act, method, path, None if method == "GET" else {})
         if HTTPStatus.OK <= reply.status < HTTPStatus.MULTIPLE_CHOICES:
-            yield self.finding("NotRefused", f"{who} can {act}", remediation)
+            yield self.finding(NOT_REFUSED, f"{who} can {act}", remediation)
         elif reply.status not in _REFUSING:
             raise self._refused(act, method, path, reply)
 
@@ -82,20 +101,18 @@ class Session:
         if isinstance(reply, NetworkFailure) and isinstance(body, bytes):
             # A proxy may close the connection before its 413 can be read.
             said = f"a user cannot {act} of {len(body)} bytes: {reply}"
-            raise self.found("RequestRefused", said, "Check the size limit of its proxy.")
+            raise self.found(REQUEST_REFUSED, said, "Check the size limit of its proxy.")
         if isinstance(reply, NetworkFailure):
-            raise self.found(
-                "NoAnswer", f"a user cannot {act}: {reply}", "Read its log, and that of the proxy."
-            )
+            raise self.found(UNANSWERED, f"a user cannot {act}: {reply}")
         return reply
 
-    def finding(self, reason: str, message: str, remediation: str) -> Finding:
+    def finding(self, rule: Rule, message: str, remediation: str | None = None) -> Finding:
         """Return a finding about the application."""
-        return Finding(f"Application {self.application}", reason, message, remediation)
+        return Finding.of(rule, Ref("Application", "", self.application), message, remediation=remediation)
 
-    def found(self, reason: str, message: str, remediation: str) -> Found:
+    def found(self, rule: Rule, message: str, remediation: str | None = None) -> Found:
         """Return the failure with such a finding."""
-        return Found([self.finding(reason, message, remediation)])
+        return Found([self.finding(rule, message, remediation)])
 
     def _refused(self, act: str, method: str, path: str, reply: http.Response) -> Found:
         place = path.partition("?")[0]
@@ -108,4 +125,4 @@ class Session:
         else:
             advice = "Read its log." if is_own else "Read the log of its proxy, and its own."
         said = f"{method} {place} is answered HTTP {reply.status} {' '.join(reply.text[:200].split())}"
-        return self.found("RequestRefused", f"a user cannot {act}: {said.strip()}", advice)
+        return self.found(REQUEST_REFUSED, f"a user cannot {act}: {said.strip()}", advice)

@@ -29,6 +29,7 @@ def add(commands: parsing.Commands) -> None:
 
 def _explain(given: argparse.Namespace) -> Answer:
     from clusterspec.cli import rules
+    from clusterspec.findings.catalogue import reasons
 
     if given.id and not given.steps and (answer := rules.explanation(given.id)):
         return answer
@@ -54,5 +55,5 @@ def _explain(given: argparse.Namespace) -> Answer:
     others = explanations.others()
     if word in others:
         return others[word]()
-    similar = parsing.meant(word, [*scenarios, *others, *decisions, *rules.reasons()])
-    raise Failure(f"no scenario, finding, fault or cause is called {word}{similar}")
+    similar = parsing.meant(word, [*scenarios, *others, *decisions, *reasons()])
+    raise Failure(f"no scenario, finding, fault or cause is called {word}{similar}{rules.if_quoted(word)}")

@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing
 from clusterspec.cli.answer import Failure
-from clusterspec.findings import catalogue as findings_catalogue
-from clusterspec.health import catalogue
+from clusterspec.findings import catalogue
 from clusterspec.health.nodes import optional_nodes
 from clusterspec.health.operators import descriptions
 from clusterspec.health.settings.expectations import Expectations
+from clusterspec.health.settings.reasons import is_known
 from clusterspec.suites import INVENTORY
 
 if TYPE_CHECKING:
@@ -54,19 +54,12 @@ def known_reasons(options: Iterable[str]) -> frozenset[str]:
     """Return the reasons of ``--disable``, each of which may list several. Raises ``Failure`` for an unknown one."""
     reasons = [reason for option in options for reason in option.replace(",", " ").split()]
     for reason in reasons:
-        if findings_catalogue.rule_of(reason) is None and reason not in _of_websites():
-            similar = parsing.meant(reason, (*catalogue.all_rules(), *_of_websites()))
+        if not is_known(reason):
+            similar = parsing.meant(reason, catalogue.reasons())
             raise Failure(
                 f"no rule is called {reason}{similar or '; `clusterspec check --rules` lists them'}"
             )
     return frozenset(reasons)
-
-
-def _of_websites() -> list[str]:
-    """The rules about requests are imported only for a reason that no rule about objects has."""
-    from clusterspec.diagnosis import website_rules
-
-    return [rule.reason for rule in website_rules.ALL]
 
 
 def _of_file(named: Path | None, inventory_file: Path) -> Owner:

@@ -1,61 +1,79 @@
-"""The rules about objects, for ``check --rules`` and ``explain REASON``."""
+"""The rules, for ``check --rules`` and ``explain REASON``."""
 
 from __future__ import annotations
 
 import textwrap
 
+from clusterspec.cli import reference
 from clusterspec.cli.answer import Answer
-from clusterspec.diagnosis import website_rules
-from clusterspec.findings import catalogue as findings_catalogue
+from clusterspec.findings import catalogue
 from clusterspec.findings.rule import Rule
-from clusterspec.health import catalogue, reference
+from clusterspec.health.settings import reasons
 from clusterspec.health.settings.expectations import Expectations
+from clusterspec.text import listed as in_a_list
 
 _WIDTH = 110
 _LABEL_WIDTH = 15
 
 
-def reasons() -> list[str]:
-    """Return every reason that a rule is known to give."""
-    return [reason for rule in catalogue.all_rules().values() for reason in (rule.reason, *rule.own_reasons)]
-
-
 def listed(expectations: Expectations) -> Answer:
     """Return a line for each rule, under its topic."""
     lines: list[str] = []
-    width = max(map(len, catalogue.all_rules()))
+    every = catalogue.all_rules()
+    disabled = {rule for rule in every.values() if expectations.is_disabled(rule.reason, rule)}
+    width = max(map(len, every))
     for topic, rules in catalogue.by_topic().items():
         lines += ("", topic)
         for rule in rules:
-            level = "off" if expectations.is_disabled(rule.reason) else reference.level_of(rule)
+            level = "off" if rule in disabled else reference.level_of(rule)
             lines.append(f"  {rule.reason:<{width}}  {level:<9}  {rule.summary}")
-    lines += ("", "Websites, with --network")
-    lines += (f"  {rule.reason:<{width}}  {rule.level:<9}  {rule.summary}" for rule in website_rules.ALL)
     lines += ("", "`clusterspec explain REASON` has examples and what to do.")
-    data = [
-        {**_document(rule), "disabled": expectations.is_disabled(rule.reason)}
-        for rule in catalogue.all_rules().values()
-    ]
+    data = [{**_document(rule), "disabled": rule in disabled} for rule in every.values()]
     return Answer("\n".join(lines[1:]), {"rules": data})
 
 
-def explanation(reason: str) -> Answer | None:
-    """Return all that is declared of the rule with a reason, in any case; None if there is none."""
-    spelt = next(
-        (known for known in reasons() if known.lower() == reason.lower() and not reason.islower()), reason
-    )
-    rule = findings_catalogue.rule_of(spelt)
-    if rule is None and not reason.islower():
-        from clusterspec.diagnosis.request_rules import BY_REASON
+def explanation(word: str) -> Answer | None:
+    """Return all that is declared of each rule whose findings have or had a reason; None if there is none.
 
-        rule = BY_REASON.get(reason)
-    if rule is None:
+    Its case does not count, but a word in lower case is the id of something else.
+    """
+    if word.islower():
         return None
+    rules = [*dict.fromkeys((*catalogue.called(word), *_quoting(word)))]
+    if not rules:
+        return None
+    first, *others = rules
+    parts = ["\n".join(filter(None, (_relation(word, rule), *_lines(rule)))) for rule in rules]
+    return Answer("\n\n".join(parts), {**_document(first), "other_rules": [*map(_document, others)]})
+
+
+def if_quoted(word: str) -> str:
+    """Return what to add to the error for an unknown word that a product may have written; "" for another."""
+    if not reasons.may_be_quoted(word):
+        return ""
+    rules = in_a_list([*(rule.reason for rule in reasons.QUOTING), "AlertFiring"])
+    return f"\nA finding may have a product's own word, or the name of an alert. Its rule is one of {rules}."
+
+
+def _quoting(word: str) -> tuple[Rule, ...]:
+    """The general rules come in only for a word that no rule about objects declares."""
+    return () if catalogue.rule_of(word) else reasons.quoting(word)
+
+
+def _relation(word: str, rule: Rule) -> str:
+    if word.lower() == rule.reason.lower():
+        return ""
+    if word.lower() in map(str.lower, rule.former_reasons):
+        return f"Earlier releases printed {word} for this rule:"
+    return f"{word} is a product's own word, which this rule quotes:"
+
+
+def _lines(rule: Rule) -> list[str]:
     lines = [f"{rule.reason}: {rule.summary}"]
     for label, words in reference.facts(rule).items():
         start = f"{label}:".ljust(_LABEL_WIDTH)
         lines.append(textwrap.fill(words, _WIDTH, initial_indent=start, subsequent_indent=" " * len(start)))
-    return Answer("\n".join(lines), _document(rule))
+    return lines
 
 
 def _document(rule: Rule) -> dict[str, object]:
@@ -70,4 +88,5 @@ def _document(rule: Rule) -> dict[str, object]:
         "failing": rule.failing,
         "harmless": rule.harmless,
         "own_reasons": rule.own_reasons,
+        "former_reasons": rule.former_reasons,
     }

@@ -10,16 +10,16 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.path import WORKLOADS, Link
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION
 from clusterspec.health.pods.containers import CRASH_LOOP_BACK_OFF
 from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME
 from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.pods.probes import READINESS_PROBE_FAILED
 from clusterspec.health.references.missing import KEY_NOT_FOUND
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
-from clusterspec.probes.nameservers.search_list import WILDCARD_ANSWERS, WILDCARD_SEARCHED
+from clusterspec.probes.nameservers.search_list import WILDCARD_IN_SEARCH_LIST, WILDCARD_IN_ZONE
 
 _MISSING = (NOT_FOUND, KEY_NOT_FOUND)
 
@@ -121,7 +121,7 @@ SIGNS = (
     ),
     Sign("secret-not-synced", ("ExternalSecret",), own_reasons=("SecretSyncedError",)),
     Sign("issuer-missing", ("Issuer", "ClusterIssuer"), rules=(NOT_FOUND,)),
-    Sign("zone-has-wildcard", ("Name",), own_reasons=(WILDCARD_ANSWERS, WILDCARD_SEARCHED)),
+    Sign("zone-has-wildcard", ("Name",), rules=(WILDCARD_IN_ZONE, WILDCARD_IN_SEARCH_LIST)),
     Sign("aggregated-api-dead", ("APIService",)),
     Sign("budget-blocks-drain", ("PodDisruptionBudget",), rules=(BLOCKS_EVICTION,)),
     Sign("workload-scaled-to-zero", rules=(SCALED_TO_ZERO,)),

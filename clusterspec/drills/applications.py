@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
-from clusterspec.drills import findings, isolation, pods, watch
+from clusterspec.drills import isolation, pods, rules, watch
 from clusterspec.drills.model import Files, Place, Watched
 from clusterspec.drills.site import Site, broken_container, is_running, statuses
 from clusterspec.findings.ref import Ref
@@ -246,8 +246,8 @@ def _require(site: Site, workload: Ref, name: str, obstacle: str) -> None:
             (status for status in statuses(pod) if not status.get("ready")), None
         )
         output = (site.log(Place(name, late["name"])) if late else "") or site.warnings()
-        raise findings.failed(
-            workload, findings.NOT_STARTING, f"it does not start on the copy: {obstacle}", output
+        raise rules.failed(
+            workload, rules.NOT_STARTING_ON_COPY, f"it does not start on the copy: {obstacle}", output
         )
 
 

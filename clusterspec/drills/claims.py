@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import re
 
-from clusterspec.drills import findings
+from clusterspec.drills import rules
 from clusterspec.drills.model import CannotDrill
 from clusterspec.drills.site import Shell, Site
 from clusterspec.findings.ref import Ref
@@ -154,4 +154,4 @@ def _no_room(class_name: str, needed_bytes: float, usable_bytes: float, note: st
     message = (
         f"the copy needs {needed_bytes / _MIB:,.0f} MiB, and {usable_bytes / _MIB:,.0f} MiB can be spared"
     )
-    return findings.failed(Ref("StorageClass", "", class_name), findings.NO_ROOM, message + note)
+    return rules.failed(Ref("StorageClass", "", class_name), rules.NO_ROOM_FOR_RESTORE, message + note)

@@ -14,11 +14,11 @@ from urllib.parse import urlsplit
 from clusterspec.drills import (
     claims,
     exclusions,
-    findings,
     isolation,
     keeper,
     pods,
     recovery_network,
+    rules,
     sizes,
     watch,
 )
@@ -28,6 +28,7 @@ from clusterspec.drills.recovery_network import CLUSTER_LABEL, policy
 from clusterspec.drills.site import Site, statuses
 from clusterspec.drills.workshop import Workshop
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.kube.quantities import quantity
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
@@ -49,16 +50,16 @@ _NO_JOBS = {"timescaledb": {"timescaledb.max_background_workers": "0", "timescal
 """By the preloaded library."""
 _ONLY_SENDS = frozenset({"pg_net"})
 """Preloaded for nothing but a worker that sends what the backup has in its queue."""
-_REASONS = (
-    ("no target backup found", findings.BACKUP_MISSING, "its object store has no backup"),
+_RULES = (
+    ("no target backup found", rules.BACKUP_MISSING, "its object store has no backup"),
     (
         "no backup found with ID",
-        findings.BACKUP_MISSING,
+        rules.BACKUP_MISSING,
         "its object store lacks the newest completed backup",
     ),
-    ("An error occurred (403)", findings.REPOSITORY_UNREADABLE, "its object store refuses the credential"),
-    ("Can't connect to cloud provider", findings.REPOSITORY_UNREADABLE, "its object store does not answer"),
-    ("barman-cloud-backup-list", findings.REPOSITORY_UNREADABLE, "its object store cannot be read"),
+    ("An error occurred (403)", rules.REPOSITORY_UNREADABLE, "its object store refuses the credential"),
+    ("Can't connect to cloud provider", rules.REPOSITORY_UNREADABLE, "its object store does not answer"),
+    ("barman-cloud-backup-list", rules.REPOSITORY_UNREADABLE, "its object store cannot be read"),
 )
 """By words in the errors of the operator and of barman-cloud."""
 
@@ -293,7 +294,7 @@ def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
     if reference.get("kind") == "ImageCatalog":
         catalog = Ref("ImageCatalog", namespace, reference["name"])
         if not (found := site.get(catalog, _VERSION)):
-            raise findings.failed(catalog, findings.NOT_FOUND, "it does not exist, and the restore needs it")
+            raise rules.failed(catalog, NOT_FOUND, "it does not exist, and the restore needs it")
         reference["name"] = site.new_name("catalog")
         site.create(
             {
@@ -357,10 +358,10 @@ def failed_container(found: list[JsonObject]) -> Place | None:
 def failure(plan: Ref, log: str) -> Exception:
     """Return the finding for the log of a recovery that has failed."""
     errors = "\n".join(dict.fromkeys(_errors(log)))
-    for words, reason, message in _REASONS:
+    for words, rule, message in _RULES:
         if words in errors:
-            return findings.failed(plan, reason, message, errors)
-    return findings.failed(plan, findings.RESTORE_FAILED, "its recovery fails", errors or log)
+            return rules.failed(plan, rule, message, errors)
+    return rules.failed(plan, rules.RESTORE_FAILED, "its recovery fails", errors or log)
 
 
 def _errors(log: str) -> Iterator[str]:

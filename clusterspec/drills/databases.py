@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from clusterspec.drills import findings
+from clusterspec.drills import rules
 from clusterspec.drills.model import Dump, Engine
 from clusterspec.drills.site import NO_PROGRAM, Shell
 from clusterspec.findings.ref import Ref
@@ -110,12 +110,12 @@ def load(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
     done = _run(shell, dump.engine, dump.database, script, *arguments)
     if "ARCHIVE ENDS" in done.stderr:
         message = f"pg_restore cannot read its dump {dump.file} to the end"
-        raise findings.failed(plan, findings.DUMP_TRUNCATED, message)
+        raise rules.failed(plan, rules.DUMP_TRUNCATED, message)
     if done.returncode == NO_PROGRAM:
         message = f"the server's image lacks its client, or {dump.unpack.split()[0]}"
-        raise findings.failed(plan, findings.DUMP_NOT_LOADED, message, done.stderr)
+        raise rules.failed(plan, rules.DUMP_NOT_LOADED, message, done.stderr)
     if done.returncode or set(_SQLSTATE.findall(done.stderr)) - _OF_ANOTHER_SERVER:
         message = f"a new server does not accept its dump {dump.file}"
         # The client of MariaDB repeats the statement, which has rows.
         errors = [line for line in done.stderr.splitlines() if "error" in line[:80].lower()]
-        raise findings.failed(plan, findings.DUMP_NOT_LOADED, message, "\n".join(errors[:5]))
+        raise rules.failed(plan, rules.DUMP_NOT_LOADED, message, "\n".join(errors[:5]))

@@ -8,12 +8,13 @@ import time
 from collections.abc import Callable, Generator, Mapping, Sequence
 from dataclasses import replace
 
-from clusterspec.drills import applications, claims, databases, findings, restorers, watch
+from clusterspec.drills import applications, claims, databases, restorers, rules, watch
 from clusterspec.drills.applications import READER, Application
 from clusterspec.drills.model import CannotDrill, Copy, Origin, Place, Server
 from clusterspec.drills.site import NO_PROGRAM, Site
 from clusterspec.findings.finding import Found
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.backups import data as all_data
 from clusterspec.health.backups.data import Data
 from clusterspec.health.snapshot import Snapshot
@@ -154,7 +155,7 @@ class Drill:
             raise CannotDrill(f"the image of {running.workload} has no client to load the dump")
         if answer.returncode:
             message = "a new server does not accept the account that its variables name"
-            raise findings.failed(running.workload, findings.NOT_STARTING, message, answer.stderr)
+            raise rules.failed(running.workload, rules.NOT_STARTING_ON_COPY, message, answer.stderr)
         databases.load(server, origin.backup.plan, dump, applications.folder_of(files))
         self.copies[-1] = replace(
             self.copy, server=Server(running.pod, running.container, dump.engine, dump.database)
@@ -175,7 +176,7 @@ class Drill:
         if workload is None and self.copy.server:
             return self.copy.server
         if workload is not None and workload not in self.copy.origin.snapshot.objects:
-            raise findings.failed(workload, findings.NOT_FOUND, "it does not exist, and the drill names it")
+            raise rules.failed(workload, NOT_FOUND, "it does not exist, and the drill names it")
         restored = {
             copy.origin.data.ref: copy.files.claim for copy in self.copies if copy.files and not copy.dump
         }
@@ -228,7 +229,7 @@ def _named(snapshot: Snapshot, name: str) -> Data:
         raise CannotObserve(f"the claims of {namespace}", "the workstation", "they could not be listed")
     near = difflib.get_close_matches(name, known, n=1)
     message = f"there is no such claim or database{f'; did you mean {near[0]}?' if near else ''}"
-    raise findings.failed(Ref("PersistentVolumeClaim", namespace, own_name), findings.NOT_FOUND, message)
+    raise rules.failed(Ref("PersistentVolumeClaim", namespace, own_name), NOT_FOUND, message)
 
 
 def _origins(snapshot: Snapshot, stored: Data, plan: str, path: str) -> list[Origin]:
@@ -238,6 +239,6 @@ def _origins(snapshot: Snapshot, stored: Data, plan: str, path: str) -> list[Ori
         raise CannotObserve(f"the backups of {stored.ref}", "the workstation", stored.doubt)
     if not backups:
         message = f"nothing called {plan} backs it up" if plan else "nothing backs it up"
-        raise findings.failed(stored.ref, findings.NO_BACKUP, message)
+        raise rules.failed(stored.ref, rules.NOT_BACKED_UP, message)
     backups.sort(key=lambda backup: backup.last_success or "", reverse=True)
     return [Origin(snapshot, stored, backup, path) for backup in backups]

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
 
-from clusterspec.drills import findings
+from clusterspec.drills import rules
 from clusterspec.drills.access import GIVE_THE_COMMAND
 from clusterspec.drills.model import CannotDrill, Dump, Engine
 from clusterspec.drills.site import NO_PROGRAM, Shell
@@ -49,14 +49,12 @@ def newest(shell: Shell, plan: Ref, folder: str, pattern: str = "") -> tuple[str
     lines = (line.split(" ", 2) for line in shell(_LIST, folder).stdout.splitlines())
     files = sorted((int(words[0]), words[2].removeprefix("."), int(words[1])) for words in lines if words[2:])
     if not files:
-        raise findings.failed(plan, findings.BACKUP_MISSING, "there is no file where it stores its dumps")
+        raise rules.failed(plan, rules.BACKUP_MISSING, "there is no file where it stores its dumps")
     named = [
         file for file in files if (fnmatchcase(file[1], f"*{pattern}") if pattern else _NAME.search(file[1]))
     ]
     if pattern and not named:
-        raise findings.failed(
-            plan, findings.BACKUP_MISSING, f"none of its {len(files)} files is like {pattern}"
-        )
+        raise rules.failed(plan, rules.BACKUP_MISSING, f"none of its {len(files)} files is like {pattern}")
     if not named and files[1:]:
         raise CannotDrill(f'no file of {plan} is named like a dump: add `from "PATTERN"` to the sentence')
     seconds, path, size = (named or files)[-1]
@@ -78,9 +76,9 @@ def whole(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
     if tail.returncode == NO_PROGRAM:
         raise CannotDrill(f"the image of {plan} has no {unpack.split()[0]} to unpack {file}")
     if tail.stderr.strip():
-        raise findings.failed(plan, findings.DUMP_TRUNCATED, f"its dump {file} cannot be unpacked to its end")
+        raise rules.failed(plan, rules.DUMP_TRUNCATED, f"its dump {file} cannot be unpacked to its end")
     if not tail.stdout.strip():
-        raise findings.failed(plan, findings.BACKUP_EMPTY, f"its dump {file} is empty")
+        raise rules.failed(plan, rules.BACKUP_EMPTY, f"its dump {file} is empty")
     head = shell(_HEAD, unpack, path).stdout
     if head.startswith("PGDMP"):
         # pg_restore notices where an archive ends early.
@@ -89,7 +87,7 @@ def whole(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
         if beginning in head:
             if end not in tail.stdout:
                 message = f"its dump {file} is cut short: it does not end with “{end}”"
-                raise findings.failed(plan, findings.DUMP_TRUNCATED, message)
+                raise rules.failed(plan, rules.DUMP_TRUNCATED, message)
             database = _DATABASE.search(head)
             return Dump(file, unpack, engine, database[1] if database else "")
     raise CannotDrill(

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import PurePosixPath
 
-from clusterspec.drills import applications, databases, findings, watch
+from clusterspec.drills import applications, databases, rules, watch
 from clusterspec.drills.drill import Drill
 from clusterspec.drills.model import CannotDrill, Files, Place, Server
 from clusterspec.drills.site import NO_PROGRAM
@@ -40,7 +40,7 @@ def _wrong(drill: Drill, message: str, output: str = "") -> list[Finding]:
         return [*stopped.findings]
     where = f"in the copy of {copy.origin.data.ref} from {copy.name or 'its newest backup'}"
     said = drill.site.without_secrets(message)
-    return [findings.finding(copy.origin.backup.plan, findings.DATA_WRONG, f"{where}, {said}", output)]
+    return [rules.finding(copy.origin.backup.plan, rules.RESTORED_DATA_WRONG, f"{where}, {said}", output)]
 
 
 def _files(drill: Drill) -> Files:
@@ -163,7 +163,7 @@ def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
         if stopped := watch.stopped(site):
             return [*stopped.findings]
         log = site.log(Place(running.pod, running.container))
-        return [findings.finding(running.workload, findings.NOT_STARTING, message, log)]
+        return [rules.finding(running.workload, rules.NOT_STARTING_ON_COPY, message, log)]
     if not answer.served:
         return _wrong(drill, f"the page {path} answers with the status {answer.response.status}")
     return [] if answer.has(text) else _wrong(drill, f"the page {path} does not have “{text}”")
@@ -177,4 +177,4 @@ def age(drill: Drill, at_most: timedelta) -> list[Finding]:
     if datetime.now(UTC) - datetime.fromisoformat(copy.taken) <= at_most:
         return []
     message = f"the newest backup in its store was taken at {copy.taken}"
-    return [findings.finding(copy.origin.backup.plan, findings.BACKUP_TOO_OLD, message)]
+    return [rules.finding(copy.origin.backup.plan, rules.BACKUP_TOO_OLD, message)]

@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
 
-from clusterspec.drills import findings, scripts
+from clusterspec.drills import rules, scripts
 from clusterspec.drills.access import GIVE_THE_COMMAND, Access
 from clusterspec.drills.model import CannotDrill
 from clusterspec.drills.scripts import UNKNOWN, Call
@@ -94,22 +94,22 @@ class Repository:
         if not done.returncode:
             return done.stdout
         if done.returncode == _WRONG_PASSWORD:
-            reason, message = findings.PASSWORD_WRONG, "its password does not open its repository"
+            rule, message = rules.REPOSITORY_PASSWORD_WRONG, "its password does not open its repository"
         elif unknown := sorted(name for name, value in self._call.variables.items() if _is_lost(name, value)):
             raise CannotDrill(f"only a run of {self.plan} would tell {in_words(unknown)}: {GIVE_THE_COMMAND}")
         elif done.returncode == _NO_REPOSITORY:
-            reason, message = findings.REPOSITORY_MISSING, "there is no repository at its address"
+            rule, message = rules.REPOSITORY_MISSING, "there is no repository at its address"
         elif arguments[0] == "snapshots":
-            reason, message = (
-                findings.REPOSITORY_UNREADABLE,
+            rule, message = (
+                rules.REPOSITORY_UNREADABLE,
                 "its repository cannot be read from the drill's namespace",
             )
         else:
-            reason, message = (
-                findings.BACKUP_DAMAGED,
+            rule, message = (
+                rules.BACKUP_DAMAGED,
                 "the list of the files in its newest snapshot cannot be read",
             )
-        raise findings.failed(self.plan, reason, message, _prose(done.stderr))
+        raise rules.failed(self.plan, rule, message, _prose(done.stderr))
 
     def newest(self, path: str = "") -> Stored:
         """Return the newest snapshot of this backup. path: a pattern for one of its paths.
@@ -128,8 +128,8 @@ class Repository:
         own = self._own(every, path)
         if not own:
             message = f"none of the {len(every)} snapshots in its repository has its host, tags and paths"
-            raise findings.failed(
-                self.plan, findings.BACKUP_MISSING, message if every else "its repository is empty"
+            raise rules.failed(
+                self.plan, rules.BACKUP_MISSING, message if every else "its repository is empty"
             )
         snapshot = max(own, key=_time)
         name, taken = snapshot["id"][:8], _time(snapshot).strftime("%Y-%m-%dT%H:%M:%SZ")
@@ -137,8 +137,8 @@ class Repository:
         if size is None:
             size = json.loads(self._read("stats", name).splitlines()[-1])["total_size"]
         if not size:
-            raise findings.failed(
-                self.plan, findings.BACKUP_EMPTY, f"its newest snapshot, {name} of {taken}, has no data"
+            raise rules.failed(
+                self.plan, rules.BACKUP_EMPTY, f"its newest snapshot, {name} of {taken}, has no data"
             )
         if not self.access.folder:
             return Stored(name, taken, size)
@@ -190,7 +190,7 @@ class Repository:
             return
         self.require_readable(stored)
         message = f"its snapshot {stored.id} can be read, but was not written to the new volume"
-        raise findings.failed(self.plan, findings.RESTORE_FAILED, message, done.stderr)
+        raise rules.failed(self.plan, rules.RESTORE_FAILED, message, done.stderr)
 
     def require_readable(self, stored: Stored) -> None:
         """Read all its data without writing, which tells a repository's faults from a volume's. Raises Found."""
@@ -201,7 +201,7 @@ class Repository:
         if read.returncode:
             self._read("snapshots")
             message = f"its newest snapshot, {stored.id} of {stored.taken}, cannot be read to its end"
-            raise findings.failed(self.plan, findings.BACKUP_DAMAGED, message, read.stderr)
+            raise rules.failed(self.plan, rules.BACKUP_DAMAGED, message, read.stderr)
 
 
 def require_source(plan: Ref, access: Access) -> None:

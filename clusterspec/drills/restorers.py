@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from pathlib import PurePosixPath
 
 from clusterspec.drills import access as accesses
-from clusterspec.drills import cloudnative_pg, dumps, findings, movers, restic, sizes
+from clusterspec.drills import cloudnative_pg, dumps, movers, restic, rules, sizes
 from clusterspec.drills.access import GIVE_THE_COMMAND, Access
 from clusterspec.drills.model import CannotDrill, Copy, Origin
 from clusterspec.drills.site import NO_PROGRAM, Site
@@ -90,7 +90,7 @@ def _of_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
     files, shell = workshop.with_claim(size)
     done = shell('cp "$1" "$2"', f"{store}/{file}", f"{files.folder}/dump")
     if done.returncode:
-        raise findings.failed(plan, findings.RESTORE_FAILED, f"its dump {file} was not copied", done.stderr)
+        raise rules.failed(plan, rules.RESTORE_FAILED, f"its dump {file} was not copied", done.stderr)
     taken = datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     return Copy(origin, taken, f"the file {file}", files, replace(dump, file="dump"))
 
@@ -119,9 +119,7 @@ def by_command(site: Site, origin: Origin, script: str, image: str = "", secrets
     )
     if done.returncode:
         ended = "lacks a program" if done.returncode == NO_PROGRAM else f"ended with {done.returncode}"
-        raise findings.failed(
-            plan, findings.RESTORE_FAILED, f"the command that restores it {ended}", done.stderr
-        )
+        raise rules.failed(plan, rules.RESTORE_FAILED, f"the command that restores it {ended}", done.stderr)
     workshop.require_data(files, "what the command has restored")
     copy = Copy(origin, files=files)
     if not origin.path:
@@ -149,8 +147,6 @@ def in_place(site: Site, origin: Origin, variables: Mapping[str, str]) -> Copy:
         reader.require_readable(stored)
         emptied = shell('find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {} +', folder)
         if emptied.returncode:
-            raise findings.failed(
-                origin.data.ref, findings.RESTORE_FAILED, "it was not emptied", emptied.stderr
-            )
+            raise rules.failed(origin.data.ref, rules.RESTORE_FAILED, "it was not emptied", emptied.stderr)
         reader.restore(stored, str(PurePosixPath(RESTORED, stored.below)))
     return Copy(origin, stored.taken, f"the snapshot {stored.id}")

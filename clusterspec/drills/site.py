@@ -11,9 +11,10 @@ from dataclasses import replace
 from operator import not_
 from typing import Any, Protocol, TypeVar
 
-from clusterspec.drills import exclusions, findings
+from clusterspec.drills import exclusions, rules
 from clusterspec.drills.model import CannotDrill, Place, Watched
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
 from clusterspec.probes import sent
@@ -141,7 +142,7 @@ class Site:
         if found is None:
             if optional:
                 return own
-            raise findings.failed(source, findings.NOT_FOUND, "it does not exist, and the restore needs it")
+            raise rules.failed(source, NOT_FOUND, "it does not exist, and the restore needs it")
         if found.get("type") == _TOKEN:
             raise CannotDrill(f"{source} is the token of a service account, which a copy must not have")
         content: JsonObject = {

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Sequence
 
-from clusterspec.drills import claims, findings
+from clusterspec.drills import claims, rules
 from clusterspec.drills.model import Place, Watched
 from clusterspec.drills.site import Site, statuses
 from clusterspec.findings.finding import Found
@@ -136,9 +136,9 @@ def stopped(site: Site) -> Found | None:
         if said := _SAYS.search("\n".join((log, *last_words))):
             disk = "its disk" if said[1].startswith(VOLUMES) else "the node's own disk"
             message = f"the copy was stopped, because {disk} came near the reserve of {int(said[3]) / 2**10:,.0f} MiB"
-            return findings.failed(watched.storage_class, findings.NO_ROOM, message)
+            return rules.failed(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)
         # Its last words may be lost with its container. Only the watch overfills that volume.
         if _STATE in part(pod, "status").get("message", ""):
             message = "the copy was stopped, because a disk came near its reserve"
-            return findings.failed(watched.storage_class, findings.NO_ROOM, message)
+            return rules.failed(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)
     return None

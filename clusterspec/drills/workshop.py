@@ -7,7 +7,7 @@ from collections.abc import Generator
 from functools import cached_property
 
 from clusterspec.drills import access as accesses
-from clusterspec.drills import claims, findings, pods, watch
+from clusterspec.drills import claims, pods, rules, watch
 from clusterspec.drills.access import Access
 from clusterspec.drills.model import CannotDrill, Files, Origin, Place, Watched
 from clusterspec.drills.site import Shell, Site, is_running
@@ -213,4 +213,4 @@ class Workshop:
         """Raise Found unless a restored file has content: a tool may report a restore of nothing as a success."""
         if not self._site.shell(files.reader)(_ANY_FILE.format("-size +0"), files.folder).stdout:
             message = f"{what} has no file with content"
-            raise findings.failed(self._origin.backup.plan, findings.BACKUP_EMPTY, message)
+            raise rules.failed(self._origin.backup.plan, rules.BACKUP_EMPTY, message)

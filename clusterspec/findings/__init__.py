@@ -1,1 +1,4 @@
-"""What is wrong with an object: the one finding, the rule that it has, and the catalogue of all rules."""
+"""What can be wrong with any object.
+
+Here are the one finding, the rule that it has, and the catalogue of all rules.
+"""

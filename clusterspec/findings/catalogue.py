@@ -1,7 +1,7 @@
-"""All rules, found where they are declared: ``NAME = Rule(…)`` at the top of any module of the package.
+"""All rules, found where they are declared: ``NAME = Rule("Reason", …)`` at the top level of a module.
 
-The sources are searched before they are imported. So no list names them, and the look-up of one reason does not load
-every probe.
+The sources are searched, and only those modules are imported whose rules are asked for. So no list names the rules,
+and `clusterspec check` loads no probe or step to look up a reason.
 """
 
 from __future__ import annotations
@@ -9,61 +9,111 @@ from __future__ import annotations
 import importlib
 import os
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
 from clusterspec import paths
 from clusterspec.findings.rule import Rule
 
-_DECLARATION = re.compile(r"^([A-Z][A-Z0-9_]*) = Rule\(", re.MULTILINE)
-_IMPORT = b"from clusterspec.findings.rule import "
-_WITHOUT_RULES = frozenset({"__pycache__", "deploy", "features", "out", "platform", "provisioning"})
+OF_OBJECTS = ("findings", "health")
+"""The packages whose rules a snapshot decides, without a request or a step."""
+PACKAGES = (
+    *OF_OBJECTS,
+    *(
+        "diagnosis",
+        "tracing",
+        "websites",
+        "probes",
+        "applications",
+        "resources",
+        "drills",
+        "steps",
+        "fixtures",
+    ),
+)
+"""All that may declare rules, in the order of the manual."""
+_DECLARATION = re.compile(r'^([A-Z][A-Z0-9_]*) = Rule\(\s*"(\w+)".*\n(?: .*\n)*', re.MULTILINE)
+
+
+@dataclass(frozen=True, slots=True)
+class _Declaration:
+    module: str
+    name: str
+    reason: str
+    source: str
+
+    def rule(self) -> Rule:
+        return getattr(importlib.import_module(self.module), self.name)
 
 
 @cache
-def _sources() -> Mapping[str, str]:
-    """The text of each module that declares a rule."""
-    sources: dict[str, str] = {}
-    for folder, folders, files in os.walk(paths.PACKAGE, followlinks=True):
-        folders[:] = (name for name in folders if name not in _WITHOUT_RULES)
-        for file in (Path(folder, name) for name in files if name.endswith(".py")):
-            if _IMPORT in (source := file.read_bytes()) and _DECLARATION.search(text := source.decode()):
-                sources[".".join(file.relative_to(paths.PACKAGE.parent).with_suffix("").parts)] = text
-    return dict(sorted(sources.items()))
+def _in_package(package: str) -> tuple[_Declaration, ...]:
+    found: list[_Declaration] = []
+    for folder, folders, files in os.walk(paths.PACKAGE / package):
+        folders[:] = sorted(name for name in folders if Path(folder, name, "__init__.py").is_file())
+        for file in (Path(folder, name) for name in sorted(files) if name.endswith(".py")):
+            if b" = Rule(" in (source := file.read_bytes()):
+                module = ".".join(file.relative_to(paths.PACKAGE.parent).with_suffix("").parts)
+                matches = _DECLARATION.finditer(source.decode())
+                found += (_Declaration(module, match[1], match[2], match[0]) for match in matches)
+    return tuple(found)
 
 
-def _declared_in(module: str) -> Iterator[Rule]:
-    names = vars(importlib.import_module(module))
-    return (names[name] for name in _DECLARATION.findall(_sources()[module]))
+def _declarations(packages: Iterable[str] = PACKAGES) -> Iterator[_Declaration]:
+    return (declaration for package in packages for declaration in _in_package(package))
+
+
+def reasons() -> list[str]:
+    """Return the reason of every rule. It imports none."""
+    return [declaration.reason for declaration in _declarations()]
 
 
 @cache
-def by_topic(package: str = "clusterspec") -> Mapping[str, tuple[Rule, ...]]:
-    """Return the rules of each folder in a package, under the first line of the folder's docstring."""
+def all_rules() -> Mapping[str, Rule]:
+    """Return the rules by their reason. Raises ValueError if two have the same."""
+    first: dict[str, _Declaration] = {}
+    for declaration in _declarations():
+        if (other := first.setdefault(declaration.reason, declaration)) is not declaration:
+            raise ValueError(f"{other.module} and {declaration.module} both declare {declaration.reason}")
+    return {reason: declaration.rule() for reason, declaration in first.items()}
+
+
+@cache
+def about_objects() -> Mapping[str, Rule]:
+    """Return the rules that a snapshot decides, by their reason."""
+    return {declaration.reason: declaration.rule() for declaration in _declarations(OF_OBJECTS)}
+
+
+def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
+    """Return the rules of each folder, under the first line of its docstring."""
     topics: dict[str, tuple[Rule, ...]] = {}
-    for module in (module for module in _sources() if module.startswith(f"{package}.")):
-        folder = importlib.import_module(module.rpartition(".")[0])
+    for declaration in _declarations(packages):
+        folder = importlib.import_module(declaration.module.rpartition(".")[0])
         title = (folder.__doc__ or folder.__name__).splitlines()[0].removesuffix(".")
-        topics[title] = (*topics.get(title, ()), *_declared_in(module))
+        topics[title] = (*topics.get(title, ()), declaration.rule())
     return topics
 
 
 @cache
-def all_rules(package: str = "clusterspec") -> Mapping[str, Rule]:
-    """Return the rules in a package by their reason. Raises ValueError if two have the same."""
-    catalogue: dict[str, Rule] = {}
-    for rule in (rule for topic in by_topic(package).values() for rule in topic):
-        if catalogue.setdefault(rule.reason, rule) is not rule:
-            raise ValueError(f"two rules have the reason {rule.reason}")
-    return catalogue
-
-
-@cache
 def rule_of(reason: str) -> Rule | None:
-    """Return the rule whose findings have this reason, if it is known to any."""
-    naming = (module for module, text in _sources().items() if f'"{reason}"' in text)
-    rules = [rule for module in naming for rule in _declared_in(module)]
-    return next((rule for rule in rules if rule.reason == reason), None) or next(
-        (rule for rule in rules if reason in rule.own_reasons), None
-    )
+    """Return the rule that has this reason; else one about objects that quotes it."""
+    for declaration in _declarations():
+        if declaration.reason == reason:
+            return declaration.rule()
+    naming = (declaration.rule() for declaration in _naming(reason, OF_OBJECTS))
+    return next((rule for rule in naming if reason in rule.own_reasons), None)
+
+
+def called(word: str) -> list[Rule]:
+    """Return the rules whose findings have or had this reason, in any case; first the one that is named so."""
+    word = word.lower()
+    rules = (declaration.rule() for declaration in _naming(word, PACKAGES))
+    named = (rule for rule in rules if word in map(str.lower, rule.names))
+    return sorted(named, key=lambda rule: rule.reason.lower() != word)
+
+
+def _naming(word: str, packages: Iterable[str]) -> Iterator[_Declaration]:
+    literal = f'"{word.lower()}"'
+    return (declaration for declaration in _declarations(packages) if literal in declaration.source.lower())

@@ -65,5 +65,10 @@ class Rule:
     shallow: bool = False
     former_reasons: tuple[str, ...] = ()
 
+    @property
+    def names(self) -> tuple[str, ...]:
+        """Every declared reason under which its findings appear, or did."""
+        return (self.reason, *self.own_reasons, *self.former_reasons)
+
     def __repr__(self) -> str:
         return f"Rule({self.reason})"

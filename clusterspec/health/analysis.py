@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health import lifecycle, risks
 from clusterspec.health.admission.quotas import with_quota
 from clusterspec.health.backups import problems as backups
@@ -19,7 +20,6 @@ from clusterspec.health.network import clients, local_traffic, peers, port_varia
 from clusterspec.health.nodes import kubelets
 from clusterspec.health.operators import conditions, events, suspensions
 from clusterspec.health.references import missing, policy_targets
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.secrets import values
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import persistence

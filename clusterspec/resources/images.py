@@ -18,6 +18,8 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from clusterspec.findings.finding import Finding, Found
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import listed, parsed
 from clusterspec.probes.oidc.relying_party import Access, basic
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -27,6 +29,15 @@ from clusterspec.probes.web.http import Response
 from clusterspec.resources.base import Named
 from clusterspec.resources.objects import Denied
 from clusterspec.resources.run import PREFIX, Run
+
+PUSH_REFUSED = Rule(
+    "PushRefused",
+    summary="A registry or a Git server does not accept a push.",
+    remediation="See its log, and the size limit of its Ingress.",
+    failing="The Ingress answers a layer of 20 MB with 413.",
+    harmless="The registry refuses the credential, so nothing could be tried.",
+)
+
 
 SHARED, IMAGE = "clusterspec", "pushed"
 _OCI = "application/vnd.oci.image"
@@ -118,7 +129,7 @@ class Images(Named[str]):
         if status == HTTPStatus.UNAUTHORIZED:
             raise Denied(f"a push to {self._host}", self._vantage.name, said)
         cure = _CURES.get(status, "see the registry's log, and the size limit of its Ingress")
-        raise Found([Finding(f"Registry {self._host}", "PushRefused", said, cure)])
+        raise Found([Finding.of(PUSH_REFUSED, Ref("Registry", "", self._host), said, remediation=cure)])
 
     def _found(self) -> Iterable[str]:
         if self._is_harbor:

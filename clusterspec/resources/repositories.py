@@ -13,6 +13,8 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.findings.finding import Finding, Found
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes import memory
 from clusterspec.probes.browser.socks import Relay
 from clusterspec.probes.gitops import git
@@ -23,9 +25,33 @@ from clusterspec.probes.vantage import LocalVantage, Vantage
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import web
 from clusterspec.resources.base import Named
+from clusterspec.resources.images import PUSH_REFUSED
 from clusterspec.resources.run import Run
 
-_GITEA = "Application gitea"
+CLONE_FAILED = Rule(
+    "CloneFailed",
+    summary="A repository that was just pushed cannot be cloned.",
+    remediation="See Gitea's log, and the size limit of its Ingress.",
+    failing="The proxy ends the transfer early.",
+    harmless="The clone is slow, but whole.",
+)
+REPOSITORY_REFUSED = Rule(
+    "RepositoryRefused",
+    summary="Gitea does not let a user create a repository.",
+    remediation="allow users to create repositories (`MAX_CREATION_LIMIT`), and check Gitea's volume",
+    failing="`MAX_CREATION_LIMIT` is 0.",
+    harmless="Gitea makes every new repository private.",
+)
+TOKEN_REFUSED = Rule(
+    "TokenRefused",
+    summary="Gitea does not give a user an access token.",
+    remediation="see Gitea's log",
+    failing="The form for a new token answers with an error.",
+    harmless="The form has a field against forgery, which is sent back.",
+)
+
+
+_GITEA = Ref("Application", "", "gitea")
 _TOKENS = "/user/settings/applications"
 _SCOPES = {"scope-repository": "write:repository", "scope-user": "write:user"}
 """The fields of that page since Gitea 1.24."""
@@ -57,13 +83,13 @@ class Repository:
         (own / "random").write_bytes(os.urandom(megabytes * 1_000_000))
         for words in (("init", "--quiet"), ("add", "--all"), ("commit", "--quiet", "--message=Random bytes")):
             self._git("-C", str(own), *words)
-        self._transfer("PushRefused", "-C", str(own), "push", "--quiet", self.url, "HEAD:refs/heads/main")
+        self._transfer(PUSH_REFUSED, "-C", str(own), "push", "--quiet", self.url, "HEAD:refs/heads/main")
         return self._git("-C", str(own), "rev-parse", "HEAD")
 
     def clone(self) -> str:
         """Clone it, whereby git verifies every object; return the hash of the commit."""
         own = str(self.folder / "cloned")
-        self._transfer("CloneFailed", "clone", "--quiet", "--bare", "--branch=main", self.url, own)
+        self._transfer(CLONE_FAILED, "clone", "--quiet", "--bare", "--branch=main", self.url, own)
         return self._git("-C", own, "rev-parse", "HEAD")
 
     def _git(self, *arguments: str) -> str:
@@ -74,7 +100,7 @@ class Repository:
             raise CannotObserve("a commit", "this machine", git.said(done))
         return done.stdout.strip()
 
-    def _transfer(self, reason: str, *arguments: str) -> None:
+    def _transfer(self, rule: Rule, *arguments: str) -> None:
         """Run git on this machine, with connections that start at the vantage point."""
         with (
             contextlib.closing(Relay(self.vantage)) as relay,
@@ -88,7 +114,7 @@ class Repository:
         if done.returncode:
             said = "; ".join((*done.stderr.strip().splitlines(), *map(str, relay.failures.values())))
             cure = _TOO_LARGE if "HTTP 413" in said else "see Gitea's log, and the size limit of its Ingress"
-            raise Found([Finding(_GITEA, reason, said, cure)])
+            raise Found([Finding.of(rule, _GITEA, said, remediation=cure)])
 
     def _command(self, remote: git.Remote, *arguments: str) -> tuple[str, ...]:
         # The user's own configuration could sign the commit, run hooks, or store the token.
@@ -115,8 +141,7 @@ class Repositories(Named[Repository]):
         asked = {"name": name, "private": True, "default_branch": "main"}
         status, made = self._ask(visitor.vantage, token, "POST", f"https://{host}/api/v1/user/repos", asked)
         if status != HTTPStatus.CREATED:
-            cure = "allow users to create repositories (`MAX_CREATION_LIMIT`), and check Gitea's volume"
-            raise Found([Finding(_GITEA, "RepositoryRefused", f"HTTP {status}: {str(made)[:200]}", cure)])
+            raise Found([Finding.of(REPOSITORY_REFUSED, _GITEA, f"HTTP {status}: {str(made)[:200]}")])
         path = made["full_name"]
         repository = Repository(
             f"https://{host}/{path}.git", token, visitor.vantage, self._roots, self._folder
@@ -157,4 +182,4 @@ def _token(visitor: Walker, host: str, name: str) -> Secret:
     if isinstance(page, Page) and (token := written(page.text, "flash-info")):
         return Secret("gitea-token", token)
     why = (isinstance(page, Page) and written(page.text, "flash-error")) or str(page)
-    raise Found([Finding(_GITEA, "TokenRefused", f"{_TOKENS} shows no new token: {why}", "see Gitea's log")])
+    raise Found([Finding.of(TOKEN_REFUSED, _GITEA, f"{_TOKENS} shows no new token: {why}")])

@@ -8,9 +8,9 @@ from dataclasses import replace
 from clusterspec import health
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.path import AFFECTED, BROKEN, OK, UNKNOWN, WORKLOADS, Link, Symptom
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.references.missing import KEY_NOT_FOUND
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.probes.jsonobjects import part
 from clusterspec.tracing import starts
 from clusterspec.tracing.starts import Failure

@@ -11,7 +11,7 @@ from pytest_bdd import parsers, scenarios, then
 from clusterspec.inventory import Planned
 from clusterspec.probes.nameservers import dns, zone, zonemaster
 from clusterspec.probes.nameservers.dns import Answer
-from clusterspec.probes.nameservers.zonemaster import Finding
+from clusterspec.probes.nameservers.zonemaster import Message
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.names import Names, Speaking, ZoneRecords, given_only
@@ -202,5 +202,5 @@ def _known(names: Names, table: Sequence[Sequence[str]]) -> list[tuple[str, str]
     return [(tag, about) for tag, about, of, _why in table[1:] if of in {"any", address}]
 
 
-def _is(finding: Finding, tag: str, about: str) -> bool:
+def _is(finding: Message, tag: str, about: str) -> bool:
     return finding.tag == tag and about in finding.arguments

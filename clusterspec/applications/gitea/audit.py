@@ -14,7 +14,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import ANY, JsonObject, Shape, parts
 from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat
-from clusterspec.probes.strangers.visitor import Visitor
+from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SETUP_OPEN, SIGN_UP_OPEN, Visitor
 
 _CHART = ("gitea_admin", "r8sA8CPHD9!bt6d")
 """The administrator in the values of its Helm chart."""
@@ -26,10 +26,10 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
     """See `Application.open_to`."""
     page = visitor.ask("/user/sign_up").text
     if re.search(r'name="db_type"', page):
-        yield visitor.may("SetupOpen", "install Gitea anew", "/", "Set INSTALL_LOCK.")
+        yield visitor.may(SETUP_OPEN, "install Gitea anew", "/", "Set INSTALL_LOCK.")
     elif re.search(r'<input[^>]*name="retype"', page):
         advice = "Set ALLOW_ONLY_EXTERNAL_REGISTRATION or DISABLE_REGISTRATION in [service]."
-        yield visitor.may("SignUpOpen", "sign up", "/user/sign_up", advice)
+        yield visitor.may(SIGN_UP_OPEN, "sign up", "/user/sign_up", advice)
     for path, key, what, advice in (
         ("/api/v1/repos/search", "full_name", "read the repositories", "Make them private"),
         ("/api/v1/users/search", "login", "list the users", "Set REQUIRE_SIGNIN_VIEW in [service.explore]"),
@@ -37,7 +37,7 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
         shown = visitor.data(f"{path}?limit=5", shape={"data": [{key: str}]})
         if names := [each[key] for each in parts(shown or {}, "data")]:
             remedy = f"{advice}, or set REQUIRE_SIGNIN_VIEW in [service]."
-            yield visitor.may("AnonymousRead", f"{what} ({', '.join(names)})", path, remedy)
+            yield visitor.may(ANONYMOUS_READ, f"{what} ({', '.join(names)})", path, remedy)
 
     def password_of(account: str) -> str:
         """An access token opens the account too, and says nothing about its password."""

@@ -7,9 +7,35 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from urllib.parse import quote, urlsplit
 
-from clusterspec.applications.session import Session
+from clusterspec.applications.session import NOT_REFUSED, Session
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.web.rules import UNANSWERED
+
+CLONE_URL_WRONG = Rule(
+    "CloneUrlWrong",
+    summary="Gitea tells users to clone from another address than its own.",
+    remediation="Correct ROOT_URL in [server].",
+    failing="`ROOT_URL` is still `http://localhost:3000`.",
+    harmless="Its address for SSH has another host.",
+    former_reasons=("WrongAddress",),
+)
+PUSH_NOT_SHOWN = Rule(
+    "PushNotShown",
+    summary="Gitea accepts a push, and does not show it.",
+    remediation="Check that its Git hooks run: they exist, and their volume is not mounted noexec.",
+    failing="Its volume is mounted `noexec`, so its hooks do not run.",
+    harmless="The commit appears some seconds after the push.",
+)
+WRONG_CONTENT = Rule(
+    "WrongContent",
+    summary="Gitea answers a request for a file or an archive with something else.",
+    remediation="Check what its proxy caches or rewrites.",
+    failing="A proxy answers with a cached login page.",
+    harmless="The file's name has a space and a `#`, and the file comes back whole.",
+)
+
 
 _BRANCH, _FILE, _TEXT = "topic/notes", "docs/notes #1.txt", b"written in Gitea\n"
 """Names that a path has only encoded."""
@@ -37,11 +63,10 @@ class Hosted:
         shown = self.session.reads("open a repository", "GET", self._api)
         if shown.get("clone_url") != self.url:
             said = f"it tells users to clone {shown.get('clone_url')}, and not {self.url}"
-            yield self.session.finding("WrongAddress", said, "Correct ROOT_URL in [server].")
+            yield self.session.finding(CLONE_URL_WRONG, said)
         branches = self.session.does("list branches", "GET", f"{self._api}/branches")
         if shown.get("empty") or commit not in branches.text:
-            advice = "Check that its Git hooks run: they exist, and their volume is not mounted noexec."
-            yield self.session.finding("PushNotShown", "it accepts a push, and does not show it", advice)
+            yield self.session.finding(PUSH_NOT_SHOWN, "it accepts a push, and does not show it")
 
     def edit(self) -> Iterator[Finding]:
         """Commit a file to a new branch as the editor does; yield that it, or an archive, comes back wrong."""
@@ -53,7 +78,7 @@ class Hosted:
         archive = self.session.does("download an archive", "GET", f"{self._api}/archive/main.tar.gz")
         if raw.body != _TEXT or not archive.body.startswith(_GZIP):
             said = "a file or an archive is answered with something else"
-            yield self.session.finding("WrongContent", said, "Check what its proxy caches or rewrites.")
+            yield self.session.finding(WRONG_CONTENT, said)
 
     def openings(self, other: Walker) -> Iterator[Finding]:
         """Yield that a visitor can clone or read it, or that it opens in the session of another user."""
@@ -67,7 +92,7 @@ class Hosted:
         yield from visitor.unrefused("a visitor", "read a private repository", "GET", self._api, advice)
         page = other.get(f"https://{self.session.host}{self._name}")
         if not isinstance(page, Page):
-            raise self.session.found("NoAnswer", f"a user cannot open a page: {page}", "Read its log.")
+            raise self.session.found(UNANSWERED, f"a user cannot open a page: {page}", "Read its log.")
         if page.status == _OK:
             advice = "Check which group of the identity provider makes administrators."
-            yield self.session.finding("NotRefused", "another user can open a private repository", advice)
+            yield self.session.finding(NOT_REFUSED, "another user can open a private repository", advice)

@@ -9,11 +9,12 @@ from typing import Any
 
 from clusterspec.applications.application import Administration
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.jsonobjects import JsonObject, Shape
 from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat
-from clusterspec.probes.strangers.visitor import Visitor
+from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor
 
 _LOGINS = (("admin", "admin"), ("admin", "prom-operator"))
 """Its own default, and that of kube-prometheus-stack."""
@@ -24,9 +25,9 @@ _TOKEN = {"name": str, "expiration": str | None}
 def open_to(visitor: Visitor) -> Iterator[Finding]:
     """See `Application.open_to`. Its login page has the settings of the front end."""
     if re.search(r'"disableUserSignUp":\s*false', visitor.ask("/login").text):
-        yield visitor.may("SignUpOpen", "sign up", "/signup", "Set allow_sign_up to false in [users].")
+        yield visitor.may(SIGN_UP_OPEN, "sign up", "/signup", "Set allow_sign_up to false in [users].")
     if visitor.data("/api/search?limit=1", shape=list) is not None:
-        yield visitor.may("AnonymousRead", "read the dashboards", "/api/search", "Disable [auth.anonymous].")
+        yield visitor.may(ANONYMOUS_READ, "read the dashboards", "/api/search", "Disable [auth.anonymous].")
     yield from visitor.defaults("/api/admin/stats", *_LOGINS)
 
 
@@ -66,4 +67,6 @@ def ends(administration: Administration) -> Iterator[Expiry]:
         for each in _get(administration, f"/serviceaccounts/{account['id']}/tokens", [_TOKEN]):
             if each.get("expiration") and not account.get("isDisabled"):
                 when = datetime.fromisoformat(each["expiration"])
-                yield Expiry(f"Grafana account {account['name']}", f"its token {each['name']}", when)
+                yield Expiry(
+                    Ref("Grafana", "", f"account {account['name']}"), f"its token {each['name']}", when
+                )

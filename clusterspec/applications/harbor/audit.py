@@ -10,11 +10,12 @@ from urllib.parse import urlencode
 
 from clusterspec.applications.application import Administration
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.jsonobjects import JsonObject, Shape
 from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat
-from clusterspec.probes.strangers.visitor import Visitor
+from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor
 
 _API, _PAGE = "/api/v2.0", 100
 _NOISE = frozenset({"id", "creation_time", "update_time", "editable", "status", "expires_at", "retention_id"})
@@ -26,11 +27,11 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
     """See `Application.open_to`. A public proxy cache has only images that are public anyway."""
     about: JsonObject = visitor.data(f"{_API}/systeminfo", shape={"auth_mode": str}) or {}
     if about.get("self_registration") and about.get("auth_mode") == "db_auth":
-        yield visitor.may("SignUpOpen", "sign up", f"{_API}/systeminfo", "Turn self-registration off.")
+        yield visitor.may(SIGN_UP_OPEN, "sign up", f"{_API}/systeminfo", "Turn self-registration off.")
     projects: list[JsonObject] = visitor.data(f"{_API}/projects?page_size={_PAGE}", shape=[_NAMED]) or []
     if names := [each["name"] for each in projects if each.get("repo_count") and not each.get("registry_id")]:
         what = f"pull the images of the projects {', '.join(names)}"
-        yield visitor.may("AnonymousRead", what, f"{_API}/projects", "Make them private.")
+        yield visitor.may(ANONYMOUS_READ, what, f"{_API}/projects", "Make them private.")
     yield from visitor.defaults(f"{_API}/users/current", ("admin", "Harbor12345"))
 
 
@@ -79,5 +80,7 @@ def ends(administration: Administration) -> Iterator[Expiry]:
     for each in _robots(administration):
         if each.get("expires_at", -1) > 0 and not each.get("disable"):
             yield Expiry(
-                f"Harbor robot {each['name']}", "its secret", datetime.fromtimestamp(each["expires_at"], UTC)
+                Ref("Harbor", "", f"robot {each['name']}"),
+                "its secret",
+                datetime.fromtimestamp(each["expires_at"], UTC),
             )

@@ -8,7 +8,7 @@ from clusterspec.applications.application import Administration
 from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import parsed, parts
 from clusterspec.probes.settings.recorded import Settings, flat
-from clusterspec.probes.strangers.visitor import Visitor
+from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor
 
 _CLIENT = "/_matrix/client/v3"
 
@@ -19,10 +19,10 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
     flows = visitor.checked(f"{_CLIENT}/register", said.get("flows", []), [{"stages": [str]}])
     if any("m.login.registration_token" not in each["stages"] for each in flows):
         advice = "Set enable_registration to false, or registration_requires_token."
-        yield visitor.may("SignUpOpen", "sign up", f"{_CLIENT}/register", advice)
+        yield visitor.may(SIGN_UP_OPEN, "sign up", f"{_CLIENT}/register", advice)
     if visitor.data(f"{_CLIENT}/publicRooms?limit=1", shape={"chunk": list}) is not None:
         advice = "Set allow_public_rooms_without_auth to false."
-        yield visitor.may("AnonymousRead", "list the rooms", f"{_CLIENT}/publicRooms", advice)
+        yield visitor.may(ANONYMOUS_READ, "list the rooms", f"{_CLIENT}/publicRooms", advice)
 
 
 def settings(administration: Administration) -> Settings:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding
-from clusterspec.probes.strangers.visitor import Visitor
+from clusterspec.probes.strangers.visitor import INTERNALS_PUBLIC, SETUP_OPEN, Visitor
 
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
@@ -15,9 +15,9 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
         advice = (
             "Block the path at the Ingress. Initialize it only if it never had data; else check its storage."
         )
-        yield visitor.may("SetupOpen", "initialize Vault, and get its keys", "/v1/sys/init", advice)
+        yield visitor.may(SETUP_OPEN, "initialize Vault, and get its keys", "/v1/sys/init", advice)
     for path in ("/v1/sys/metrics", "/v1/sys/in-flight-req"):
         if visitor.data(path) is not None:
             yield visitor.may(
-                "InternalsPublic", f"read {path}", path, "Turn the listener's unauthenticated access off."
+                INTERNALS_PUBLIC, f"read {path}", path, "Turn the listener's unauthenticated access off."
             )

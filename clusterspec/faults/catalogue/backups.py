@@ -108,7 +108,7 @@ POOL_NEARLY_FULL = Fault(
         )
     ),
     says="a disk of Longhorn is nearly full",
-    cause="PoolNearlyFull",
+    cause="StoragePoolNearlyFull",
     object="Node full",
     must_fail=("pools-left",),
     may_fail=("bootstrap/second_run",),

@@ -9,7 +9,7 @@ from dataclasses import replace
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.references.rules import NOT_FOUND
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube.quantities import quantity
 from clusterspec.probes.jsonobjects import part

@@ -9,7 +9,7 @@ from ipaddress import IPv4Network
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.health import catalogue
+from clusterspec.findings.rule import Rule
 from clusterspec.health.admission import quotas
 from clusterspec.health.scheduling.listing import SnapshotObjects
 from clusterspec.health.snapshot import Snapshot
@@ -23,14 +23,13 @@ def nearly_full(snapshot: Snapshot, known: Sequence[Finding] = ()) -> Iterator[F
 
     known: the present failures. A quota that one of them names is part of that cause.
     """
-    full = defaultdict[tuple[str, str], list[Level]](list)
+    full = defaultdict[tuple[Ref, Rule], list[Level]](list)
     for level in (*of_quotas(snapshot), *of_addresses(snapshot)):
         if level.is_nearly_full:
-            full[level.object, level.reason].append(level)
-    for (name, reason), levels in full.items():
-        ref = Ref.parse(name)
+            full[level.object, level.rule].append(level)
+    for (ref, rule), levels in full.items():
         yield Finding.of(
-            catalogue.all_rules()[reason],
+            rule,
             ref,
             "; ".join(level.state for level in levels),
             remediation=levels[0].remediation,

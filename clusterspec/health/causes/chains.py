@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import CORDONED, NOT_FOUND, QUOTA_NEARLY_FULL
 from clusterspec.health.admission.quotas import QUOTA_EXCEEDED
 from clusterspec.health.analysis import by_object
 from clusterspec.health.causes.graph import Request, edges, routes
@@ -14,11 +15,8 @@ from clusterspec.health.network import policies
 from clusterspec.health.network.load_balancers import NO_ADDRESS, NOT_ADVERTISED
 from clusterspec.health.network.services import NO_READY_ENDPOINTS
 from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION
-from clusterspec.health.nodes.drains import CORDONED
-from clusterspec.health.nodes.rules import QUOTA_NEARLY_FULL
 from clusterspec.health.references import messages
 from clusterspec.health.references.missing import KEY_NOT_FOUND
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.scheduling.obstacles import VOLUME_NODE_CONFLICT
 from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
 from clusterspec.health.snapshot import Snapshot

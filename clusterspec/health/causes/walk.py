@@ -12,6 +12,7 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.analysis import by_object
 from clusterspec.health.causes.chains import Chain, chains_from, defects_at
 from clusterspec.health.causes.graph import Edge, Request, edges, entrances, hosts, routes
@@ -25,7 +26,6 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.index import ROUTES, References
 from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND
 from clusterspec.health.references.model import SUPPLIERS
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
 
 __all__ = ["Chain", "breaking", "explain", "findings", "roots", "trace", "within_grace"]

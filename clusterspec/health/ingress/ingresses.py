@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.causes.graph import routes
 from clusterspec.health.fields import containers, created, of_event, template
 from clusterspec.health.ingress.rules import (
@@ -22,7 +23,6 @@ from clusterspec.health.network.addresses import addresses
 from clusterspec.health.network.service_names import service_named
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube.routes import (
     CLASS_ANNOTATION,

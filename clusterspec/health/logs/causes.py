@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Level, Rule
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.access import rights
 from clusterspec.health.fields import containers, line
 from clusterspec.health.ingress.routes import routes
@@ -20,7 +21,6 @@ from clusterspec.health.network.service_names import service_named
 from clusterspec.health.pods import restarts
 from clusterspec.health.references import messages
 from clusterspec.health.references.pods import of_pod
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.secrets import values
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts

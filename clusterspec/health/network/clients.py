@@ -10,13 +10,13 @@ from collections.abc import Iterator
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.fields import Pods, is_ready, line
 from clusterspec.health.logs import lines
 from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND, lacks_port
 from clusterspec.health.references.model import Reference
 from clusterspec.health.references.pods import of_pod
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import table
 

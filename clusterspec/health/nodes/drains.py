@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.findings.rules import CORDONED
 from clusterspec.health.fields import Pods, is_alive, labels, selects
 from clusterspec.health.nodes import roles
 from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION
@@ -16,14 +17,6 @@ from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import part
 
-CORDONED = Rule(
-    "Cordoned",
-    summary="A node takes no new pods. It counts where a pod or a volume has no other node.",
-    remediation="Uncordon a worker when its maintenance is over. A control-plane node may be closed on purpose.",
-    failing="The only node of a local volume is cordoned.",
-    harmless="The node has been uncordoned.",
-    needs=("Node",),
-)
 BUDGETS_OVERLAP = Rule(
     "BudgetsOverlap",
     summary="Two PodDisruptionBudgets cover one pod, which the API therefore never evicts.",

@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import DESCRIBE, Check, Rule
+from clusterspec.findings.rules import CORDONED, NOT_FOUND
 from clusterspec.health.admission import webhooks
 from clusterspec.health.backups import plans
 from clusterspec.health.backups.problems import hangs
@@ -29,12 +30,11 @@ from clusterspec.health.fields import (
     owner,
 )
 from clusterspec.health.nodes import disruption_budgets
-from clusterspec.health.nodes.drains import BUDGETS_OVERLAP, CORDONED
+from clusterspec.health.nodes.drains import BUDGETS_OVERLAP
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.nodes.roles import advice_on_cordon, is_control_plane
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.health.references.missing import KEY_NOT_FOUND
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.scheduling.rescheduling import NEXT_POD_UNSCHEDULABLE, NO_SPARE_CAPACITY

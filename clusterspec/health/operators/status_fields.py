@@ -65,6 +65,11 @@ def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> 
         yield from _of_error(snapshot, ref, status.top)
 
 
+def is_quoted(word: str) -> bool:
+    """Whether a state that is spelt so can become the reason of a finding."""
+    return names_ill_state(word) or bool(_WARNS.fullmatch("_".join(words(word))) or _WAITS.fullmatch(word))
+
+
 def _level(status: Status, part: Part, key: str) -> Level:
     """A field against the object's own verdict is only a warning, unless it measures the work itself."""
     if _WARNS.fullmatch(part.fields[key]):

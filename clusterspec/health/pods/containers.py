@@ -11,6 +11,7 @@ from typing import Any
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.access import rights
 from clusterspec.health.fields import condition, containers, created, is_ready, line, of_event
 from clusterspec.health.logs import causes, crashes
@@ -53,16 +54,6 @@ CREATE_CONTAINER_ERROR = Rule(
     check="workloads",
     needs=("Pod",),
     own_reasons=("CreateContainerConfigError", "RunContainerError", "PostStartHookError"),
-)
-NOT_READY = Rule(
-    "NotReady",
-    summary="An object is not ready, and gives no reason of its own.",
-    remediation="",
-    failing="A pod has run for five minutes, and one of its readiness gates is closed.",
-    harmless="The pod of a Job runs, and is not ready.",
-    check="workloads",
-    grace=45,
-    symptom=True,
 )
 
 STARTING = frozenset({"", "ContainerCreating", "PodInitializing"})

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.fields import (
     Pods,
     condition,
@@ -20,7 +21,6 @@ from clusterspec.health.fields import (
     of_condition,
     of_event,
 )
-from clusterspec.health.pods.containers import NOT_READY
 from clusterspec.health.pods.restarts import KILLED_AT_START, memory_limit
 from clusterspec.health.references import messages
 from clusterspec.health.references.pods import of_pod

@@ -8,10 +8,10 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.fields import Pods, condition, created, desired, is_ready, owner
 from clusterspec.health.references.index import References, covers
 from clusterspec.health.references.model import Reference
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import counted, listed

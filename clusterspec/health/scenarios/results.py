@@ -7,13 +7,13 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from datetime import date
 
-from clusterspec.findings import catalogue as findings_catalogue
+from clusterspec.findings import catalogue
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Check
+from clusterspec.findings.rules import QUOTA_NEARLY_FULL
 from clusterspec.health.causes.model import Cause
 from clusterspec.health.causes.outages import hosts_down
 from clusterspec.health.causes.walk import explain
-from clusterspec.health.nodes.rules import QUOTA_NEARLY_FULL
 from clusterspec.health.scenarios.selection import of_scenario
 from clusterspec.health.settings.acceptance import Acceptance, Sorted, accept
 from clusterspec.health.settings.expectations import Expectations
@@ -69,7 +69,7 @@ def sort(
     enabled = (
         finding
         for finding in found
-        if not expectations.is_disabled(finding.reason, findings_catalogue.rule_of(finding.reason))
+        if not expectations.is_disabled(finding.reason, finding.rule or catalogue.rule_of(finding.reason))
     )
     remaining = accept(enabled, acceptances, today)
     problems, warnings = _by_level(remaining.open, expectations)

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Check
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.access import grants
 from clusterspec.health.backups.problems import concerns_a_backup
 from clusterspec.health.causes.walk import findings
@@ -18,7 +19,6 @@ from clusterspec.health.operators.deletions import STUCK_TERMINATING
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.references.missing import KEY_NOT_FOUND
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.scenarios.definitions import scenario_of
 from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.scheduling.listing import pod_templates

@@ -8,7 +8,9 @@ from datetime import date
 from functools import cache
 from typing import Generic, Protocol, TypeVar
 
+from clusterspec.findings import catalogue
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.rule import Rule
 
 ACCEPTED = "an accepted finding"
 """The name of its observation in the record of a run."""
@@ -80,11 +82,17 @@ def _fits(text: str, pattern: str) -> bool:
     return text.endswith(rest[-1], position)
 
 
-def matching(subject: str, reason: str, acceptances: Iterable[Acceptance]) -> list[Acceptance]:
-    """Return the entries for an object and a reason; the one that ends last comes first."""
-    entries = (
-        entry for entry in acceptances if _fits(reason, entry.finding) and _fits(subject, entry.object)
-    )
+def matching(
+    subject: str, reason: str, acceptances: Iterable[Acceptance], rule: Rule | None = None
+) -> list[Acceptance]:
+    """Return the entries for an object and a reason, or a former one of its rule; the one that ends last comes first.
+
+    rule: by default the one that has this reason.
+    """
+    entries = [entry for entry in acceptances if _fits(subject, entry.object)]
+    rule = rule or (catalogue.rule_of(reason) if entries else None)
+    reasons = (reason, *rule.former_reasons) if rule else (reason,)
+    entries = [entry for entry in entries if any(_fits(name, entry.finding) for name in reasons)]
     return sorted(entries, key=lambda entry: entry.expires, reverse=True)
 
 
@@ -100,7 +108,7 @@ def accept(found: Iterable[F], acceptances: Iterable[Acceptance], today: date) -
     accepted: list[tuple[F, str]] = []
     matched = set[str]()
     for finding in found:
-        entries = matching(str(finding.object), finding.reason, acceptances)
+        entries = matching(str(finding.object), finding.reason, acceptances, finding.rule)
         matched.update(map(label, entries))
         if not entries:
             still_open.append(finding)

@@ -40,8 +40,9 @@ class Expectations:
     drills: tuple[Drilled, ...] = ()
 
     def is_disabled(self, reason: str, rule: Rule | None = None) -> bool:
-        """Whether findings with this reason are switched off, by their reason or by their rule's."""
-        return reason in self.disabled or (rule is not None and rule.reason in self.disabled)
+        """Whether findings with this reason are switched off, by their reason or by a name of their rule."""
+        names = (reason, rule.reason, *rule.former_reasons) if rule else (reason,)
+        return not self.disabled.isdisjoint(names)
 
     @property
     def notes(self) -> tuple[str, ...]:

@@ -8,14 +8,14 @@ from dataclasses import dataclass
 from difflib import get_close_matches
 from fnmatch import fnmatchcase
 
-from clusterspec.findings import catalogue as findings_catalogue
-from clusterspec.health import catalogue
+from clusterspec.findings import catalogue
 from clusterspec.health.backups import data
 from clusterspec.health.backups.model import CLAIM
 from clusterspec.health.backups.tools import group_kind
 from clusterspec.health.nodes import optional_nodes
 from clusterspec.health.operators import descriptions
 from clusterspec.health.operators.descriptions import Entry, values_at
+from clusterspec.health.settings import reasons
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.scrubbing import REDACTED
 from clusterspec.probes.jsonobjects import JsonObject, table
@@ -98,11 +98,9 @@ def _optional_nodes(snapshot: Snapshot) -> Iterator[_Unmatched]:
 
 
 def _disabled_rules(snapshot: Snapshot) -> Iterator[_Unmatched]:
-    """A reason may also be an operator's own word, or about websites, so only a slip of a rule's is named."""
+    """A reason may also be an operator's own word, so only a slip of a rule's is named."""
     for reason in sorted(snapshot.expectations.disabled):
-        if findings_catalogue.rule_of(reason) is None and (
-            meant := _meant(reason, catalogue.all_rules(), _A_SLIP)
-        ):
+        if not reasons.is_known(reason) and (meant := _meant(reason, catalogue.reasons(), _A_SLIP)):
             yield _Unmatched("disabled rule", reason, f"no rule has this name{meant}")
 
 

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.fields import containers
 from clusterspec.health.operators.descriptions import is_transient
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.scheduling.listing import SnapshotObjects, pod_templates
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube.objects import ref_of

@@ -6,6 +6,15 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import IPv4Network, ip_address, ip_network
 
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.findings.rules import (
+    OBJECT_NEARLY_TOO_LARGE,
+    POD_RANGE_NEARLY_FULL,
+    POOL_NEARLY_FULL,
+    QUOTA_NEARLY_FULL,
+    TOO_MANY_PODS,
+)
 from clusterspec.kube.fields import name_of
 from clusterspec.kube.quantities import quantity
 from clusterspec.probes.capacity.levels import BYTES, Level
@@ -14,6 +23,14 @@ from clusterspec.probes.cluster.listing import Objects, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.network.metallb import AddressPool
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+
+ETCD_NEARLY_FULL = Rule(
+    "EtcdNearlyFull",
+    summary="The database of a member of etcd has 80 % of its quota, or will reach the quota soon.",
+    remediation="Find the kind of object that grows, then compact and defragment; or raise --quota-backend-bytes.",
+    failing="The database has 1.8 of 2 GiB.",
+    harmless="It has 1.8 GiB, and the quota was raised to 8 GiB.",
+)
 
 _RESERVED = 3
 """Addresses of a node's range that no pod gets: the network, the gateway and the broadcast address."""
@@ -33,7 +50,7 @@ def quotas(listing: Objects) -> Iterator[Level]:
                 quantity(part(item, "status", "used").get(key)),
                 BYTES * key.endswith(("memory", "storage")),
             )
-            yield Level(called(item), key, used, quantity(hard), "QuotaNearlyFull", "Raise the quota.", unit)
+            yield Level(called(item), key, used, quantity(hard), QUOTA_NEARLY_FULL, "Raise the quota.", unit)
 
 
 Ranges = Mapping[str, Sequence[str]]
@@ -57,14 +74,14 @@ def of_nodes(listing: Objects, ranges: Ranges | None = None) -> Iterator[Level]:
     )
     for node in listing.all("Node"):
         most, name = quantity(part(node, "status", "allocatable").get("pods")), name_of(node)
-        yield Level(called(node), "pods", pods[name], most, "TooManyPods", "Raise maxPods, or add a node.")
+        yield Level(called(node), "pods", pods[name], most, TOO_MANY_PODS, "Raise maxPods, or add a node.")
         if written := ", ".join(ranges.get(name, ())):
             size, advice = (
                 sum(ip_network(each).num_addresses - _RESERVED for each in ranges[name]),
                 "Give nodes larger ranges, or add a node.",
             )
             yield Level(
-                called(node), f"addresses of {written}", addressed[name], size, "PodRangeNearlyFull", advice
+                called(node), f"addresses of {written}", addressed[name], size, POD_RANGE_NEARLY_FULL, advice
             )
 
 
@@ -76,17 +93,27 @@ def of_networks(
     if pods is not None and (inside := [each.num_addresses for each in given if each[0] in pods]):
         used, most = len(inside), pods.num_addresses // max(inside)
         yield Level(
-            f"Network {pods}", "ranges for nodes", used, most, "PodRangeNearlyFull", "Widen the network."
+            Ref("Network", "", str(pods)),
+            "ranges for nodes",
+            used,
+            most,
+            POD_RANGE_NEARLY_FULL,
+            "Widen the network.",
         )
     every = [part(each, "spec") for each in listing.all("Service")]
     if services is not None:
         used, advice = sum(each.get("clusterIP", "None") != "None" for each in every), "Add a ServiceCIDR."
         yield Level(
-            f"Network {services}", "addresses", used, services.num_addresses - 2, "PoolNearlyFull", advice
+            Ref("Network", "", str(services)),
+            "addresses",
+            used,
+            services.num_addresses - 2,
+            POOL_NEARLY_FULL,
+            advice,
         )
     ports = {port.get("nodePort") for each in every for port in parts(each, "ports")} - {None}
     advice = "Widen --service-node-port-range."
-    yield Level("Network nodes", "node ports", len(ports), _NODE_PORTS, "PoolNearlyFull", advice)
+    yield Level(Ref("Network", "", "nodes"), "node ports", len(ports), _NODE_PORTS, POOL_NEARLY_FULL, advice)
 
 
 def of_pools(listing: Objects) -> Iterator[Level]:
@@ -107,7 +134,7 @@ def of_pools(listing: Objects) -> Iterator[Level]:
             used = sum(
                 one.version == version and int(one) in each for one in taken for version, each in numbers
             )
-            yield Level(called(item), "addresses", used, size, "PoolNearlyFull", "Add addresses to the pool.")
+            yield Level(called(item), "addresses", used, size, POOL_NEARLY_FULL, "Add addresses to the pool.")
 
 
 def notable_size(config_map: JsonObject) -> int:
@@ -121,7 +148,7 @@ def of_config_maps(listing: Objects) -> Iterator[Level]:
     """Yield the ConfigMaps that have more than a quarter of the size that the API accepts."""
     for item in listing.all("ConfigMap"):
         if size := item.get(SIZE_FIELD) or notable_size(item):
-            yield Level(called(item), "size", size, _LARGEST, "ObjectNearlyTooLarge", "Split it.", BYTES)
+            yield Level(called(item), "size", size, _LARGEST, OBJECT_NEARLY_TOO_LARGE, "Split it.", BYTES)
 
 
 def of_etcd(states: Mapping[str, Status | NetworkFailure], vantage: str) -> Iterator[Level]:
@@ -129,10 +156,14 @@ def of_etcd(states: Mapping[str, Status | NetworkFailure], vantage: str) -> Iter
     for node, one in states.items():
         if isinstance(one, NetworkFailure) or not one.database_bytes:
             raise CannotObserve(f"the size of etcd on {node}", vantage, str(one))
-        advice = (
-            "Find the kind of object that grows, then compact and defragment; or raise --quota-backend-bytes."
-        )
         quota = one.quota_bytes or _ETCD_QUOTA
         yield Level(
-            f"etcd member {node}", "database", one.database_bytes, quota, "EtcdNearlyFull", advice, BYTES, 0.8
+            Ref("etcd", "", f"member {node}"),
+            "database",
+            one.database_bytes,
+            quota,
+            ETCD_NEARLY_FULL,
+            ETCD_NEARLY_FULL.remediation,
+            BYTES,
+            0.8,
         )

@@ -12,11 +12,22 @@ from http import HTTPStatus
 from cryptography import x509
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import name_of, namespace_of, values_of
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.secret_stores.vault_reader import Reader
+
+TOKEN_INVALID = Rule(
+    "TokenInvalid",
+    summary="A Secret holds a token that Vault does not know.",
+    remediation="Store a new token, or use an auth method.",
+    failing="The token of a SecretStore has ended.",
+    harmless="The token is periodic, and is being renewed.",
+)
+
 
 _PEM = re.compile(rb"-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----")
 _CLIENT = re.compile(rb"""client-certificate-data"?:\s*"?([A-Za-z0-9+/=]+)""")
@@ -91,17 +102,13 @@ def vault_tokens(listing: Listing, vault: Reader) -> tuple[list[Expiry], list[Fi
                     "auth/token/lookup-self"
                 ):
                     message = f"Vault does not know the token in its key {key}: it has ended, or was revoked"
-                    dead.append(
-                        Finding(
-                            called(item), "TokenInvalid", message, "Store a new token, or use an auth method."
-                        )
-                    )
+                    dead.append(Finding.of(TOKEN_INVALID, called(item), message))
                 else:
                     raise vault.unseen("auth/token/lookup", f"HTTP {reply.status_code}")
     return ends, dead
 
 
-def _of_token(secret: str, key: str, about: JsonObject) -> Iterator[Expiry]:
+def _of_token(secret: Ref, key: str, about: JsonObject) -> Iterator[Expiry]:
     if about.get("expire_time"):
         ends = datetime.fromisoformat(about["expire_time"]).astimezone(UTC)
         # Somebody renews a periodic token, which then has no end while a quarter of its period is left.
@@ -122,7 +129,7 @@ def in_vault(vault: Reader) -> Iterator[Expiry]:
             for what, _, ends in _of_certificates(
                 str(vault.get(f"{mount}/cert/ca").get("certificate")).encode()
             ):
-                yield Expiry(f"Vault engine {mount}", what, ends)
+                yield Expiry(Ref("Vault", "", f"engine {mount}"), what, ends)
         elif about["type"] == "kv" and part(about, "options").get("version") == "2":
             yield from _deletions(vault, mount, "")
 
@@ -138,4 +145,4 @@ def _deletions(vault: Reader, mount: str, folder: str) -> Iterator[Expiry]:
         when = part(about, "versions", str(about.get("current_version"))).get("deletion_time")
         # A time in the past may be a deletion by hand.
         if when and (ends := datetime.fromisoformat(when).astimezone(UTC)) > datetime.now(UTC):
-            yield Expiry(f"Vault secret {mount}/{path}", "its value (delete_version_after)", ends)
+            yield Expiry(Ref("Vault", "", f"secret {mount}/{path}"), "its value (delete_version_after)", ends)

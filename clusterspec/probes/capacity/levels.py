@@ -9,6 +9,25 @@ from datetime import UTC, datetime, timedelta
 from itertools import combinations, pairwise
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.order import in_order
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+
+EXPIRED = Rule(
+    "Expired",
+    summary="A certificate, a token or a client's secret has ended.",
+    remediation="Replace it, or remove it if nothing uses it.",
+    failing="A kubeconfig in a Secret has a certificate that ended last week.",
+    harmless="One old authority in a bundle has ended, and a later one has not.",
+)
+EXPIRES_SOON = Rule(
+    "ExpiresSoon",
+    summary="A certificate, a token or a client's secret ends within the days of the forecast.",
+    remediation="Replace it, or remove it if nothing uses it.",
+    failing="The secret of a robot of Harbor ends next week.",
+    harmless="A controller owns a token that is made to last an hour.",
+)
+
 
 Series = list[tuple[float, float]]
 """Pairs of Unix time and use, oldest first."""
@@ -26,15 +45,15 @@ BYTES = "bytes"
 class Level:
     """The use of something that has a limit.
 
-    object: as findings name it. what: "space", "inodes". reason, remediation: of its finding.
+    object: as findings name it. what: "space", "inodes". rule, remediation: of its finding.
     full: the part of the limit from which it is a finding today.
     """
 
-    object: str
+    object: Ref
     what: str
     used: float
     limit: float
-    reason: str
+    rule: Rule
     remediation: str
     unit: str = ""
     full: float = 0.9
@@ -113,15 +132,15 @@ def running_out(
             f"{datetime.fromtimestamp(at, UTC):%Y-%m-%d %H:%M}: {one.amount(used)}"
             for at, used in series[-7:]
         )
-        found.append(Finding(one.object, one.reason, message, one.remediation, tuple(past)))
-    return sorted(found)
+        found.append(Finding.of(one.rule, one.object, message, *past, remediation=one.remediation))
+    return in_order(found)
 
 
 @dataclass(frozen=True, slots=True)
 class Expiry:
     """Something that ends. object: as findings name it. what: "the token in its key a". ends: UTC."""
 
-    object: str
+    object: Ref
     what: str
     ends: datetime
 
@@ -131,13 +150,11 @@ class Expiry:
 
 def ending(expiries: Iterable[Expiry], now: datetime, days: int) -> list[Finding]:
     """Return what has ended, or ends within some days."""
-    advice = "Replace it, or remove it if nothing uses it."
-    return sorted(
-        Finding(
+    return in_order(
+        Finding.of(
+            EXPIRED if one.ends <= now else EXPIRES_SOON,
             one.object,
-            "Expired" if one.ends <= now else "ExpiresSoon",
             f"{one.what} {'ended' if one.ends <= now else 'ends'} on {one.ends:%Y-%m-%d at %H:%M} UTC",
-            advice,
         )
         for one in expiries
         if one.ends < now + timedelta(days=days)

@@ -9,6 +9,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import namespace_of
 from clusterspec.kube.quantities import quantity
 from clusterspec.probes.capacity.levels import BYTES, Level
@@ -18,10 +20,47 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import claims_of, templates
 from clusterspec.probes.vantage import Vantage
 
+DISK_NEARLY_FULL = Rule(
+    "DiskNearlyFull",
+    summary="A node's disk is near the level at which its kubelet evicts pods, or will reach it soon.",
+    remediation="Enlarge it, or delete what is not needed.",
+    failing="88 % are used, and the kubelet evicts at 90 %.",
+    harmless="The use has risen once, and has stayed at 60 %.",
+)
+TOO_MANY_PROCESSES = Rule(
+    "TooManyProcesses",
+    summary="A node has 90 % of the processes that its kernel allows, or will have all soon.",
+    remediation="Find the pod that leaks processes, and set podPidsLimit.",
+    failing="A pod leaves its children unreaped.",
+    harmless="A node runs thousands of processes, of four million allowed.",
+)
+INODES_NEARLY_USED_UP = Rule(
+    "InodesNearlyUsedUp",
+    summary="A file system has used 90 % of its inodes, or will have used all soon.",
+    remediation="Delete files, or enlarge the file system.",
+    failing="A cache has millions of small files on a half-empty volume.",
+    harmless="The file system reports no number of inodes.",
+)
+VOLUME_NEARLY_FULL = Rule(
+    "VolumeNearlyFull",
+    summary="A volume, or the ephemeral storage of a container, is used to 90 %, or will be full soon.",
+    remediation="Enlarge it, or delete what is not needed.",
+    failing="A claim at 70 % grows by 5 % a day.",
+    harmless="A claim grows for days, and is cleaned up each week.",
+)
+MEMORY_NEAR_LIMIT = Rule(
+    "MemoryNearLimit",
+    summary="A container uses 95 % of its memory limit, or will reach it soon.",
+    remediation="Raise the limit, or find what grows.",
+    failing="A program leaks 50 MiB a day.",
+    harmless="The page cache fills the rest of the limit.",
+)
+
+
 _EVICTION = {"nodefs": "10%", "imagefs": "15%"}
 """A kubelet's defaults for the free space below which it evicts pods."""
 _BEFORE_EVICTION = 0.95
-_ENLARGE = "Enlarge it, or delete what is not needed."
+_ENLARGE = VOLUME_NEARLY_FULL.remediation
 _MEASURED = re.compile(r"absent||(\d+ +){5,}\d+ *")
 _MEASURE = """
 for folder; do
@@ -39,7 +78,7 @@ def of_kubelet(listing: Listing, node: str) -> list[Level]:
     settings = part(
         listing.api.get(f"the kubelet's settings of {node}", f"{proxy}/configz") or {}, "kubeletconfig"
     )
-    found = list(_of_node(f"Node {node}", part(summary, "node"), part(settings, "evictionHard")))
+    found = list(_of_node(Ref("Node", "", node), part(summary, "node"), part(settings, "evictionHard")))
     workloads = templates(listing)
     for stats in parts(summary, "pods"):
         if pod := listing.get("Pod", stats["podRef"]["namespace"], stats["podRef"]["name"]):
@@ -48,7 +87,7 @@ def of_kubelet(listing: Listing, node: str) -> list[Level]:
     return found
 
 
-def _of_node(node: str, stats: JsonObject, eviction: Mapping[str, str]) -> Iterator[Level]:
+def _of_node(node: Ref, stats: JsonObject, eviction: Mapping[str, str]) -> Iterator[Level]:
     disks = {"nodefs": part(stats, "fs"), "imagefs": part(stats, "runtime", "imageFs")}
     if disks["imagefs"].get("capacityBytes") == disks["nodefs"].get("capacityBytes"):
         del disks["imagefs"]
@@ -59,31 +98,29 @@ def _of_node(node: str, stats: JsonObject, eviction: Mapping[str, str]) -> Itera
             # Of a disk with images, "used" counts only those.
             used = disk.get("usedBytes", 0) if name == "nodefs" else size - disk.get("availableBytes", 0)
             usable, what = max(used + disk.get("availableBytes", 0) - reserve, 1), f"{name} until eviction"
-            yield Level(node, what, used, usable, "DiskNearlyFull", _ENLARGE, BYTES, _BEFORE_EVICTION)
+            yield Level(node, what, used, usable, DISK_NEARLY_FULL, _ENLARGE, BYTES, _BEFORE_EVICTION)
             yield from _inodes(node, f"inodes of {name}", disk)
     if most := part(stats, "rlimit").get("maxpid"):
-        advice = "Find the pod that leaks processes, and set podPidsLimit."
-        yield Level(node, "processes", stats["rlimit"].get("curproc", 0), most, "TooManyProcesses", advice)
+        advice = TOO_MANY_PROCESSES.remediation
+        yield Level(node, "processes", stats["rlimit"].get("curproc", 0), most, TOO_MANY_PROCESSES, advice)
 
 
-def _inodes(owner: str, what: str, stats: JsonObject) -> Iterator[Level]:
+def _inodes(owner: Ref, what: str, stats: JsonObject) -> Iterator[Level]:
     if every := stats.get("inodes"):
         used = every - stats.get("inodesFree", every)
-        yield Level(
-            owner, what, used, every, "InodesNearlyUsedUp", "Delete files, or enlarge the file system."
-        )
+        yield Level(owner, what, used, every, INODES_NEARLY_USED_UP, INODES_NEARLY_USED_UP.remediation)
 
 
-def _of_pod(owner: str, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
+def _of_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
     bounds = {each["name"]: part(each, "emptyDir").get("sizeLimit") for each in parts(pod, "spec", "volumes")}
     for volume in parts(stats, "volume"):
         used = volume.get("usedBytes", 0)
         if claim := part(volume, "pvcRef"):
             name, size = (
-                f"PersistentVolumeClaim {claim['namespace']}/{claim['name']}",
+                Ref("PersistentVolumeClaim", claim["namespace"], claim["name"]),
                 used + volume.get("availableBytes", 0),
             )
-            yield Level(name, "space", used, size, "VolumeNearlyFull", _ENLARGE, BYTES)
+            yield Level(name, "space", used, size, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
             yield from _inodes(name, "inodes", volume)
         elif bound := bounds.get(volume["name"]):
             yield Level(
@@ -91,28 +128,28 @@ def _of_pod(owner: str, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
                 f"emptyDir {volume['name']}",
                 used,
                 quantity(bound),
-                "VolumeNearlyFull",
+                VOLUME_NEARLY_FULL,
                 _ENLARGE,
                 BYTES,
             )
     limits = {each["name"]: part(each, "resources", "limits") for each in parts(pod, "spec", "containers")}
     for one in parts(stats, "containers"):
-        name, limit, advice = one["name"], limits.get(one["name"], {}), "Raise the limit, or find what grows."
+        name, limit, advice = one["name"], limits.get(one["name"], {}), MEMORY_NEAR_LIMIT.remediation
         if "memory" in limit:
             # The page cache is left out: the kernel takes it back.
             used, most = part(one, "memory").get("rssBytes", 0), quantity(limit["memory"])
             yield Level(
-                owner, f"memory of {name}", used, most, "MemoryNearLimit", advice, BYTES, _BEFORE_EVICTION
+                owner, f"memory of {name}", used, most, MEMORY_NEAR_LIMIT, advice, BYTES, _BEFORE_EVICTION
             )
         if "ephemeral-storage" in limit:
             used = part(one, "rootfs").get("usedBytes", 0) + part(one, "logs").get("usedBytes", 0)
             most = quantity(limit["ephemeral-storage"])
-            yield Level(owner, f"files and logs of {name}", used, most, "VolumeNearlyFull", advice, BYTES)
+            yield Level(owner, f"files and logs of {name}", used, most, VOLUME_NEARLY_FULL, advice, BYTES)
 
 
-def folders(listing: Listing) -> dict[str, dict[str, JsonObject]]:
+def folders(listing: Listing) -> dict[str, dict[Ref, JsonObject]]:
     """Return the volumes in use that are folders of a node: by the node, and by their claims as findings name them."""
-    found: dict[str, dict[str, JsonObject]] = {}
+    found: dict[str, dict[Ref, JsonObject]] = {}
     for pod in listing.all("Pod"):
         for name in claims_of(pod["spec"]):
             claim = listing.get("PersistentVolumeClaim", namespace_of(pod), name) or {}
@@ -122,7 +159,7 @@ def folders(listing: Listing) -> dict[str, dict[str, JsonObject]]:
     return found
 
 
-def of_folders(node: Vantage, volumes: Mapping[str, JsonObject]) -> list[Level]:
+def of_folders(node: Vantage, volumes: Mapping[Ref, JsonObject]) -> list[Level]:
     """Measure the `folders` of one node, each in 20 seconds at most. Raises CannotObserve."""
     paths = [each["hostPath"]["path"] for each in volumes.values()]
     done = node.run(("/bin/sh", "-c", _MEASURE, "sh", *paths), timeout=30.0 + 20 * len(paths))
@@ -136,12 +173,12 @@ def of_folders(node: Vantage, volumes: Mapping[str, JsonObject]) -> list[Level]:
         block, blocks, free, available, inodes, free_inodes, *kibibytes = map(int, line.split())
         used = (blocks - free) * block
         found.append(
-            Level(claim, "space", used, used + available * block, "VolumeNearlyFull", _ENLARGE, BYTES)
+            Level(claim, "space", used, used + available * block, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
         )
         found += _inodes(claim, "inodes", {"inodes": inodes, "inodesFree": free_inodes})
         claimed = quantity(part(volume, "capacity").get("storage"))
         found += (
-            Level(claim, "content", each * 1024, claimed, "VolumeNearlyFull", _ENLARGE, BYTES)
+            Level(claim, "content", each * 1024, claimed, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
             for each in kibibytes
         )
     return found

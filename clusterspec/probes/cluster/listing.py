@@ -6,6 +6,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any, cast
 
+from clusterspec.findings.ref import Ref
 from clusterspec.kube.fields import is_ours, name_of, namespace_of, occupies_node
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.cluster.snapshots import _PATHS, _SELECTORS, rights_to_list
@@ -71,6 +72,6 @@ class Listing(Objects):
             return []
 
 
-def called(item: JsonObject) -> str:
+def called(item: JsonObject) -> Ref:
     """Return an object as findings name it: "Kind namespace/name"."""
-    return f"{item['kind']} {'/'.join(filter(None, (namespace_of(item), name_of(item))))}"
+    return Ref(item["kind"], namespace_of(item), name_of(item))

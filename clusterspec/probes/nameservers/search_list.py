@@ -10,6 +10,8 @@ from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -17,8 +19,22 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
-WILDCARD_ANSWERS, WILDCARD_SEARCHED = "WildcardAnswers", "WildcardSearched"
-"""Two reasons, so that to accept a wildcard is not to accept that it misleads pods."""
+WILDCARD_IN_ZONE = Rule(
+    "WildcardAnswers",
+    summary="A wildcard answers every unknown name of the domain.",
+    remediation="If it is meant, accept this finding; otherwise replace it by a record for each name.",
+    failing="The zone has `*.example.org`.",
+    harmless="The zone has a wildcard only below `apps.example.org`.",
+)
+WILDCARD_IN_SEARCH_LIST = Rule(
+    "WildcardSearched",
+    summary="Pods have a search domain with a wildcard, and get its address for outside names.",
+    remediation="Take the domain out of the search list of the nodes, or delete the wildcard.",
+    failing="In a pod, `github.com` has the address of the ingress controller.",
+    harmless="The domain has a wildcard, and is in no search list.",
+)
+
+
 _TYPES = ("A", "AAAA")
 _NDOTS = re.compile(r"ndots:(\d+)")
 
@@ -155,7 +171,9 @@ def misleading(lookups: Mapping[str, Lookup], at_node: Mapping[str, tuple[str, .
             "A pod keeps its search list until it is replaced."
         )
         evidence = f"With ndots:{found.ndots}, a pod asks for {found.name}.{domain} before {found.name}."
-        yield Finding(f"Name *.{domain}", WILDCARD_SEARCHED, said, advice, (evidence,))
+        yield Finding.of(
+            WILDCARD_IN_SEARCH_LIST, Ref("Name", "", f"*.{domain}"), said, evidence, remediation=advice
+        )
 
 
 def wildcard_of(domain: str, answers: Iterable[Answer | NetworkFailure]) -> Iterator[Finding]:
@@ -166,8 +184,7 @@ def wildcard_of(domain: str, answers: Iterable[Answer | NetworkFailure]) -> Iter
             f"a wildcard answers every unknown name with {data}; "
             f"a pod with the search domain {domain} would get that for outside names too"
         )
-        advice = "If it is meant, accept this finding; otherwise replace it by a record for each name."
-        yield Finding(f"Name *.{domain}", WILDCARD_ANSWERS, said, advice)
+        yield Finding.of(WILDCARD_IN_ZONE, Ref("Name", "", f"*.{domain}"), said)
 
 
 def _records(answers: Iterable[Answer | NetworkFailure]) -> list[str]:

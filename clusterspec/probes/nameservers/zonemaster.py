@@ -20,8 +20,8 @@ _RESULTS = "results"
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
-    """A finding. tag: its name in Zonemaster. Only the tag is compared."""
+class Message:
+    """A message of its log. tag: its name in Zonemaster. Only the tag is compared."""
 
     tag: str
     level: str = field(compare=False)
@@ -36,7 +36,7 @@ class Finding:
 class Report:
     """The findings of `LEVELS`. entries: the number of findings of all levels; not compared."""
 
-    findings: tuple[Finding, ...]
+    findings: tuple[Message, ...]
     entries: int = field(default=0, compare=False)
 
     def __str__(self) -> str:
@@ -63,7 +63,7 @@ def examine(vantage: Vantage, domain: str, *, root: str | None = None) -> Report
     if not entries:
         raise CannotObserve(what, vantage.name, "Zonemaster had no result")
     found = (
-        Finding(
+        Message(
             str(one.get("tag")),
             str(one.get("level")),
             str(one.get("module", "")),

@@ -11,6 +11,9 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.probes import kubernetes
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
@@ -19,6 +22,85 @@ from clusterspec.probes.together import at_once
 if TYPE_CHECKING:
     from clusterspec.probes.kubernetes import Api, Pod
     from clusterspec.probes.vantage import Vantage
+
+NO_AGENT = Rule(
+    "NoAgent",
+    summary="A node has no agent of Cilium.",
+    remediation="Compare the affinity and the tolerations of Cilium's DaemonSet with the node.",
+    failing="The DaemonSet's affinity leaves out a new node.",
+    harmless="An agent is being deleted, and its successor is ready.",
+)
+AGENT_NOT_READY = Rule(
+    "AgentNotReady",
+    summary="An agent of Cilium is not ready; the finding has the reason of its pod, if that has one.",
+    remediation="Read its log.",
+    failing="The agent's container keeps crashing.",
+    harmless="The agent was restarted, and is ready again.",
+)
+COMPONENT_FAILING = Rule(
+    "ComponentFailing",
+    summary="An agent of Cilium reports that one of its parts fails, or does not answer.",
+    remediation="Run `cilium-dbg status --verbose` in this pod.",
+    failing="Its state of Kubernetes is `Failure`.",
+    harmless="Only Hubble has a warning.",
+)
+CONTROLLER_FAILING = Rule(
+    "ControllerFailing",
+    summary="A controller in an agent of Cilium has failed three times in a row.",
+    remediation="Run `cilium-dbg status --verbose` in this pod.",
+    failing="The controller that writes the CiliumNode keeps being refused.",
+    harmless="A controller has failed once, for a pod that was deleted.",
+)
+NO_OPERATOR = Rule(
+    "NoOperator",
+    summary="No pod of Cilium's operator is ready.",
+    remediation="Run one pod of the operator.",
+    failing="The operator is scaled to zero.",
+    harmless="One of two replicas is pending.",
+)
+NO_ENDPOINT = Rule(
+    "NoEndpoint",
+    summary="A running pod has no CiliumEndpoint, so policies do not know it.",
+    remediation="Replace the pod.",
+    failing="The pod was started before the agent, by another plug-in.",
+    harmless="The pod is in the network of its node.",
+)
+STALE_ENDPOINT = Rule(
+    "StaleEndpoint",
+    summary="A pod's CiliumEndpoint has another address than the pod.",
+    remediation="Replace the pod.",
+    failing="The endpoint is left from an earlier pod of the same name.",
+    harmless="The endpoint also has an address of IPv6.",
+)
+ENDPOINT_NOT_READY = Rule(
+    "EndpointNotReady",
+    summary="A pod's CiliumEndpoint is not ready.",
+    remediation="Read the agent's log.",
+    failing="The endpoint stays in `waiting-for-identity`.",
+    harmless="The pod is being deleted.",
+)
+KUBE_PROXY_RUNS = Rule(
+    "KubeProxyRuns",
+    summary="kube-proxy runs although Cilium is meant to replace it.",
+    remediation="Remove kube-proxy and its rules once the agent of every node replaces it.",
+    failing="Its DaemonSet was left after the migration.",
+    harmless="A pod of kube-proxy has ended, and is still listed.",
+)
+KUBE_PROXY_NOT_REPLACED = Rule(
+    "KubeProxyNotReplaced",
+    summary="An agent of Cilium leaves Services to kube-proxy, although it is meant to replace it.",
+    remediation="Set kubeProxyReplacement, also in every CiliumNodeConfig, and restart the agent.",
+    failing="A CiliumNodeConfig switches the replacement off for one node.",
+    harmless="An older agent calls the mode `Strict`.",
+)
+SERVICE_NOT_TRANSLATED = Rule(
+    "ServiceNotTranslated",
+    summary="An agent of Cilium lacks an address and port of a Service.",
+    remediation="Read the agent's log: a full map needs a larger bpf.lbMapMax.",
+    failing="The agent's map of Services is full.",
+    harmless="The Service is labelled for another proxy.",
+)
+
 
 API = "/apis/cilium.io/v2"
 CONTAINER = "cilium-agent"
@@ -51,7 +133,12 @@ class Agents:
         """Yield the nodes without a ready agent."""
         if (pods := self.pods()) is None:
             advice = "Install Cilium, or correct [cni.cilium] in the inventory."
-            yield Finding(f"DaemonSet {self.namespace}/{self.name}", "NotFound", "it does not exist", advice)
+            yield Finding.of(
+                NOT_FOUND,
+                Ref("DaemonSet", self.namespace, self.name),
+                "it does not exist",
+                remediation=advice,
+            )
             return
         for node in kubernetes.nodes(self.api):
             if (pod := pods.get(node.name)) is None:
@@ -59,9 +146,9 @@ class Agents:
                 advice = (
                     f"Compare the affinity and the tolerations of the DaemonSet {self.name} with the node."
                 )
-                yield Finding(f"Node {node.name}", "NoAgent", says, advice)
+                yield Finding.of(NO_AGENT, Ref("Node", "", node.name), says, remediation=advice)
             elif not pod.ready:
-                yield Finding(_called(pod), pod.reason or "AgentNotReady", str(pod), "Read its log.")
+                yield Finding.of(AGENT_NOT_READY, _called(pod), str(pod), reason=pod.reason)
 
     def ask(self, *command: str) -> dict[Pod, Any]:
         """Return the answer of each ready agent to a command of `cilium-dbg`."""
@@ -77,31 +164,30 @@ class Agents:
             raise CannotObserve(f"Cilium's {command[0]}", agent.name, str(done)[:500]) from None
 
 
-def _called(pod: Pod) -> str:
-    return f"Pod {pod.namespace}/{pod.name}"
+def _called(pod: Pod) -> Ref:
+    return Ref("Pod", pod.namespace, pod.name)
 
 
 def unhealthy(agents: Agents) -> Iterator[Finding]:
     """Yield the nodes without a ready agent, and what the others report as failing."""
     yield from agents.absent()
     for pod, status in agents.ask("status").items():
-        for reason, says in _troubles(status):
-            advice = "Run `cilium-dbg status --verbose` in this pod."
-            yield Finding(_called(pod), reason, f"on {pod.node}, {says}", advice)
+        for rule, says in _troubles(status):
+            yield Finding.of(rule, _called(pod), f"on {pod.node}, {says}")
 
 
-def _troubles(status: JsonObject) -> Iterator[tuple[str, str]]:
+def _troubles(status: JsonObject) -> Iterator[tuple[Rule, str]]:
     if "cilium" not in status:
-        yield "ComponentFailing", "the agent reports no state of its own"
+        yield COMPONENT_FAILING, "the agent reports no state of its own"
     for name in (name for name, value in status.items() if isinstance(value, dict)):
         # Hubble only observes; a relay that nobody has connected is no failure of the network.
         if not name.startswith("hubble") and (state := part(status, name).get("state")) in _WRONG:
-            yield "ComponentFailing", f"{name}: {state}: {part(status, name).get('msg', '')}"
+            yield COMPONENT_FAILING, f"{name}: {state}: {part(status, name).get('msg', '')}"
     for name, since in part(status, "stale").items():
-        yield "ComponentFailing", f"{name} has not answered since {since}"
+        yield COMPONENT_FAILING, f"{name} has not answered since {since}"
     for controller in parts(status, "controllers"):
         if part(controller, "status").get("consecutive-failure-count", 0) >= _LASTING:
-            yield "ControllerFailing", f"{controller['name']}: {controller['status'].get('last-failure-msg')}"
+            yield CONTROLLER_FAILING, f"{controller['name']}: {controller['status'].get('last-failure-msg')}"
 
 
 def without_operator(api: Api, namespace: str, name: str) -> Iterator[Finding]:
@@ -109,7 +195,7 @@ def without_operator(api: Api, namespace: str, name: str) -> Iterator[Finding]:
     found = kubernetes.deployment(api, namespace, name)
     if found is None or not found.ready:
         says = f"{found or 'it does not exist'}; no new node gets addresses, and identities are not collected"
-        yield Finding(f"Deployment {namespace}/{name}", "NoOperator", says, "Run one pod of the operator.")
+        yield Finding.of(NO_OPERATOR, Ref("Deployment", namespace, name), says)
 
 
 def networked_pods(api: Api) -> list[JsonObject]:
@@ -144,23 +230,24 @@ def unmanaged(api: Api) -> Iterator[Finding]:
         advice = (
             f"{first}. If it has started before the agent, register nodes with the taint agent-not-ready."
         )
-        called, address = f"Pod {_place(pod)}", pod["status"]["podIP"]
+        called, address = (
+            Ref("Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]),
+            pod["status"]["podIP"],
+        )
         if (endpoint := endpoints.get(_place(pod))) is None:
             says = (
                 f"it runs on {pod['spec']['nodeName']} without a CiliumEndpoint, so policies do not know it"
             )
-            yield Finding(called, "NoEndpoint", says, advice)
+            yield Finding.of(NO_ENDPOINT, called, says, remediation=advice)
             continue
         known = [
             each for pair in parts(endpoint, "status", "networking", "addressing") for each in pair.values()
         ]
         if address not in known:
             says = f"it has {address}, its CiliumEndpoint {', '.join(known) or 'no address'}"
-            yield Finding(called, "StaleEndpoint", says, advice)
+            yield Finding.of(STALE_ENDPOINT, called, says, remediation=advice)
         elif (state := endpoint["status"].get("state")) != "ready":
-            yield Finding(
-                called, "EndpointNotReady", f"its CiliumEndpoint is {state}", "Read the agent's log."
-            )
+            yield Finding.of(ENDPOINT_NOT_READY, called, f"its CiliumEndpoint is {state}")
 
 
 def _place(item: JsonObject) -> str:
@@ -177,7 +264,9 @@ def unreplaced(agents: Agents) -> Iterator[Finding]:
     )
     for pod in kubernetes.pods(agents.api, "kube-system"):
         if pod.name.startswith("kube-proxy-") and pod.phase == "Running":
-            yield Finding(_called(pod), "KubeProxyRuns", f"it runs beside Cilium on {pod.node}", advice)
+            yield Finding.of(
+                KUBE_PROXY_RUNS, _called(pod), f"it runs beside Cilium on {pod.node}", remediation=advice
+            )
     yield from relying
 
 
@@ -185,9 +274,8 @@ def _relying_on_kube_proxy(agents: Agents) -> Iterator[Finding]:
     for pod, status in agents.ask("status").items():
         # Before 1.16, "Strict" meant the same.
         if (mode := part(status, "kube-proxy-replacement").get("mode")) not in {"True", "Strict"}:
-            advice = "Set kubeProxyReplacement, also in every CiliumNodeConfig, and restart the agent."
             says = f"its agent has KubeProxyReplacement {mode}"
-            yield Finding(f"Node {pod.node}", "KubeProxyNotReplaced", says, advice)
+            yield Finding.of(KUBE_PROXY_NOT_REPLACED, Ref("Node", "", pod.node), says)
 
 
 def frontends(api: Api) -> dict[tuple[str, int], str]:
@@ -218,4 +306,6 @@ def untranslated(agents: Agents, wanted: Mapping[tuple[str, int], str]) -> Itera
                 f" and {len(named) - 1} more" if named[1:] else ""
             )
             advice = f"Read the log of {pod.name}: a full map needs a larger bpf.lbMapMax."
-            yield Finding(f"Node {pod.node}", "ServiceNotTranslated", says, advice, named[:10])
+            yield Finding.of(
+                SERVICE_NOT_TRANSLATED, Ref("Node", "", pod.node), says, *named[:10], remediation=advice
+            )

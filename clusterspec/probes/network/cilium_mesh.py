@@ -10,6 +10,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.network.cilium import API
 from clusterspec.probes.outcomes import CannotObserve
@@ -18,6 +20,29 @@ from clusterspec.probes.together import at_once
 if TYPE_CHECKING:
     from clusterspec.probes.kubernetes import Api
     from clusterspec.probes.vantage import Vantage
+
+NO_HEALTH_ENDPOINT = Rule(
+    "NoHealthEndpoint",
+    summary="Cilium has no health address in the pod network for a node.",
+    remediation="Start its agent, with endpointHealthChecking.",
+    failing="The agent runs without `endpointHealthChecking`.",
+    harmless="The address exists, and does not answer.",
+)
+UNREACHABLE = Rule(
+    "Unreachable",
+    summary="No other node reaches Cilium's responder on a node.",
+    remediation="Compare `ip route` on both nodes with their CiliumNodes, and check that TCP port 4240 passes.",
+    failing="A node's firewall drops the tunnel's packets.",
+    harmless="One node does not reach it, and the others do.",
+)
+PEER_UNREACHABLE = Rule(
+    "PeerUnreachable",
+    summary="A node does not reach Cilium's responder on another.",
+    remediation="Compare `ip route` on both nodes with their CiliumNodes, and check that TCP port 4240 passes.",
+    failing="One node lacks the route to the pods of another.",
+    harmless="No node reaches the other, which is then blamed itself.",
+)
+
 
 PORT = 4240
 _CALL_ALL = """port=$1; shift
@@ -67,8 +92,9 @@ def unreached(
     """Yield those of these nodes that have no responder for their pods, and then as `blamed`."""
     places = {node: at(node) for node in nodes}
     for node in sorted(places.keys() - {one.node for one in every if one.of_pods}):
-        advice = "Start its agent, with endpointHealthChecking."
-        yield Finding(f"Node {node}", "NoHealthEndpoint", "no CiliumNode has a health address for it", advice)
+        yield Finding.of(
+            NO_HEALTH_ENDPOINT, Ref("Node", "", node), "no CiliumNode has a health address for it"
+        )
     asked = {node: [one for one in every if one.node != node and one.node in places] for node in places}
     yield from blamed(at_once(lambda node: silent(places[node], asked[node]), places, most=8))
 
@@ -78,18 +104,15 @@ def blamed(failures: Mapping[str, Mapping[Responder, str]]) -> Iterator[Finding]
 
     failures: for every node, what `silent` has returned.
     """
-    advice = (
-        f"Compare `ip route` on both nodes with their CiliumNodes, and check that TCP port {PORT} passes."
-    )
     for responder in dict.fromkeys(one for found in failures.values() for one in found):
         why = {node: found[responder] for node, found in failures.items() if responder in found}
         if len(why) == len(failures) - 1 > 1:
             told = tuple(f"{node}: {reason}" for node, reason in why.items())
-            yield Finding(
-                f"Node {responder.node}", "Unreachable", f"no node reaches {responder}", advice, told
+            yield Finding.of(
+                UNREACHABLE, Ref("Node", "", responder.node), f"no node reaches {responder}", *told
             )
         else:
             for node, reason in why.items():
-                yield Finding(
-                    f"Node {node}", "PeerUnreachable", f"it does not reach {responder}: {reason}", advice
+                yield Finding.of(
+                    PEER_UNREACHABLE, Ref("Node", "", node), f"it does not reach {responder}: {reason}"
                 )

@@ -10,11 +10,30 @@ from datetime import UTC, datetime, timedelta
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.order import in_order
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import labels_of, namespace_of
 from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
+
+LISTENS_ON_LOOPBACK = Rule(
+    "ListensOnLoopback",
+    summary="The pods of a Service listen at its targetPort only on a loopback address.",
+    remediation="Let the program listen on all addresses.",
+    failing="The program binds to 127.0.0.1.",
+    harmless="It binds to 127.0.0.1 at a port that the Service does not use.",
+)
+NOTHING_LISTENS = Rule(
+    "NothingListens",
+    summary="No pod of a Service has a socket at any of its targetPorts.",
+    remediation="Correct the port of either.",
+    failing="The Service leads to 8080, and the program listens on 80.",
+    harmless="The Service has a second port, of a feature that is switched off.",
+)
+
 
 _SCRIPT = r"""
 for id; do
@@ -32,8 +51,8 @@ Socket = tuple[IPv4Address | IPv6Address, int]
 class Backend:
     """A ready pod of a Service. ports: those of TCP to which the Service leads. new: it has just become ready."""
 
-    service: str
-    pod: str
+    service: Ref
+    pod: Ref
     node: str
     container_id: str
     ports: frozenset[int]
@@ -92,10 +111,10 @@ def _socket(text: str) -> Socket:
 
 def unreachable(sockets: Mapping[Backend, Sequence[Socket]]) -> list[Finding]:
     """Return the Services of which no pod listens. Of several, only the leader may."""
-    by_service = defaultdict[str, list[Finding | None]](list)
+    by_service = defaultdict[Ref, list[Finding | None]](list)
     for backend, own in sockets.items():
         by_service[backend.service].append(_finding(backend, own))
-    return sorted(first for first, *others in by_service.values() if first and all(others))
+    return in_order(first for first, *others in by_service.values() if first and all(others))
 
 
 def _finding(backend: Backend, own: Sequence[Socket]) -> Finding | None:
@@ -106,10 +125,9 @@ def _finding(backend: Backend, own: Sequence[Socket]) -> Finding | None:
     for address, port in own:
         if port in backend.ports - public:
             message = f"it leads to port {port}, on which {backend.pod} listens only at {address}"
-            to_do = "Let the program listen on all addresses."
-            return Finding(backend.service, "ListensOnLoopback", message, to_do, evidence)
+            return Finding.of(LISTENS_ON_LOOPBACK, backend.service, message, *evidence)
     if backend.new or backend.ports & public:
         return None
     ports = ", ".join(map(str, sorted(backend.ports)))
     message = f"it leads to targetPort {ports}, on which {backend.pod} does not listen"
-    return Finding(backend.service, "NothingListens", message, "Correct the port of either.", evidence)
+    return Finding.of(NOTHING_LISTENS, backend.service, message, *evidence)

@@ -7,6 +7,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.nameservers.search_list import Lookup
 from clusterspec.probes.network.greeting import PORT
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -15,13 +17,44 @@ from clusterspec.probes.together import at_once
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
+POD_UNREACHABLE = Rule(
+    "PodUnreachable",
+    summary="A test pod gets no answer from the test pod on the next node.",
+    remediation="Check the pod network on both nodes.",
+    failing="A firewall between the nodes drops the tunnel's packets.",
+    harmless="Small answers arrive, and large ones do not.",
+)
+LARGE_PACKETS_LOST = Rule(
+    "LargePacketsLost",
+    summary="A test pod gets small answers from another node, but not large ones.",
+    remediation="Compare the MTU of the pod network with that of the way between both nodes.",
+    failing="The pod network has a larger MTU than the way between the nodes.",
+    harmless="The large answer arrives slowly, but whole.",
+)
+NO_EGRESS = Rule(
+    "NoEgress",
+    summary="A test pod gets no connection to a server outside the cluster.",
+    remediation="Check that the node masquerades the addresses of its pods, and what its firewall forwards.",
+    failing="A node does not masquerade the addresses of its pods.",
+    harmless="The pod gets no address for the server's name.",
+)
+POD_CANNOT_RESOLVE = Rule(
+    "PodCannotResolve",
+    summary="A test pod gets no address for a name.",
+    remediation="Check that the pod reaches cluster DNS, and read the log of cluster DNS.",
+    failing="Cluster DNS has no upstream that answers.",
+    harmless="The name resolves, and its server refuses the connection.",
+    shallow=True,
+    former_reasons=("NameNotResolved",),
+)
+
+
 _SILENT_SECONDS, _MOST_SECONDS = 10, 60.0
 _WRITES = 'head -c "$1" /dev/zero > /tmp/www/large'
 _DOWNLOADS = (
     f'for file in index.html large; do timeout {_SILENT_SECONDS} wget -q -O - "$1/$file" | wc -c; done'
 )
-_NO_EGRESS, _ALL_NODES = "NoEgress", "PodNetwork of all nodes"
-_OF_ONE_NODE = "Check that the node masquerades the addresses of its pods, and what its firewall forwards."
+_ALL_NODES = Ref("PodNetwork", "", "of all nodes")
 _OF_ALL_NODES = (
     "Connect to the server from a node. If that fails too, check the server and the way to it; "
     "if it works, the masquerading of the pods' addresses and the policies for egress."
@@ -56,13 +89,10 @@ def stalled(pods: Mapping[str, Vantage], addresses: Mapping[str, str], size: int
         small, large = map(int, received)
         if not small:
             said = f"its pod gets no answer from the pod on {following[node]}"
-            found[node] = Finding(
-                f"Node {node}", "PodUnreachable", said, "Check the pod network on both nodes."
-            )
+            found[node] = Finding.of(POD_UNREACHABLE, Ref("Node", "", node), said)
         elif large != size:
             said = f"its pod gets a small answer from {following[node]}, but only {large} of {size} bytes"
-            advice = "Compare the MTU of the pod network with that of the way between both nodes."
-            found[node] = Finding(f"Node {node}", "LargePacketsLost", said, advice)
+            found[node] = Finding.of(LARGE_PACKETS_LOST, Ref("Node", "", node), said)
     yield from _folded(found, pods)
 
 
@@ -75,9 +105,9 @@ def shut_in(
     for node, done in at_once(lambda node: pods[node].run(connects, timeout=_MOST_SECONDS), pods).items():
         if done.returncode:
             said = f"its pod gets no connection to {host}:{port}: {done.stderr.strip() or 'no answer'}"
-            found[node] = nameless.get(node) or Finding(f"Node {node}", _NO_EGRESS, said, _OF_ONE_NODE)
+            found[node] = nameless.get(node) or Finding.of(NO_EGRESS, Ref("Node", "", node), said)
     for finding in _folded(found, pods):
-        is_common = (finding.object, finding.reason) == (_ALL_NODES, _NO_EGRESS)
+        is_common = finding.object == _ALL_NODES and finding.rule is NO_EGRESS
         yield replace(finding, remediation=_OF_ALL_NODES) if is_common else finding
 
 
@@ -87,10 +117,9 @@ def unresolved(lookups: Lookups, host: str) -> Iterator[Finding]:
 
 
 def _nameless(lookups: Lookups, host: str) -> dict[str, Finding]:
-    advice = "Check that the pod reaches cluster DNS, and read the log of cluster DNS."
     return {
-        node: Finding(
-            f"Node {node}", "NameNotResolved", f"its pod gets no address for {host} ({found})", advice
+        node: Finding.of(
+            POD_CANNOT_RESOLVE, Ref("Node", "", node), f"its pod gets no address for {host} ({found})"
         )
         for node, found in lookups.items()
         if not isinstance(found, Lookup) or not found.addresses
@@ -99,7 +128,7 @@ def _nameless(lookups: Lookups, host: str) -> dict[str, Finding]:
 
 def _folded(found: Mapping[str, Finding], nodes: Collection[str]) -> Iterable[Finding]:
     """Return the findings of nodes; the same failure on all of them is one, and the fault of none."""
-    if len(found) < max(len(nodes), 2) or len({finding.reason for finding in found.values()}) > 1:
+    if len(found) < max(len(nodes), 2) or len({finding.rule for finding in found.values()}) > 1:
         return found.values()
     node, first = min(found.items())
     said = f"all {len(found)} nodes fail as {node} does: {first.message}"

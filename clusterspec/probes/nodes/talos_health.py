@@ -11,6 +11,9 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.findings.rules import CORDONED, NOT_READY
 from clusterspec.probes.nodes.talos_api import OF_THE_CLIENT, talosctl
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -19,50 +22,142 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.vantage import Vantage
 
-_SERVICE = "Read `talosctl --nodes NODE service {0}` and `talosctl --nodes NODE logs {0}`."
-_PODS = "Read the events and logs of these pods in kube-system."
-CHECKS: Mapping[str, tuple[str, str]] = {
-    "etcd to be healthy": ("EtcdUnhealthy", _SERVICE.format("etcd")),
-    "etcd members to be consistent across nodes": (
-        "EtcdMembersDiffer",
-        "Compare `talosctl etcd members` of each control-plane node: one may be a cluster of its own.",
-    ),
-    "etcd members to be control plane nodes": (
-        "EtcdMemberUnplanned",
-        "Compare `talosctl etcd members` with the inventory's nodes, and with cluster.etcd.advertisedSubnets.",
-    ),
-    "apid to be ready": ("ApiUnreachable", "Look at the node's console, and at the way to its port 50000."),
-    "all nodes memory sizes": (
-        "MemoryTooSmall",
-        "Give the machine more memory, also as its balloon's minimum.",
-    ),
-    "all nodes disk sizes": ("DiskTooSmall", "Give the machine a larger disk."),
-    "no diagnostics": ("Diagnostic", "Read `talosctl --nodes NODE get diagnostics --output yaml`."),
-    "kubelet to be healthy": ("KubeletUnhealthy", _SERVICE.format("kubelet")),
-    "all nodes to finish boot sequence": (
-        "NotBooted",
-        "`talosctl --nodes NODE services` shows what it waits for.",
-    ),
-    "all k8s nodes to report": (
-        "NodesDiffer",
-        "Compare `kubectl get nodes --output wide` with the inventory's nodes and addresses.",
-    ),
-    "all control plane static pods to be running": ("StaticPodMissing", _SERVICE.format("kubelet")),
-    "all control plane components to be ready": ("ControlPlaneNotReady", _PODS),
-    "all k8s nodes to report ready": ("NotReady", "Read the conditions of the Node."),
-    "kube-proxy to report ready": ("KubeProxyNotReady", _PODS),
-    "coredns to report ready": ("CoreDnsNotReady", _PODS),
-    "all k8s nodes to report schedulable": (
-        "Cordoned",
-        "Run `kubectl uncordon` when the work on it is done.",
-    ),
+ETCD_UNHEALTHY = Rule(
+    "EtcdUnhealthy",
+    summary="Talos says that the service etcd of a node is not healthy.",
+    remediation="Read `talosctl --nodes NODE service etcd` and `talosctl --nodes NODE logs etcd`.",
+    failing="A member waits to join the cluster.",
+    harmless="A worker runs no etcd.",
+)
+ETCD_MEMBERS_DIFFER = Rule(
+    "EtcdMembersDiffer",
+    summary="The control-plane nodes do not list the same members of etcd.",
+    remediation="Compare `talosctl etcd members` of each control-plane node: one may be a cluster of its own.",
+    failing="Two nodes were bootstrapped.",
+    harmless="They list the same members in another order.",
+)
+ETCD_MEMBER_UNPLANNED = Rule(
+    "EtcdMemberUnplanned",
+    summary="A member of etcd is not a control-plane node of the inventory.",
+    remediation="Compare `talosctl etcd members` with the inventory's nodes, and with cluster.etcd.advertisedSubnets.",
+    failing="The member of a removed node is left.",
+    harmless="A node was removed after it had left etcd.",
+)
+API_UNREACHABLE = Rule(
+    "ApiUnreachable",
+    summary="Talos' API of a node does not answer.",
+    remediation="Look at the node's console, and at the way to its port 50000.",
+    failing="The node is off.",
+    harmless="The API answers, and refuses the client's certificate.",
+)
+MEMORY_TOO_SMALL = Rule(
+    "MemoryTooSmall",
+    summary="A node has less memory than Talos requires for its role.",
+    remediation="Give the machine more memory, also as its balloon's minimum.",
+    failing="A control-plane node has 1 GiB.",
+    harmless="A worker has 2 GiB.",
+)
+DISK_TOO_SMALL = Rule(
+    "DiskTooSmall",
+    summary="A node has a smaller disk than Talos requires.",
+    remediation="Give the machine a larger disk.",
+    failing="The system disk has 5 GiB.",
+    harmless="A second disk is as small.",
+)
+DIAGNOSTIC = Rule(
+    "Diagnostic",
+    summary="Talos has a diagnostic about a node.",
+    remediation="Read `talosctl --nodes NODE get diagnostics --output yaml`.",
+    failing="The node's address overlaps with the pod network.",
+    harmless="The diagnostic has gone with its cause.",
+)
+KUBELET_UNHEALTHY = Rule(
+    "KubeletUnhealthy",
+    summary="Talos says that the service kubelet of a node is not healthy.",
+    remediation="Read `talosctl --nodes NODE service kubelet` and `talosctl --nodes NODE logs kubelet`.",
+    failing="The kubelet's image cannot be pulled.",
+    harmless="The kubelet was restarted, and is healthy again.",
+)
+NOT_BOOTED = Rule(
+    "NotBooted",
+    summary="A node has not finished Talos' boot sequence.",
+    remediation="`talosctl --nodes NODE services` shows what it waits for.",
+    failing="The service of an extension waits for its configuration.",
+    harmless="The node has booted, and waits for a pod network.",
+)
+NODES_DIFFER = Rule(
+    "NodesDiffer",
+    summary="Kubernetes has other Nodes or addresses than the inventory.",
+    remediation="Compare `kubectl get nodes --output wide` with the inventory's nodes and addresses.",
+    failing="A worker has never joined.",
+    harmless="A worker has joined, and is not Ready.",
+)
+STATIC_POD_MISSING = Rule(
+    "StaticPodMissing",
+    summary="A static pod of the control plane does not run on a node.",
+    remediation="Read `talosctl --nodes NODE service kubelet` and `talosctl --nodes NODE logs kubelet`.",
+    failing="The kubelet has not started the scheduler.",
+    harmless="A worker has no static pods.",
+)
+CONTROL_PLANE_NOT_READY = Rule(
+    "ControlPlaneNotReady",
+    summary="An API server, a scheduler or a controller manager is not ready.",
+    remediation="Read the events and logs of these pods in kube-system.",
+    failing="The scheduler crashes with an unknown flag.",
+    harmless="A scheduler is ready, and waits for the Lease.",
+)
+KUBE_PROXY_NOT_READY = Rule(
+    "KubeProxyNotReady",
+    summary="A pod of kube-proxy is not ready.",
+    remediation="Read the events and logs of these pods in kube-system.",
+    failing="Its image cannot be pulled.",
+    harmless="The cluster has no kube-proxy.",
+)
+CORE_DNS_NOT_READY = Rule(
+    "CoreDnsNotReady",
+    summary="A pod of CoreDNS is not ready.",
+    remediation="Read the events and logs of these pods in kube-system.",
+    failing="CoreDNS detects a loop, and ends.",
+    harmless="The cluster has no CoreDNS of Talos'.",
+)
+TALOS_CHECK_FAILED = Rule(
+    "TalosCheckFailed",
+    summary="A check of `talosctl health` fails that has no rule of its own.",
+    remediation="Run `talosctl health`.",
+    failing="A check that a later version has added keeps waiting.",
+    harmless="That check is skipped.",
+    former_reasons=("HealthCheckFailed",),
+)
+
+
+RULES: Mapping[str, Rule] = {
+    "etcd to be healthy": ETCD_UNHEALTHY,
+    "etcd members to be consistent across nodes": ETCD_MEMBERS_DIFFER,
+    "etcd members to be control plane nodes": ETCD_MEMBER_UNPLANNED,
+    "apid to be ready": API_UNREACHABLE,
+    "all nodes memory sizes": MEMORY_TOO_SMALL,
+    "all nodes disk sizes": DISK_TOO_SMALL,
+    "no diagnostics": DIAGNOSTIC,
+    "kubelet to be healthy": KUBELET_UNHEALTHY,
+    "all nodes to finish boot sequence": NOT_BOOTED,
+    "all k8s nodes to report": NODES_DIFFER,
+    "all control plane static pods to be running": STATIC_POD_MISSING,
+    "all control plane components to be ready": CONTROL_PLANE_NOT_READY,
+    "all k8s nodes to report ready": NOT_READY,
+    "kube-proxy to report ready": KUBE_PROXY_NOT_READY,
+    "coredns to report ready": CORE_DNS_NOT_READY,
+    "all k8s nodes to report schedulable": CORDONED,
 }
-"""By talosctl's words for a check: the reason of its findings, and what to do."""
-_OF_LATER_VERSIONS = ("HealthCheckFailed", "Run `talosctl health`.")
+"""By talosctl's words for a check."""
+ADVICE: Mapping[Rule, str] = {
+    NOT_READY: "Read the conditions of the Node.",
+    CORDONED: "Run `kubectl uncordon` when the work on it is done.",
+}
+"""For the rules that are not Talos' own."""
 _UNLESS_A_NODE = {
-    "etcd": "Talos service etcd",
-    "kube-proxy": "DaemonSet kube-system/kube-proxy",
-    "coredns": "Deployment kube-system/coredns",
+    "etcd": Ref("Talos", "", "service etcd"),
+    "kube-proxy": Ref("DaemonSet", "kube-system", "kube-proxy"),
+    "coredns": Ref("Deployment", "kube-system", "coredns"),
 }
 """The object of a check, by its first word."""
 _REPORT = re.compile(r"^waiting for ([^:\n]+): (.*(?:\n(?:[ \t]+\* .*|$))*)", re.MULTILINE)
@@ -86,14 +181,14 @@ class Health:
         """Return a finding for each node that the failed check names. nodes: the addresses by name."""
         if not self.failed:
             return []
-        reason, remediation = CHECKS.get(self.failed, _OF_LATER_VERSIONS)
+        rule = RULES.get(self.failed, TALOS_CHECK_FAILED)
         # Behind these words are the nodes that are as they should be.
         blaming = "" if "are not subset of" in self.because else self.because
-        named = [f"Node {name}" for name, address in nodes.items() if _names(blaming, name, address)]
-        objects = named or [_UNLESS_A_NODE.get(self.failed.split()[0], "Talos cluster")]
-        evidence = (f"talosctl health passed {len(self.passed)} checks, and ran none after this one",)
+        named = [Ref("Node", "", name) for name, address in nodes.items() if _names(blaming, name, address)]
+        objects = named or [_UNLESS_A_NODE.get(self.failed.split()[0], Ref("Talos", "", "cluster"))]
+        evidence = f"talosctl health passed {len(self.passed)} checks, and ran none after this one"
         message = f"waiting for {self.failed}: {self.because}"
-        return [Finding(one, reason, message, remediation, evidence) for one in objects]
+        return [Finding.of(rule, one, message, evidence, remediation=ADVICE.get(rule)) for one in objects]
 
 
 def _names(text: str, node: str, address: str) -> bool:

@@ -5,10 +5,66 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability import routing, rules
+from clusterspec.probes.observability.prometheus import CONFIGURATION_REJECTED
 from clusterspec.probes.observability.routing import Matcher
+from clusterspec.probes.observability.rules import NO_RULE
 from clusterspec.probes.observability.servers import Server, loaded, span, total, unix
+
+NOT_FIRING = Rule(
+    "NotFiring",
+    summary="An alert does not fire although its cause is there.",
+    remediation="Check that its expression has a result: the metric exists, with these labels.",
+    failing="The rule for crashing pods reads a metric that nobody exports.",
+    harmless="The alert fires, and a silence mutes it.",
+)
+NOT_SENT = Rule(
+    "NotSent",
+    summary="An alert fires in Prometheus, and does not reach Alertmanager.",
+    remediation="Correct `alerting` in its configuration.",
+    failing="Prometheus sends its alerts to a Service that has been renamed.",
+    harmless="Alertmanager has the alert, and routes it to nobody.",
+)
+SILENCED = Rule(
+    "Silenced",
+    summary="A silence mutes an alert that must be sent, names no alert and no object, or lasts too long.",
+    remediation="End the silence.",
+    failing="A silence mutes `severity=critical` for a year.",
+    harmless="A silence mutes one alert of one node for two hours.",
+)
+INHIBITED = Rule(
+    "Inhibited",
+    summary="An alert that fires mutes others by an inhibit rule.",
+    remediation="Narrow the inhibit rule, or resolve the alert that inhibits it.",
+    failing="Watchdog, which always fires, inhibits every critical alert.",
+    harmless="A critical alert inhibits the warning about the same object.",
+)
+ALERT_NOT_ROUTED = Rule(
+    "AlertNotRouted",
+    summary="An alert would not reach the receiver that is meant for it, or would reach another.",
+    remediation="Route them to a receiver that reaches a person.",
+    failing="Critical alerts end at the receiver `null`.",
+    harmless="Only Watchdog ends at the receiver `null`.",
+    former_reasons=("NoRoute",),
+)
+RESOLVED_NOT_SENT = Rule(
+    "ResolvedNotSent",
+    summary="A receiver would not be told when an alert ends.",
+    remediation="Set send_resolved: true.",
+    failing="The receiver of the scenario's alert has `send_resolved: false`.",
+    harmless="Another receiver has that setting.",
+)
+CLUSTER_SPLIT = Rule(
+    "ClusterSplit",
+    summary="A replica of Alertmanager does not know all the others.",
+    remediation="Read its log, and check that port 9094, TCP and UDP, passes between its pods.",
+    failing="A NetworkPolicy blocks port 9094 between two replicas.",
+    harmless="There is one replica, and it has no peers.",
+)
+
 
 _OF_ALL = frozenset({"severity", "cluster", "prometheus", "prometheus_replica", "env", "environment"})
 """Labels that name neither an alert nor its object."""
@@ -31,8 +87,7 @@ def not_firing(prometheus: Server, name: str, labels: Mapping[str, str]) -> Iter
     if any(one.name == name and labels.items() <= one.labels.items() for one in rules.firing(prometheus)):
         return
     if any(one["name"] == name for group in rules.groups(prometheus) for one in parts(group, "rules")):
-        advice = "Check that its expression has a result: the metric exists, with these labels."
-        yield Finding(f"Alert {name}", "NotFiring", f"it does not fire{_for(labels)}", advice)
+        yield Finding.of(NOT_FIRING, Ref("Alert", "", name), f"it does not fire{_for(labels)}")
     else:
         yield _without_rule(name)
 
@@ -45,15 +100,17 @@ def not_active(prometheus: Server, server: Server, name: str, labels: Mapping[st
     if not found or not known:
         sent = ", ".join(one["url"] for one in known) or "no Alertmanager"
         message = f"{name} fires, and does not reach {server.object}; alerts are sent to {sent}"
-        yield Finding(prometheus.object, "NotSent", message, "Correct `alerting` in its configuration.")
+        yield Finding.of(NOT_SENT, prometheus.object, message)
     for status in (one["status"] for one in found):
         for silence in status.get("silencedBy") or ():
-            yield Finding(
-                f"Silence {silence}", "Silenced", f"it mutes {name}{_for(labels)}", _expire(silence)
+            yield Finding.of(
+                SILENCED,
+                Ref("Silence", "", silence),
+                f"it mutes {name}{_for(labels)}",
+                remediation=_expire(silence),
             )
         if status.get("inhibitedBy"):
-            advice = "Narrow the inhibit rule, or resolve the alert that inhibits it."
-            yield Finding(f"Alert {name}", "Inhibited", "another alert mutes it", advice)
+            yield Finding.of(INHIBITED, Ref("Alert", "", name), "another alert mutes it")
 
 
 def inactive(prometheus: Server, server: Server, name: str) -> Iterable[Finding]:
@@ -73,7 +130,7 @@ def unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
             lost.setdefault(chosen[0].name, set()).add(rule.name)
     for name, names in sorted(lost.items()):
         said = f"it sends nothing, and gets {len(names)} critical alerts: {', '.join(sorted(names)[:5])}"
-        yield Finding(f"Receiver {name}", "NoRoute", said, "Route them to a receiver that reaches a person.")
+        yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", name), said)
 
 
 def misrouted(
@@ -96,11 +153,11 @@ def misrouted(
                 f"may reach {names}, depending on its label {unknown}" if unknown else f"would reach {names}"
             )
             said = f"{rule.name} of the scenario's pod {reaches}, so no pod was started"
-            yield Finding(f"Receiver {receiver}", "NoRoute", said, advice)
+            yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", receiver), said, remediation=advice)
             return
         if rule.name == name and not chosen[0].resolves:
             said = "it would not be told when an alert ends"
-            yield Finding(f"Receiver {receiver}", "ResolvedNotSent", said, "Set send_resolved: true.")
+            yield Finding.of(RESOLVED_NOT_SENT, Ref("Receiver", "", receiver), said)
 
 
 def _possible_labels(rule: rules.AlertingRule, of_pod: Mapping[str, str]) -> dict[str, set[str]]:
@@ -124,14 +181,20 @@ def silences(server: Server, longest: float) -> Iterator[Finding]:
             matchers_of(one),
             unix(one["endsAt"]) - unix(one["startsAt"]),
         )
-        name, by = f"Silence {one['id']}", (f"by {one['createdBy']}: {one['comment']}",)
+        name, by = Ref("Silence", "", one["id"]), (f"by {one['createdBy']}: {one['comment']}",)
         said = f"it mutes {', '.join(map(str, matchers))} for {span(lasts)}, until {one['endsAt']}"
         if not any(map(_narrows, matchers)):
-            yield Finding(
-                name, "Silenced", f"{said}; that names no alert and no object", _expire(one["id"]), by
+            yield Finding.of(
+                SILENCED,
+                name,
+                f"{said}; that names no alert and no object",
+                *by,
+                remediation=_expire(one["id"]),
             )
         elif lasts > longest:
-            yield Finding(name, "Silenced", f"{said}; {span(longest)} are allowed", _expire(one["id"]), by)
+            yield Finding.of(
+                SILENCED, name, f"{said}; {span(longest)} are allowed", *by, remediation=_expire(one["id"])
+            )
 
 
 def not_reloaded(servers: Sequence[Server]) -> Iterator[Finding]:
@@ -139,16 +202,11 @@ def not_reloaded(servers: Sequence[Server]) -> Iterator[Finding]:
     for server in servers:
         if total(server.metrics().get("alertmanager_config_last_reload_successful")) != 1:
             said = "it runs with an earlier configuration, and would not start again"
-            yield Finding(server.object, "ReloadFailed", said, "Its log names the error; correct it.")
+            yield Finding.of(CONFIGURATION_REJECTED, server.object, said)
         members = max(len(parts(server.json("/api/v2/status"), "cluster", "peers")), 1)
         if members < len(servers):
             said = f"a replica knows {members} of {len(servers)}, so notifications are doubled and silences differ"
-            yield Finding(
-                server.object,
-                "ClusterSplit",
-                said,
-                "Read its log, and check that port 9094, TCP and UDP, passes between its pods.",
-            )
+            yield Finding.of(CLUSTER_SPLIT, server.object, said)
 
 
 def matchers_of(silence: JsonObject) -> list[Matcher]:
@@ -169,7 +227,7 @@ def _narrows(matcher: Matcher) -> bool:
 
 def _without_rule(name: str) -> Finding:
     advice = "Load the rule, or correct its name in [alerts] of the inventory."
-    return Finding(f"Alert {name}", "NoRule", "Prometheus has no such rule", advice)
+    return Finding.of(NO_RULE, Ref("Alert", "", name), "Prometheus has no such rule", remediation=advice)
 
 
 def _expire(silence: str) -> str:

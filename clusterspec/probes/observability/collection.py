@@ -6,10 +6,11 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability.logs import Question
 from clusterspec.probes.observability.servers import SCENARIOS, unix
-from clusterspec.probes.observability.shipping import Pipeline, container_logs
+from clusterspec.probes.observability.shipping import NOT_COLLECTED, Pipeline, container_logs
 from clusterspec.probes.together import at_once
 
 _RECENT_SECONDS, _HOUR_SECONDS = 60, 3600
@@ -19,7 +20,7 @@ _LAST_LINES = 5
 """One of these suffices, since a collector may drop single lines on purpose."""
 _EXCLUDING = {"fluentbit.io/exclude": "true", "vector.dev/exclude": "true"}
 _STAMPED = re.compile(r"^(\d{4}-\S+) +\S", re.MULTILINE)
-_FILTERS, _ITS_LOG = "Check the collector's filters.", "Read the collector's log on that node."
+_ITS_LOG = "Read the collector's log on that node."
 _MOST_NAMED, _AT_ONCE = 5, 4
 
 
@@ -35,17 +36,20 @@ def uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: float)
     quiet = (name for name in pods if name not in recent)
     stored = at_once(lambda name: _is_stored(pipeline, pods[name], now), quiet, most=_AT_ONCE)
     arriving = {pod["spec"]["nodeName"] for name, pod in pods.items() if stored.get(name, True)}
-    missing = dict[tuple[str, str], list[str]]()
+    missing = dict[Ref, list[str]]()
     for name in (name for name, is_stored in stored.items() if is_stored is False):
         node = pods[name]["spec"]["nodeName"]
-        place = (f"Namespace {name[0]}", _FILTERS) if node in arriving else (f"Node {node}", _ITS_LOG)
+        place = Ref("Namespace", "", name[0]) if node in arriving else Ref("Node", "", node)
         missing.setdefault(place, []).append("/".join(name))
     store = pipeline.store.server.object
-    for (where, advice), names in sorted(missing.items()):
+    for where, names in sorted(missing.items()):
+        advice = _ITS_LOG if where.kind == "Node" else None
         said = f"{store} has none of the last lines of {', '.join(sorted(names)[:_MOST_NAMED])}"
-        yield Finding(where, "NotCollected", said, advice)
+        yield Finding.of(NOT_COLLECTED, where, said, remediation=advice)
     if not arriving and not missing:
-        yield Finding(store, "NotCollected", "it has no line of a running pod", "Start the collector.")
+        yield Finding.of(
+            NOT_COLLECTED, store, "it has no line of a running pod", remediation="Start the collector."
+        )
 
 
 def _one_of_each(pipeline: Pipeline, running: Iterable[JsonObject]) -> dict[tuple[str, str], JsonObject]:

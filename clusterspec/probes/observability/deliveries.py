@@ -9,11 +9,23 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.observability import alertmanager
+from clusterspec.probes.observability.notifications import NOT_DELIVERED
 from clusterspec.probes.observability.servers import Failed, Server, total
 
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
+
+NOT_RESOLVED = Rule(
+    "NotResolved",
+    summary="An alert goes on firing after its cause is gone.",
+    remediation="Check for how long its expression looks back.",
+    failing="The alert about a deleted pod looks back for a day.",
+    harmless="The alert ends at the next evaluation.",
+)
+
 
 FIRING = "firing"
 
@@ -36,7 +48,7 @@ def sent(servers: Iterable[Server]) -> Sent:
 
 def inbox(vantage: Vantage, url: str) -> Server:
     """Return the server that lists what a receiver got."""
-    return Server("its inbox", vantage, url)
+    return Server(Ref("Inbox", "", ""), vantage, url)
 
 
 @dataclass(slots=True)
@@ -74,8 +86,7 @@ class Followed:
         counted = sent(self.alertmanagers())
         if not any(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
             self.before = counted
-            advice = "Check for how long its expression looks back."
-            yield Finding(f"Alert {self.name}", "NotResolved", "it fires although its cause is gone", advice)
+            yield Finding.of(NOT_RESOLVED, Ref("Alert", "", self.name), "it fires although its cause is gone")
 
     def undelivered(self, state: str) -> Iterable[Finding]:
         """Return why the receiver was not told that it is "firing" or "resolved"."""
@@ -102,7 +113,11 @@ class Followed:
             else "Check the route's intervals, and the receiver's URL."
         )
         said = f"it was not told that the alert is {state}; {why}"
-        return (Finding(f"Receiver {self.receiver}", "NotDelivered", said, advice, evidence),)
+        return (
+            Finding.of(
+                NOT_DELIVERED, Ref("Receiver", "", self.receiver), said, *evidence, remediation=advice
+            ),
+        )
 
     def _received(self, listing: Server) -> set[str]:
         wanted = {**self.labels, "alertname": self.name}.items()

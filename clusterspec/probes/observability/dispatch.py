@@ -13,11 +13,38 @@ from typing import TypeAlias
 
 from clusterspec.durations import seconds
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.order import in_order
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability import alertmanager, prometheus, promql, relabelling, routing, rules
+from clusterspec.probes.observability.alertmanager import ALERT_NOT_ROUTED, INHIBITED, SILENCED
 from clusterspec.probes.observability.intervals import WEEK_MINUTES, Week
 from clusterspec.probes.observability.relabelling import Dropped
 from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, unix
+
+ALERT_DROPPED = Rule(
+    "AlertDropped",
+    summary="Prometheus' relabelling drops critical alerts before they reach Alertmanager.",
+    remediation="Narrow or remove that step.",
+    failing="A step of `alert_relabel_configs` drops the namespace of a database.",
+    harmless="A step drops only the label `prometheus_replica`.",
+)
+MUTED = Rule(
+    "Muted",
+    summary="A time interval holds back critical alerts for a part of the week, or warnings for all of it.",
+    remediation="Give them a route without a time interval.",
+    failing="The only route of critical alerts is muted at night.",
+    harmless="Warnings are muted at night.",
+)
+DELAYED = Rule(
+    "Delayed",
+    summary="Every route of a critical alert waits more than an hour before it sends.",
+    remediation="Shorten its group_wait.",
+    failing="The route has `group_wait: 12h`.",
+    harmless="The route has `repeat_interval: 12h`.",
+)
+
 
 Labels: TypeAlias = Mapping[str, str]
 _LONGEST_WAIT_SECONDS = 3600
@@ -28,8 +55,8 @@ _MOST_EXAMPLES, _MOST_NAMED = 200, 5
 class Obstacle:
     """What keeps an alert from being sent. does: a sentence with {alerts}. chosen: somebody has meant this alert."""
 
-    object: str
-    reason: str
+    object: Ref
+    rule: Rule
     does: str
     remediation: str
     minutes: frozenset[int] = WEEK_MINUTES
@@ -69,12 +96,18 @@ def _findings(stopped: Mapping[tuple[Obstacle, bool], set[str]], severity: str, 
     for (obstacle, is_warning), names in stopped.items():
         some = "some of " if is_warning and not obstacle.chosen else ""
         alerts = f"{some}{len(names)} {severity} alert{'s' if len(names) > 1 else ''}"
-        when = f" {week.text(obstacle.minutes)}" if obstacle.reason in {"Muted", "Silenced"} else ""
+        when = f" {week.text(obstacle.minutes)}" if obstacle.rule in {MUTED, SILENCED} else ""
         said = f"{obstacle.does.replace('{alerts}', alerts)}{when}: {', '.join(sorted(names)[:_MOST_NAMED])}"
         found.append(
-            Finding(obstacle.object, obstacle.reason, said, obstacle.remediation, warning=is_warning)
+            Finding.of(
+                obstacle.rule,
+                obstacle.object,
+                said,
+                remediation=obstacle.remediation,
+                level="warning" if is_warning else "problem",
+            )
         )
-    return sorted(found)
+    return in_order(found)
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,7 +180,7 @@ class _Way:
         sent = self._relabelled(labels)
         if isinstance(sent, Dropped):
             does = f"{sent} of its alert_relabel_configs drops {{alerts}}"
-            return [Obstacle(self.metrics.object, "AlertDropped", does, "Narrow or remove that step.")]
+            return [Obstacle(self.metrics.object, ALERT_DROPPED, does, ALERT_DROPPED.remediation)]
         return [*self._inhibiting(sent), *self._silencing(sent), *self._of_routes(sent)]
 
     def for_good(self, labels: Labels) -> list[Obstacle]:
@@ -155,13 +188,9 @@ class _Way:
         sent = self._relabelled(labels)
         if isinstance(sent, Dropped) or not self._sending(sent):
             return []
-        muting = (obstacle for obstacle in self._of_routes(sent) if obstacle.reason == "Muted")
+        muting = (obstacle for obstacle in self._of_routes(sent) if obstacle.rule is MUTED)
         return [
-            *(
-                obstacle
-                for obstacle in self._inhibiting(sent)
-                if obstacle.object.removeprefix("Alert ") in self.constant
-            ),
+            *(obstacle for obstacle in self._inhibiting(sent) if obstacle.object.name in self.constant),
             *(obstacle for obstacle in muting if obstacle.minutes == WEEK_MINUTES),
         ]
 
@@ -188,7 +217,10 @@ class _Way:
                 if equal and not mutual:
                     does = f"it fires, and by the inhibit rule for {', '.join(map(str, target))} it mutes {{alerts}}"
                     yield Obstacle(
-                        f"Alert {alert.get('alertname')}", "Inhibited", does, "Narrow that inhibit rule."
+                        Ref("Alert", "", str(alert.get("alertname"))),
+                        INHIBITED,
+                        does,
+                        "Narrow that inhibit rule.",
                     )
 
     def _silencing(self, labels: Labels) -> Iterator[Obstacle]:
@@ -198,8 +230,8 @@ class _Way:
                 minutes := self.week.between(unix(silence["startsAt"]), unix(silence["endsAt"]))
             ):
                 yield Obstacle(
-                    f"Silence {silence['id']}",
-                    "Silenced",
+                    Ref("Silence", "", silence["id"]),
+                    SILENCED,
                     f"by {', '.join(map(str, matchers))} it mutes {{alerts}}",
                     f"End it: amtool silence expire {silence['id']}",
                     minutes,
@@ -215,8 +247,10 @@ class _Way:
     def _of_routes(self, labels: Labels) -> Iterator[Obstacle]:
         if not (sending := self._sending(labels)):
             receiver = routing.receivers(self.configuration, labels)[0].name
-            advice = "Route them to a receiver that reaches a person."
-            yield Obstacle(f"Receiver {receiver}", "NoRoute", "it sends nothing, and gets {alerts}", advice)
+            advice = ALERT_NOT_ROUTED.remediation
+            yield Obstacle(
+                Ref("Receiver", "", receiver), ALERT_NOT_ROUTED, "it sends nothing, and gets {alerts}", advice
+            )
         elif minutes := WEEK_MINUTES.intersection(*map(self._muted, sending)):
             route = sending[0]
             names = (
@@ -224,11 +258,10 @@ class _Way:
                 *(f"the active interval {name}" for name in route.active),
             )
             does = f"by {' and '.join(names)}, its route holds back {{alerts}}"
-            advice = "Give them a route without a time interval."
-            yield Obstacle(f"Receiver {route.receiver.name}", "Muted", does, advice, minutes)
+            yield Obstacle(Ref("Receiver", "", route.receiver.name), MUTED, does, MUTED.remediation, minutes)
         elif all(seconds(route.wait) > _LONGEST_WAIT_SECONDS for route in sending):
             does = f"its route waits {sending[0].wait} before it sends {{alerts}}"
-            yield Obstacle(f"Receiver {sending[0].receiver.name}", "Delayed", does, "Shorten its group_wait.")
+            yield Obstacle(Ref("Receiver", "", sending[0].receiver.name), DELAYED, does, DELAYED.remediation)
 
     def _muted(self, route: routing.Route) -> frozenset[int]:
         inactive = WEEK_MINUTES.difference(*(self.intervals[name] for name in route.active))

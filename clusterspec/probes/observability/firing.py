@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.order import distinct, in_order
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.jsonobjects import JsonObject, Shape, part, parts, shaped
 from clusterspec.probes.observability import rules
@@ -72,7 +74,7 @@ def firing(api: Api) -> Firing | None:
         alerts = [alert for alert in alerts if alert.get("state") == "firing"]
     else:
         return None
-    return Firing(tuple(map(str, pods)), tuple(sorted(set(findings(alerts)))))
+    return Firing(tuple(map(str, pods)), tuple(in_order(distinct(findings(alerts)))))
 
 
 def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
@@ -87,12 +89,13 @@ def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
         if is_heartbeat or severity in _IDLE or SCENARIOS.fullmatch(alert.labels.get("namespace", "")):
             continue
         runbook = annotations.get("runbook_url")
-        yield Finding(
+        yield Finding.of(
+            rules.ALERT_FIRING,
             alert.object,
-            alert.name,
             alert.says or "this alert fires",
-            f"Follow its runbook: {runbook}" if runbook else "",
-            warning=severity not in _URGENT,
+            reason=alert.name,
+            remediation=f"Follow its runbook: {runbook}" if runbook else "",
+            level="problem" if severity in _URGENT else "warning",
             since=str(item.get("startsAt") or item.get("activeAt") or ""),
         )
 
@@ -135,7 +138,9 @@ def _asked(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
     """Ask by port forwarding, which no NetworkPolicy stops, or else by the proxy, which only needs `get`."""
     what = f"the alerts of {pod}"
     server = Server(
-        str(pod), Forwarded(api, pod.namespace, pod.name), f"http://localhost:{pod.port}{pod.prefix}"
+        Ref("Pod", pod.namespace, pod.name),
+        Forwarded(api, pod.namespace, pod.name),
+        f"http://localhost:{pod.port}{pod.prefix}",
     )
     try:
         try:

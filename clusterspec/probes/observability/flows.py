@@ -6,13 +6,30 @@ from collections.abc import Collection, Iterable, Iterator
 from functools import partial
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject
 from clusterspec.probes.observability import prometheus, series
 from clusterspec.probes.observability.history import History, Past, Reading
 from clusterspec.probes.observability.logs import Store
 from clusterspec.probes.observability.servers import SCENARIOS, Server, is_ready
 
-STOPPED, RUNAWAY = "FlowStopped", "FlowRunsAway"
+FLOW_STOPPED = Rule(
+    "FlowStopped",
+    summary="Series, log lines or notifications that used to flow have stopped.",
+    remediation="Compare what the source sends with what the store has.",
+    failing="A namespace had lines at every reading of a week, and has none today.",
+    harmless="A namespace whose pods were removed has no more lines.",
+)
+FLOW_RUNS_AWAY = Rule(
+    "FlowRunsAway",
+    summary="Series, log lines or notifications have multiplied.",
+    remediation="Find the source that has grown.",
+    failing="A target had 2,000 series, and has 90,000.",
+    harmless="A target had 20 series, and has 400.",
+)
+
+
 _FACTOR = 10
 _MANY_SERIES, _FEW_SERIES = 5000, 10
 """Of one target."""
@@ -32,17 +49,30 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
             readers.setdefault(selector.metric, set()).update(alerts)
     history = past.history(partial(_series_at, server, readers), now)
     if not history.present:
-        yield Finding(server.object, STOPPED, "no target is up", "Check its scrape configuration.")
+        yield Finding.of(
+            FLOW_STOPPED, server.object, "no target is up", remediation="Check its scrape configuration."
+        )
         return
     monitors = {target.job: target.monitor for target in prometheus.targets(server)}
-    ready = {f"{pod['metadata']['namespace']}/{pod['metadata']['name']}" for pod in running if is_ready(pod)}
+    ready = {
+        f"{pod['metadata']['namespace']}/{pod['metadata']['name']}": Ref(
+            "Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]
+        )
+        for pod in running
+        if is_ready(pod)
+    }
     for name in history.names:
         kind, _, subject = name.partition(" ")
         if kind == "job":
-            yield from _of_job(history, subject, monitors.get(subject, f"ScrapeJob {subject}"))
+            yield from _of_job(history, subject, monitors.get(subject, Ref("ScrapeJob", "", subject)))
         elif kind == "pod" and subject in ready and (change := history.count(name).collapsed(1)):
             said = f"it is ready and used to be scraped, and has no target {change.since}"
-            yield Finding(f"Pod {subject}", STOPPED, said, "Compare its labels and ports with its monitor.")
+            yield Finding.of(
+                FLOW_STOPPED,
+                ready[subject],
+                said,
+                remediation="Compare its labels and ports with its monitor.",
+            )
         elif kind == "metric":
             metric, _, job = subject.partition(" ")
             is_moved = any(other.startswith(f"metric {metric} ") for other in history.present)
@@ -56,7 +86,9 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
                 names = ", ".join(sorted(readers[metric]))
                 said = f"it is up, and lacks {metric} {change.since}; that is read by {names}"
                 advice = "Check whether an upgrade has renamed the metric, or a setting has switched it off."
-                yield Finding(monitors.get(job, f"ScrapeJob {job}"), STOPPED, said, advice)
+                yield Finding.of(
+                    FLOW_STOPPED, monitors.get(job, Ref("ScrapeJob", "", job)), said, remediation=advice
+                )
 
 
 def _series_at(server: Server, metrics: Collection[str], at: float) -> Reading:
@@ -78,17 +110,23 @@ def _series_at(server: Server, metrics: Collection[str], at: float) -> Reading:
     }
 
 
-def _of_job(history: History, job: str, monitor: str) -> Iterator[Finding]:
+def _of_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
     flow = history.level(f"job {job}")
     if (change := flow.collapsed(_FACTOR)) and change.usual >= _FEW_SERIES:
         said = f"a target used to have {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
-        yield Finding(
-            monitor, STOPPED, said, "Check its metric_relabel_configs, and what its targets answer."
+        yield Finding.of(
+            FLOW_STOPPED,
+            monitor,
+            said,
+            remediation="Check its metric_relabel_configs, and what its targets answer.",
         )
     if change := flow.ran_away(_FACTOR, _MANY_SERIES):
         said = f"a target used to have up to {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
-        yield Finding(
-            monitor, RUNAWAY, said, "Find the label with the many values under Status, TSDB Status."
+        yield Finding.of(
+            FLOW_RUNS_AWAY,
+            monitor,
+            said,
+            remediation="Find the label with the many values under Status, TSDB Status.",
         )
 
 
@@ -107,30 +145,30 @@ def of_lines(
 
     history, inhabited = past.history(rates, now), {pod["metadata"]["namespace"] for pod in running}
     if not any((history.present, *history.earlier.values())):
-        yield Finding(
+        yield Finding.of(
+            FLOW_STOPPED,
             store.server.object,
-            STOPPED,
             f"it has no line of the last hours with the label {label}",
-            "Start the collector.",
+            remediation="Start the collector.",
         )
     for namespace in history.names:
         flow = history.count(namespace)
         if namespace in inhabited and (change := flow.ceased()):
             said = f"it had lines at every reading of a week, and has had none {change.since}"
             advice = "Compare `kubectl logs` of its pods with the store: either they hang, or their lines are dropped."
-            yield Finding(f"Namespace {namespace}", STOPPED, said, advice)
+            yield Finding.of(FLOW_STOPPED, Ref("Namespace", "", namespace), said, remediation=advice)
         change = flow.ran_away(_FACTOR, _MANY_LINES_PER_SECOND)
         if change and rates(now, _STILL_SECONDS).get(namespace, 0) >= _MANY_LINES_PER_SECOND:
             said = f"it logs {change.present:.0f} lines a second {change.since}; the most before was {change.usual:.1f}"
-            yield Finding(
-                f"Namespace {namespace}",
-                RUNAWAY,
+            yield Finding.of(
+                FLOW_RUNS_AWAY,
+                Ref("Namespace", "", namespace),
                 said,
-                "Read what its pods print, and check their log level.",
+                remediation="Read what its pods print, and check their log level.",
             )
 
 
-def of_notifications(metrics: Server, alerts: str, past: Past, now: float) -> Iterator[Finding]:
+def of_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> Iterator[Finding]:
     """Yield that a steady flow of notifications has ended, or that they flood. alerts: Alertmanager's object."""
 
     def rates(end: float, seconds: int = _NOTIFICATIONS_SECONDS) -> Reading:
@@ -145,13 +183,18 @@ def of_notifications(metrics: Server, alerts: str, past: Past, now: float) -> It
         flow = history.level(integration)
         if change := flow.ceased():
             said = f"it notified by {integration} at every reading of a week, and has not {change.since}"
-            yield Finding(alerts, STOPPED, said, "Check the route of the alert that always fires.")
+            yield Finding.of(
+                FLOW_STOPPED, alerts, said, remediation="Check the route of the alert that always fires."
+            )
         change = flow.ran_away(_NOTIFICATIONS_FACTOR, _MANY_NOTIFICATIONS_PER_SECOND)
         if change and rates(now, 2 * _STILL_SECONDS).get(integration, 0) >= _MANY_NOTIFICATIONS_PER_SECOND:
             sends = (
                 f"it sends {change.present * 3600:.0f} notifications an hour by {integration} {change.since}"
             )
             said = f"{sends}; the most before was {change.usual * 3600:.0f}"
-            yield Finding(
-                alerts, RUNAWAY, said, "Look for an alert that flaps, and check group_by and repeat_interval."
+            yield Finding.of(
+                FLOW_RUNS_AWAY,
+                alerts,
+                said,
+                remediation="Look for an alert that flaps, and check group_by and repeat_interval.",
             )

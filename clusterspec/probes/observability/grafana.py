@@ -9,8 +9,42 @@ from http import HTTPStatus
 from typing import Any, cast
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.observability.servers import Server
+
+NO_DATA_SOURCE = Rule(
+    "NoDataSource",
+    summary="Grafana has no data source.",
+    remediation="Check its provisioning.",
+    failing="The ConfigMap that provisions the data sources is not mounted.",
+    harmless="Its only data source was added by hand.",
+)
+DATA_SOURCE_UNHEALTHY = Rule(
+    "DataSourceUnhealthy",
+    summary="A data source of Grafana does not work.",
+    remediation="Correct its URL, or start its server.",
+    failing="Its URL names a Service that does not exist.",
+    harmless="Its plugin has no health check, and its server answers.",
+    former_reasons=("Unhealthy",),
+)
+NODE_MISSING = Rule(
+    "NodeMissing",
+    summary="No variable of a dashboard of nodes offers one of the nodes.",
+    remediation="Check that its exporter is scraped.",
+    failing="The exporter of a new node is not scraped.",
+    harmless="The dashboard offers the node by its address.",
+)
+NO_DATA = Rule(
+    "NoData",
+    summary="A panel of a dashboard has no data for a node.",
+    remediation="Compare the labels in their queries with those of the metrics.",
+    failing="Its queries ask for a job that has been renamed.",
+    harmless="One of the panel's two queries has data.",
+)
+
 
 _THROUGH = {"alertmanager": "/api/v2/status", "loki": "/loki/api/v1/labels"}
 """What decides after a failed health check: Alertmanager's plugin has none, and Loki 2.6 does not know its query."""
@@ -23,7 +57,7 @@ def unhealthy(server: Server) -> Iterator[Finding]:
     """Yield each data source that does not work; also that there is none."""
     sources: list[JsonObject] = server.json("/api/datasources")
     if not sources:
-        yield Finding(server.object, "NoDataSource", "it has no data source", "Check its provisioning.")
+        yield Finding.of(NO_DATA_SOURCE, server.object, "it has no data source")
     for source in sources:
         reply = server.ask(f"/api/datasources/uid/{source['uid']}/health")
         said = parsed(reply.body) or {}
@@ -35,9 +69,7 @@ def unhealthy(server: Server) -> Iterator[Finding]:
         elif said.get("messageId") in _NO_CHECK:
             continue
         message = f"{source.get('url')}: {said.get('message') or f'HTTP {reply.status}'}"
-        yield Finding(
-            f"DataSource {source['name']}", "Unhealthy", message, "Correct its URL, or start its server."
-        )
+        yield Finding.of(DATA_SOURCE_UNHEALTHY, Ref("DataSource", "", source["name"]), message)
 
 
 def titled(server: Server, title: str) -> list[JsonObject]:
@@ -51,11 +83,11 @@ def without_data(
     """Yield each of these dashboards that lacks a node, or has an empty panel for one. nodes: addresses by name."""
     sources: list[JsonObject] = server.json("/api/datasources")
     for title in titles:
-        name = f"Dashboard {title}"
+        name = Ref("Dashboard", "", title)
         hits = titled(server, title)
         if not hits:
             advice = "Check its provisioning, or correct dashboards.of_nodes in the inventory."
-            yield Finding(name, "NotFound", f"{server.object} does not have it", advice)
+            yield Finding.of(NOT_FOUND, name, f"{server.object} does not have it", remediation=advice)
             continue
         board = _Dashboard(
             server, part(server.json(f"/api/dashboards/uid/{hits[0]['uid']}"), "dashboard"), sources, now
@@ -63,12 +95,9 @@ def without_data(
         for node, address in nodes.items():
             chosen = board.variables({node, address})
             if chosen is None:
-                yield Finding(
-                    name, "NodeMissing", f"no variable offers {node}", "Check that its exporter is scraped."
-                )
+                yield Finding.of(NODE_MISSING, name, f"no variable offers {node}")
             elif empty := board.empty(chosen):
-                advice = "Compare the labels in their queries with those of the metrics."
-                yield Finding(name, "NoData", f"for {node}, no data in: {', '.join(empty)}", advice)
+                yield Finding.of(NO_DATA, name, f"for {node}, no data in: {', '.join(empty)}")
 
 
 @dataclass(frozen=True, slots=True)

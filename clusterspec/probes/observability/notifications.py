@@ -6,9 +6,20 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import parts
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.servers import Server, span
+
+NOT_DELIVERED = Rule(
+    "NotDelivered",
+    summary="A receiver does not get the notifications of Alertmanager.",
+    remediation="Its log names the receiver and the error; correct that receiver.",
+    failing="The last request to the webhook was answered with 401.",
+    harmless="One request failed hours ago, and all later ones have passed.",
+)
+
 
 _TRIED, _FAILED = (
     "alertmanager_notification_requests_total",
@@ -25,7 +36,7 @@ def is_counted(metrics: Server) -> bool:
     return bool(prometheus.query(metrics, f"count({_TRIED})"))
 
 
-def failing(metrics: Server, alerts: str, now: float) -> Iterator[Finding]:
+def failing(metrics: Server, alerts: Ref, now: float) -> Iterator[Finding]:
     """Yield each integration whose last request has failed, or of which requests keep failing while others pass."""
     failures = _rises(metrics, _FAILED, now)
     successes = _rises(metrics, f"{_TRIED} - {_FAILED}", now) if failures else {}
@@ -36,9 +47,7 @@ def failing(metrics: Server, alerts: str, now: float) -> Iterator[Finding]:
             said = f"notifications by {integration} fail again and again, while others pass"
         else:
             continue
-        yield Finding(
-            alerts, "NotDelivered", said, "Its log names the receiver and the error; correct that receiver."
-        )
+        yield Finding.of(NOT_DELIVERED, alerts, said)
 
 
 def _goes_on(times: Sequence[float], now: float) -> bool:

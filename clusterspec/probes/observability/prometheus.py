@@ -9,11 +9,61 @@ from urllib.parse import urlsplit
 
 from clusterspec.durations import seconds
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability.servers import SCENARIOS, Sample, Server, custom, loaded, span
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
+
+TARGET_DOWN = Rule(
+    "TargetDown",
+    summary="Prometheus cannot scrape a target.",
+    remediation="Make it answer at this address, or correct its monitor.",
+    failing="An exporter refuses the connection.",
+    harmless="The target is in the namespace of a scenario.",
+)
+NO_TARGET = Rule(
+    "NoTarget",
+    summary="Prometheus scrapes nothing, or a job for all nodes has no target on one.",
+    remediation="Check that its DaemonSet tolerates the node's taints, and the selector of its monitor.",
+    failing="The exporter does not tolerate the taint of the control-plane nodes.",
+    harmless="The target on a node is known only by the node's address.",
+)
+SELECTS_NOTHING = Rule(
+    "SelectsNothing",
+    summary="A scrape pool has no target.",
+    remediation="Compare its selector, namespaces and port name with the Service or pod, and check that this runs.",
+    failing="A ServiceMonitor names a port that its Service lacks.",
+    harmless="The pool's only target is down.",
+)
+NOT_LOADED = Rule(
+    "NotLoaded",
+    summary="Prometheus has not loaded a monitor or a PrometheusRule.",
+    remediation="Give it the labels that the Prometheus selects; the operator's log says if it rejects it.",
+    failing="A ServiceMonitor lacks the label `release`.",
+    harmless="A PrometheusRule has no rule.",
+)
+STALE_SAMPLES = Rule(
+    "StaleSamples",
+    summary="The newest sample of a job is older than three of its intervals.",
+    remediation="Read its log: a full or read-only volume stops it from storing samples.",
+    failing="Prometheus' volume is full, and it stores nothing.",
+    harmless="A job is scraped once an hour.",
+)
+CONFIGURATION_REJECTED = Rule(
+    "ConfigurationRejected",
+    summary=(
+        "Prometheus or Alertmanager says that its last reload has failed, "
+        "and runs with an earlier configuration."
+    ),
+    remediation="Its log names the error; correct it.",
+    failing="A rule file has a syntax error.",
+    harmless="A later reload has succeeded.",
+    former_reasons=("ReloadFailed",),
+)
+
 
 OPERATOR = "monitoring.coreos.com/v1"
 _MONITORS = {
@@ -52,7 +102,7 @@ class Target:
         return self.job, self.labels.get("instance", "")
 
     @property
-    def monitor(self) -> str:
+    def monitor(self) -> Ref:
         """The object that declares it."""
         return _monitor(self.pool)
 
@@ -63,11 +113,11 @@ class Target:
     @property
     def down(self) -> Finding:
         """The finding for a target that is not up."""
-        return Finding(
-            f"Target {self.job}/{self.pod or self.node or urlsplit(self.url).netloc}",
-            "TargetDown",
+        return Finding.of(
+            TARGET_DOWN,
+            Ref("Target", "", f"{self.job}/{self.pod or self.node or urlsplit(self.url).netloc}"),
             f"{self.url}{self.node and f' on {self.node}'}: {self.error or 'not scraped yet'}",
-            f"Make it answer at this address, or correct {_monitor(self.pool)}.",
+            remediation=f"Make it answer at this address, or correct {_monitor(self.pool)}.",
         )
 
 
@@ -119,22 +169,19 @@ def unexported(server: Server, nodes: Mapping[str, str], jobs: Iterable[str]) ->
             own = [one for one in found if one.job == job and one.is_on(node, address)]
             yield from (one.down for one in own if one.health != "up")
             if not own:
-                advice = (
-                    "Check that its DaemonSet tolerates the node's taints, and the selector of its monitor."
-                )
-                yield Finding(f"Node {node}", "NoTarget", f"the job {job} has no target on it", advice)
+                yield Finding.of(NO_TARGET, Ref("Node", "", node), f"the job {job} has no target on it")
 
 
-def monitors(api: Api) -> tuple[str, ...]:
-    """Return the ServiceMonitors and PodMonitors of the cluster, as "Kind NAMESPACE/NAME"."""
+def monitors(api: Api) -> tuple[Ref, ...]:
+    """Return the ServiceMonitors and PodMonitors of the cluster."""
     return tuple(
-        f"{kind} {one['metadata']['namespace']}/{one['metadata']['name']}"
+        Ref(kind, one["metadata"]["namespace"], one["metadata"]["name"])
         for kind in ("ServiceMonitor", "PodMonitor")
         for one in custom(api, OPERATOR, f"{kind.lower()}s")
     )
 
 
-def idle(server: Server, declared: Collection[str]) -> Iterator[Finding]:
+def idle(server: Server, declared: Collection[Ref]) -> Iterator[Finding]:
     """Yield each scrape pool without a target, and each of these monitors of which Prometheus knows nothing."""
     pools = [str(one["job_name"]) for one in parts(configuration(server), "scrape_configs")]
     used = {one.pool for one in targets(server)}
@@ -142,11 +189,9 @@ def idle(server: Server, declared: Collection[str]) -> Iterator[Finding]:
         yield _without_targets(server)
     for pool in pools:
         if pool not in used and not any(map(SCENARIOS.fullmatch, pool.split("/"))):
-            advice = "Compare its selector, namespaces and port name with the Service or pod, and check that this runs."
-            yield Finding(_monitor(pool), "SelectsNothing", f"the scrape pool {pool} has no target", advice)
-    for monitor in sorted(set(declared) - set(map(_monitor, pools))):
-        advice = "Give it the labels that the Prometheus selects; the operator's log says if it rejects it."
-        yield Finding(monitor, "NotLoaded", f"{server.object} has no scrape pool for it", advice)
+            yield Finding.of(SELECTS_NOTHING, _monitor(pool), f"the scrape pool {pool} has no target")
+    for monitor in sorted(set(declared) - set(map(_monitor, pools)), key=str):
+        yield Finding.of(NOT_LOADED, monitor, f"{server.object} has no scrape pool for it")
 
 
 def stale(server: Server) -> Iterator[Finding]:
@@ -162,9 +207,8 @@ def stale(server: Server) -> Iterator[Finding]:
     for job, interval in sorted(often.items()):
         if job not in ages or ages[job] > overdue(interval):
             said = f"is {span(ages[job])} old" if job in ages else f"is not from the last {span(lookback)}"
-            advice = "Read its log: a full or read-only volume stops it from storing samples."
             message = f"the newest sample of the job {job} {said}; it is scraped every {span(interval)}"
-            yield Finding(server.object, "StaleSamples", message, advice)
+            yield Finding.of(STALE_SAMPLES, server.object, message)
 
 
 def overdue(interval: float) -> float:
@@ -177,14 +221,21 @@ def not_reloaded(server: Server) -> Iterator[Finding]:
     state = part(server.json("/api/v1/status/runtimeinfo"), "data")
     if state.get("reloadConfigSuccess") is not True:
         said = f"it runs with its configuration of {state.get('lastConfigTime')}, and would not start again"
-        yield Finding(server.object, "ReloadFailed", said, "Its log names the file and the line; correct it.")
+        yield Finding.of(
+            CONFIGURATION_REJECTED,
+            server.object,
+            said,
+            remediation="Its log names the file and the line; correct it.",
+        )
 
 
 def _without_targets(server: Server) -> Finding:
     advice = "Check its scrape configuration, and that its service account may list pods and endpoints."
-    return Finding(server.object, "NoTarget", "it scrapes nothing", advice)
+    return Finding.of(NO_TARGET, server.object, "it scrapes nothing", remediation=advice)
 
 
-def _monitor(pool: str) -> str:
+def _monitor(pool: str) -> Ref:
     kind, *place = pool.split("/")
-    return f"{_MONITORS[kind]} {'/'.join(place[:2])}" if kind in _MONITORS and place else f"ScrapeJob {pool}"
+    if kind not in _MONITORS or not place:
+        return Ref("ScrapeJob", "", pool)
+    return Ref(_MONITORS[kind], place[0], place[1]) if place[1:] else Ref(_MONITORS[kind], "", place[0])

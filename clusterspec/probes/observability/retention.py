@@ -13,6 +13,8 @@ from typing import TYPE_CHECKING
 
 from clusterspec.durations import seconds
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.logs import Loki, Question, Store, VictoriaLogs
@@ -20,6 +22,36 @@ from clusterspec.probes.observability.servers import Server, span, total
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
+
+RETENTION_SHORT = Rule(
+    "RetentionShort",
+    summary="A store keeps its data for less time than the inventory promises.",
+    remediation="Raise its retention, or lower it in the inventory.",
+    failing="Prometheus keeps 10 days, and 30 are promised.",
+    harmless="The store has a size limit and no time limit.",
+)
+HISTORY_LOST = Rule(
+    "HistoryLost",
+    summary="A store lacks data that is younger than the promised retention and than its installation.",
+    remediation="Check that its data is on a persistent volume, and that no size limit deletes it early.",
+    failing="Prometheus is a month old, and writes to an emptyDir.",
+    harmless="Prometheus was installed yesterday.",
+)
+STORE_FULL = Rule(
+    "StoreFull",
+    summary="A store of metrics or logs accepts no more data.",
+    remediation="Enlarge its volume, or collect less.",
+    failing="VictoriaLogs has turned read-only.",
+    harmless="It has reached its size limit, and deletes its oldest data.",
+)
+NO_ROOM = Rule(
+    "NoRoom",
+    summary="A store will be full, or delete data, before it has that of the promised time.",
+    remediation="Enlarge its volume, or collect less.",
+    failing="It grows by 1 GiB a day on 10 GiB, and 30 days are promised.",
+    harmless="It grows as fast, and 5 days are promised.",
+)
+
 
 HOUR, DAY = 3600.0, 86400.0
 _SIZE = re.compile(r"([0-9.]+(?:e[0-9]+)?)(?:([kKMGTP])(i?))?B?")
@@ -33,7 +65,7 @@ class Usage:
     None: for ever. limit: at this size it deletes the oldest data. volume: the most that it can occupy.
     """
 
-    object: str
+    object: Ref
     held: float
     growth: float
     working: float = 0.0
@@ -80,17 +112,14 @@ def _metrics_retention(server: Server) -> float | None:
 def _shorter(server: Server, kept: float | None, promised: float) -> Iterator[Finding]:
     if kept is not None and kept < promised:
         said = f"it keeps its data for {span(kept)}, and {span(promised)} are promised"
-        yield Finding(
-            server.object, "RetentionShort", said, "Raise its retention, or lower it in the inventory."
-        )
+        yield Finding.of(RETENTION_SHORT, server.object, said)
 
 
 def _lost(server: Server, what: str, age: float, now: float) -> Finding:
-    return Finding(
+    return Finding.of(
+        HISTORY_LOST,
         server.object,
-        "HistoryLost",
         f"it has no {what} from the day that ended {span(age)} ago; it was installed {span(now - server.created)} ago",
-        "Check that its data is on a persistent volume, and that no size limit deletes it early.",
     )
 
 
@@ -157,19 +186,18 @@ def cramped(usage: Usage, promised: float) -> Iterator[Finding]:
         grows_to = usage.held + usage.growth * promised
     else:
         grows_to = usage.working + usage.growth * max(promised, usage.kept)
-    advice = "Enlarge its volume, or collect less."
     if usage.refusing or (usage.volume is not None and usage.held >= usage.volume):
-        yield Finding(usage.object, "StoreFull", f"it accepts no more data, at {size(usage.held)}", advice)
+        yield Finding.of(STORE_FULL, usage.object, f"it accepts no more data, at {size(usage.held)}")
     elif usage.limit is not None and needs > usage.limit:
         said = f"{span(promised)} need {size(needs)}, and it deletes what exceeds {size(usage.limit)}"
-        yield Finding(usage.object, "NoRoom", said, "Raise its size limit, or collect less.")
+        yield Finding.of(NO_ROOM, usage.object, said, remediation="Raise its size limit, or collect less.")
     elif usage.volume is not None and usage.kept is None and usage.limit is None and grows_to > usage.volume:
         left = span((usage.volume - usage.held) / usage.growth)
         said = f"it deletes nothing, holds {size(usage.held)} of {size(usage.volume)}, and is full in {left}"
-        yield Finding(usage.object, "NoRoom", said, advice)
+        yield Finding.of(NO_ROOM, usage.object, said)
     elif usage.volume is not None and min(grows_to, usage.limit or grows_to) > usage.volume:
         said = f"it grows to {size(min(grows_to, usage.limit or grows_to))}, and has room for {size(usage.volume)}"
-        yield Finding(usage.object, "NoRoom", said, advice)
+        yield Finding.of(NO_ROOM, usage.object, said)
 
 
 def size(count: float) -> str:

@@ -9,12 +9,45 @@ from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability import prometheus
+from clusterspec.probes.observability.prometheus import NOT_LOADED
 from clusterspec.probes.observability.servers import SCENARIOS, Server, custom, span, unix
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
+
+ALERT_FIRING = Rule(
+    "AlertFiring",
+    summary="An alert fires; the finding has the name of the alert.",
+    remediation="Follow its runbook.",
+    failing="`KubePersistentVolumeFillingUp` fires for a claim.",
+    harmless="`Watchdog` fires, as it always does.",
+)
+NO_RULE = Rule(
+    "NoRule",
+    summary="Prometheus has no rule, no critical one, or not the one that the inventory names.",
+    remediation="Check its rule files, or its ruleSelector.",
+    failing="No alerting rule has the severity `critical`.",
+    harmless="There are critical rules, and none fires.",
+)
+RULE_FAILED = Rule(
+    "RuleFailed",
+    summary="Prometheus cannot evaluate a rule.",
+    remediation="Correct its expression.",
+    failing="A join finds two series where it expects one.",
+    harmless="The expression has no result.",
+)
+NOT_EVALUATED = Rule(
+    "NotEvaluated",
+    summary="A group of rules was last evaluated more than three of its intervals ago.",
+    remediation="Look for slow queries in it.",
+    failing="A group of 30 seconds was evaluated ten minutes ago.",
+    harmless="A group of an hour was evaluated ten minutes ago.",
+)
+
 
 CRITICAL, WARNING = "critical", "warning"
 _CONSTANT = re.compile(r"[\s(]*vector\([\d.]+\)[\s)]*(?:[=!<>]+\s*[\d.]+\s*)?")
@@ -45,18 +78,18 @@ class Alert:
         return self.labels.get("alertname", "")
 
     @property
-    def object(self) -> str:
+    def object(self) -> Ref:
         """What it is about, by its labels."""
         namespace = self.labels.get("namespace")
         names = (
             *(
-                f"{kind} {namespace}/{self.labels[key]}"
+                Ref(kind, namespace, self.labels[key])
                 for key, kind in _NAMESPACED.items()
                 if namespace and key in self.labels
             ),
-            *(f"{kind} {self.labels[key]}" for key, kind in _OTHERS.items() if key in self.labels),
+            *(Ref(kind, "", self.labels[key]) for key, kind in _OTHERS.items() if key in self.labels),
         )
-        return next(iter(names), f"Alert {self.name}")
+        return next(iter(names), Ref("Alert", "", self.name))
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,8 +157,8 @@ def critical(server: Server) -> Iterator[Finding]:
         if one.labels.get("severity") == CRITICAL and not SCENARIOS.fullmatch(
             one.labels.get("namespace", "")
         ):
-            yield Finding(
-                one.object, one.name, one.says or "this critical alert fires", "Follow its runbook."
+            yield Finding.of(
+                ALERT_FIRING, one.object, one.says or "this critical alert fires", reason=one.name
             )
     if not any(one.labels.get("severity") == CRITICAL for one in alerting(server)):
         yield without_critical_rule(server)
@@ -134,7 +167,9 @@ def critical(server: Server) -> Iterator[Finding]:
 def without_critical_rule(server: Server) -> Finding:
     """Return the finding for a Prometheus in which no critical alert can fire."""
     advice = "Load the rules, and give those that need a person the label severity=critical."
-    return Finding(server.object, "NoRule", "no alerting rule has the severity critical", advice)
+    return Finding.of(
+        NO_RULE, server.object, "no alerting rule has the severity critical", remediation=advice
+    )
 
 
 def declared(api: Api) -> list[JsonObject]:
@@ -147,7 +182,7 @@ def failing(server: Server, objects: Iterable[JsonObject]) -> Iterator[Finding]:
     """Yield the rules with an error, the groups that are overdue, and those PrometheusRules that are not loaded."""
     found, now = groups(server), prometheus.query(server, "vector(time())")[0].value
     if not found:
-        yield Finding(server.object, "NoRule", "it has no rule", "Check its rule files, or its ruleSelector.")
+        yield Finding.of(NO_RULE, server.object, "it has no rule")
     for group in found:
         yield from _of_group(group, now)
     files = {PurePosixPath(group["file"]).stem for group in found}
@@ -155,11 +190,14 @@ def failing(server: Server, objects: Iterable[JsonObject]) -> Iterator[Finding]:
         # Older operators leave out the UID.
         stem = f"{metadata['namespace']}-{metadata['name']}"
         if files.isdisjoint({stem, f"{stem}-{metadata['uid']}"}):
-            yield Finding(
-                f"PrometheusRule {metadata['namespace']}/{metadata['name']}",
-                "NotLoaded",
+            yield Finding.of(
+                NOT_LOADED,
+                Ref("PrometheusRule", metadata["namespace"], metadata["name"]),
                 f"{server.object} has none of its rules",
-                "Give it the labels of the Prometheus' ruleSelector; the operator's log says if it is invalid.",
+                remediation=(
+                    "Give it the labels of the Prometheus' ruleSelector; "
+                    "the operator's log says if it is invalid."
+                ),
             )
 
 
@@ -167,12 +205,15 @@ def _of_group(group: JsonObject, now: float) -> Iterator[Finding]:
     for rule in parts(group, "rules"):
         if rule["health"] == "err":
             advice = f"Correct its expression in {group['file']}."
-            yield Finding(
-                f"Rule {group['name']}/{rule['name']}", "RuleFailed", rule.get("lastError", ""), advice
+            yield Finding.of(
+                RULE_FAILED,
+                Ref("Rule", "", f"{group['name']}/{rule['name']}"),
+                rule.get("lastError", ""),
+                remediation=advice,
             )
     # A group that was never evaluated has the year 1, also in the first interval after a start.
     last = max(unix(group["lastEvaluation"]), 0) if group["lastEvaluation"] > "1970" else 0
     if now - last > prometheus.overdue(group["interval"]):
         said = f"was last evaluated {span(now - last)} ago" if last else "has not been evaluated"
         message = f"it {said}; its interval is {span(group['interval'])}"
-        yield Finding(f"RuleGroup {group['name']}", "NotEvaluated", message, "Look for slow queries in it.")
+        yield Finding.of(NOT_EVALUATED, Ref("RuleGroup", "", group["name"]), message)

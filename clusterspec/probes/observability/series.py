@@ -8,12 +8,37 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.observability import prometheus, promql, relabelling, rules
 from clusterspec.probes.observability.prometheus import Target
 from clusterspec.probes.observability.promql import Selector
 from clusterspec.probes.observability.relabelling import Dropped
 from clusterspec.probes.observability.servers import Server
+
+SERIES_DROPPED = Rule(
+    "SeriesDropped",
+    summary="Relabelling drops series that alerts or dashboards read.",
+    remediation="Correct its metric_relabel_configs (metricRelabelings of a monitor).",
+    failing="A step drops `node_filesystem_avail_bytes`.",
+    harmless="A step drops a metric that no rule reads.",
+)
+SERIES_MISSING = Rule(
+    "SeriesMissing",
+    summary="The exporter of a node is up, and does not offer the figures of its machine.",
+    remediation="Check the exporter's collectors, and its mounts of the host.",
+    failing="Its collector for file systems is switched off.",
+    harmless="Its series have the node's name in the label `instance`.",
+)
+JOB_RENAMED = Rule(
+    "JobRenamed",
+    summary="Rules read metrics under a job that has no targets, while another job has them.",
+    remediation="Give the job the name that the rules read.",
+    failing='The rules ask for `job="node-exporter"`, and the job is called `node`.',
+    harmless="The rules are for a program that is not installed.",
+)
+
 
 OF_MACHINES = (
     "node_cpu_seconds_total",
@@ -29,7 +54,6 @@ _NAMING_A_NODE = ("instance", "node", "nodename", "kubernetes_node")
 _OF_ANY_PROGRAM = re.compile(r"up|ALERTS\w*|(scrape|process|go|rest_client|workqueue|grpc|http)_\w+")
 _SUFFIX = re.compile(r"_(bucket|sum|count|total)$")
 _MOST_NAMED = 5
-_KEEP_THEM = "Correct its metric_relabel_configs (metricRelabelings of a monitor)."
 
 
 def read(server: Server) -> dict[Selector, set[str]]:
@@ -99,9 +123,9 @@ def lacking_on_nodes(server: Server, nodes: Mapping[str, str], jobs: Collection[
     empty = {sample.labels.get("job") for sample in kept if not sample.value}
     for job, monitor in {target.job: target.monitor for target in targets if target.job in empty}.items():
         said = f"the targets of the job {job} are up, and no sample of theirs is stored"
-        yield Finding(monitor, "SeriesDropped", said, _KEEP_THEM)
+        yield Finding.of(SERIES_DROPPED, monitor, said)
     exporters, present = offering(server, _OF_ANY_NODE_EXPORTER), stored(server, OF_MACHINES, _NAMING_A_NODE)
-    lacking = dict[tuple[str, tuple[str, ...]], list[str]]()
+    lacking = dict[tuple[Ref, tuple[str, ...]], list[str]]()
     for target in (target for target in targets if target.identity in exporters and target.job not in empty):
         for node in (node for node, address in nodes.items() if target.is_on(node, address)):
             names = {target.labels.get("instance"), node, nodes[node]}
@@ -111,11 +135,9 @@ def lacking_on_nodes(server: Server, nodes: Mapping[str, str], jobs: Collection[
     for (monitor, absent), names in lacking.items():
         said = f"its targets are up, and Prometheus has no {', '.join(absent)} of {', '.join(names)}"
         if any(offering(server, metric) >= exporters for metric in absent):
-            yield Finding(monitor, "SeriesDropped", said, _KEEP_THEM)
+            yield Finding.of(SERIES_DROPPED, monitor, said)
         else:
-            yield Finding(
-                monitor, "SeriesMissing", said, "Check the exporter's collectors, and its mounts of the host."
-            )
+            yield Finding.of(SERIES_MISSING, monitor, said)
 
 
 def unreadable(server: Server) -> Iterator[Finding]:
@@ -176,8 +198,12 @@ def _dropped(
                 )
                 advice = "Keep the metric in its metric_relabel_configs, or remove the rule that reads it."
                 # Histograms are often dropped on purpose, for their size.
-                yield Finding(
-                    group[0].monitor, "SeriesDropped", said, advice, warning=metric.endswith("_bucket")
+                yield Finding.of(
+                    SERIES_DROPPED,
+                    group[0].monitor,
+                    said,
+                    remediation=advice,
+                    level="warning" if metric.endswith("_bucket") else "problem",
                 )
 
 
@@ -205,4 +231,4 @@ def _under_another_job(
                 alerts = sorted({name for selector in there for name in wanted[selector]})
                 readers = ", ".join(alerts[:_MOST_NAMED])
                 said = f'its series have job="{other}", and rules read them with job="{job}": {readers}'
-                yield Finding(monitor, "JobRenamed", said, "Give the job the name that the rules read.")
+                yield Finding.of(JOB_RENAMED, monitor, said)

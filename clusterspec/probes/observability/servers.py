@@ -15,16 +15,43 @@ import yaml
 
 from clusterspec import durations
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.order import distinct
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
+from clusterspec.probes.web.rules import UNANSWERED
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import Vantage
 
-NO_POD, NO_ANSWER = "NoReadyPod", "NoAnswer"
+NO_READY_POD = Rule(
+    "NoReadyPod",
+    summary="The Service of a server that the inventory names has no ready pod with its port.",
+    remediation="Start its workload, or correct its selector.",
+    failing="Prometheus is scaled to zero.",
+    harmless="One of two replicas is ready.",
+)
+NO_SUCH_PORT = Rule(
+    "NoSuchPort",
+    summary="The Service of a server lacks the port that the inventory names.",
+    remediation="Correct the port in the Service or in the inventory.",
+    failing="The inventory names 9090, and the Service has 80.",
+    harmless="The Service has 9090, and leads to a named port.",
+)
+REFUSED = Rule(
+    "Refused",
+    summary="A server of metrics, logs or traces refuses a request, or does not answer it as its product does.",
+    remediation="Compare the inventory with this server: its product, port, path, tenant and credential.",
+    failing="Loki answers 401, since no tenant is named.",
+    harmless="The server answers with an empty result.",
+)
+
+
 SCENARIOS = re.compile(r"clusterspec-[0-9a-f]{8}-.*")
 """The namespaces of scenarios, in which things fail on purpose."""
 _TIMEOUT = 30.0
@@ -47,7 +74,7 @@ def findings(look: Callable[[], Iterable[Finding]]) -> tuple[Finding, ...]:
         found.extend(look())
     except Failed as failed:
         found.append(failed.finding)
-    return tuple(dict.fromkeys(found))
+    return tuple(distinct(found))
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +93,7 @@ class Server:
     claims: the PersistentVolumeClaims of its pod, in `namespace`. public_host: as in `Backend`.
     """
 
-    object: str
+    object: Ref
     vantage: Vantage
     url: str
     headers: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
@@ -87,7 +114,7 @@ class Server:
         if isinstance(reply, NetworkFailure):
             said = tuple(self.vantage.errors[-1:]) if isinstance(self.vantage, Forwarded) else ()
             advice = "Read the log of its pod, and compare the port in the inventory."
-            raise Failed(Finding(self.object, NO_ANSWER, f"{path}: {reply}", advice, said))
+            raise Failed(Finding.of(UNANSWERED, self.object, f"{path}: {reply}", *said, remediation=advice))
         return reply
 
     def text(self, path: str, /, **query: object) -> str:
@@ -115,8 +142,8 @@ class Server:
     def unusable(self, path: str, reply: http.Response) -> Failed:
         """Return the error for an answer that is not what the product gives."""
         said = f"{path}: HTTP {reply.status}: {' '.join(reply.text[:300].split())}"
-        advice = "Compare the inventory with this server: its product, port, path, tenant and credential."
-        return Failed(Finding(self.object, NO_ANSWER if reply.status >= 500 else "Refused", said, advice))  # noqa: PLR2004
+        rule = UNANSWERED if reply.status >= HTTPStatus.INTERNAL_SERVER_ERROR else REFUSED
+        return Failed(Finding.of(rule, self.object, said, remediation=REFUSED.remediation))
 
     def _successful(self, path: str, reply: http.Response) -> http.Response:
         if reply.status != HTTPStatus.OK:
@@ -138,19 +165,24 @@ class Backend:
     headers: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
     public_host: str = ""
 
+    @property
+    def object(self) -> Ref:
+        """The Service."""
+        namespace, _, name = self.service.partition("/")
+        return Ref("Service", namespace, name)
+
     def __call__(self) -> Server:
         """Return the server in its first ready pod. Raises as `servers`."""
         return self.servers()[0]
 
     def servers(self) -> tuple[Server, ...]:
         """Return the servers in its ready pods. Raises `Failed` without any, and CannotObserve."""
-        name, namespace = f"Service {self.service}", self.service.partition("/")[0]
+        name, namespace = self.object, self.object.namespace
         service = self.found()
         ports = [one for one in parts(service, "spec", "ports") if one["port"] == self.port]
         if not ports:
             has = ", ".join(str(one["port"]) for one in parts(service, "spec", "ports"))
-            advice = "Correct the port in the Service or in the inventory."
-            raise Failed(Finding(name, "NoSuchPort", f"it has no port {self.port}, but {has}", advice))
+            raise Failed(Finding.of(NO_SUCH_PORT, name, f"it has no port {self.port}, but {has}"))
         selector = ",".join(f"{key}={value}" for key, value in part(service, "spec", "selector").items())
         path = f"/api/v1/namespaces/{namespace}/pods"
         pods = self.api.list(f"the pods of {name}", path, labelSelector=selector) if selector else []
@@ -170,16 +202,20 @@ class Backend:
         )
         if not servers:
             said = f"of {len(pods)} pods that it selects, none is ready with its port {self.port}"
-            raise Failed(Finding(name, NO_POD, said, "Start its workload, or correct its selector."))
+            raise Failed(Finding.of(NO_READY_POD, name, said))
         return servers
 
     def found(self) -> JsonObject:
         """Return the Service. Raises as `servers`."""
-        name, (namespace, _, short) = f"Service {self.service}", self.service.partition("/")
-        service = self.api.get(name, f"/api/v1/namespaces/{namespace}/services/{short}", optional=True)
+        name = self.object
+        service = self.api.get(
+            str(name), f"/api/v1/namespaces/{name.namespace}/services/{name.name}", optional=True
+        )
         if service is None:
             raise Failed(
-                Finding(name, "NotFound", "it does not exist", "Install it, or correct the inventory.")
+                Finding.of(
+                    NOT_FOUND, name, "it does not exist", remediation="Install it, or correct the inventory."
+                )
             )
         return service
 

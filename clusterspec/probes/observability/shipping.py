@@ -11,6 +11,8 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability import retention
@@ -20,6 +22,71 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
+
+WRONG_LABELS = Rule(
+    "WrongLabels",
+    summary="A stored line lacks the pod or the node that it is from.",
+    remediation="Let the collector add them, or correct their names in [logs] of the inventory.",
+    failing="The collector adds no label for the node.",
+    harmless="The label has another name, which the inventory gives.",
+)
+LINES_DOUBLED = Rule(
+    "LinesDoubled",
+    summary="The store has lines more than once.",
+    remediation="Check that one collector, with one scrape job, reads each file.",
+    failing="Two collectors read the same files.",
+    harmless="Two pods print the same text.",
+)
+LINES_MIXED = Rule(
+    "LinesMixed",
+    summary="The lines of a stack trace are doubled or out of order in the store.",
+    remediation="Let the collector keep the time of each line.",
+    failing="The collector stamps lines with the time of their arrival.",
+    harmless="The collector joins the trace into one entry.",
+)
+LINE_CUT = Rule(
+    "LineCut",
+    summary="A long line is stored only in part.",
+    remediation="Let the collector join the runtime's partial lines, and raise its limit for a line.",
+    failing="A line of 100 KB ends after 16 KB.",
+    harmless="The runtime splits the line, and the collector joins it.",
+)
+NOT_COLLECTED = Rule(
+    "NotCollected",
+    summary="The store has none of the lines that the pods of a node or a namespace have printed.",
+    remediation="Check the collector's filters.",
+    failing="The collector's filter leaves out a namespace.",
+    harmless="A pod has printed nothing for an hour.",
+)
+LINES_LOST = Rule(
+    "LinesLost",
+    summary="Lines that a pod has printed do not reach the store, and nothing says why.",
+    remediation="Read the collector's log on that node.",
+    failing="300 of 1,000 lines are missing.",
+    harmless="The lines arrive some seconds late.",
+)
+COLLECTOR_DOWN = Rule(
+    "CollectorDown",
+    summary="Lines are missing from a node where the collector has no ready pod.",
+    remediation="Check its tolerations and its nodeSelector, and its pod on that node.",
+    failing="The collector does not tolerate the node's taint.",
+    harmless="Its pod was restarted, and has sent the lines since.",
+)
+RATE_LIMITED = Rule(
+    "RateLimited",
+    summary="Lines are missing, and the store or the collector has reached a rate limit.",
+    remediation="Raise the rate limit.",
+    failing="Loki answers the collector with 429.",
+    harmless="The limit was reached, and the collector has sent the lines again.",
+)
+LINES_REFUSED = Rule(
+    "LinesRefused",
+    summary="Lines are missing, and the store counts lines that it has refused.",
+    remediation="Compare what the collector sends with the limits of the store.",
+    failing="Loki refuses lines as too long.",
+    harmless="Its counter of refusals has not risen since the lines were printed.",
+)
+
 
 TRACE = ("Traceback (most recent call last):", "  File one, in outer", "    inner()", "KeyError: on purpose")
 LONG = "".join(f"{number:05}" for number in range(1, 20_001))
@@ -32,8 +99,6 @@ _NUMBERED = re.compile(r"numbered line (\d+) ends")
 _SKEW = 600.0
 """Seconds by which a window is widened, for a node whose clock is off."""
 _ON_THEIR_WAY = 10.0
-_READ_ITS_LOG = "Read the collector's log on that node."
-_WHAT_IT_ACCEPTS = "Compare what the collector sends with the limits of the store."
 _LIMITED = re.compile(r"rate.?limit|throttl|\b429\b|too many requests", re.IGNORECASE)
 _WITHOUT_LOG = frozenset({HTTPStatus.BAD_REQUEST, HTTPStatus.NOT_FOUND, HTTPStatus.INTERNAL_SERVER_ERROR})
 """The API server's answers for a container that has not started, a pod that is gone, and a node that is down."""
@@ -86,8 +151,7 @@ class Pipeline:
             if nodes.get(line.labels.get(self.labels.pod, ""), "?") != line.labels.get(self.labels.node):
                 wanted = f"{self.labels.pod} and {self.labels.node}"
                 said = f"a line lacks its pod and node in {wanted}; it has {', '.join(sorted(line.labels))}"
-                advice = "Let the collector add them, or correct their names in [logs] of the inventory."
-                yield Finding(self._object, "WrongLabels", said, advice)
+                yield Finding.of(WRONG_LABELS, self._object, said)
                 return
         for node, pod in printed.pods.items():
             own = (line.text for line in found if line.labels[self.labels.pod] == pod)
@@ -96,8 +160,7 @@ class Pipeline:
                 yield self._lost(printed, node, now, f"{lost} of {count} lines from {node} are missing")
             if doubled := sum(times > 1 for times in numbers.values()):
                 said = f"{doubled} of {count} lines from {node} are there more than once"
-                advice = "Check that one collector, with one scrape job, reads each file."
-                yield Finding(self._object, "LinesDoubled", said, advice)
+                yield Finding.of(LINES_DOUBLED, self._object, said)
 
     def long(self, printed: Printed, now: float) -> Iterator[Finding]:
         """Yield what is wrong with `TRACE` and `LONG` from the one pod. The trace may be one entry or several."""
@@ -107,7 +170,7 @@ class Pipeline:
             yield self._lost(printed, node, now, f"lines of a stack trace from {node} are missing")
         elif any(len(each) > 1 for each in times) or times != sorted(times):
             said = "the lines of a stack trace are doubled or out of order"
-            yield Finding(self._object, "LinesMixed", said, "Let the collector keep the time of each line.")
+            yield Finding.of(LINES_MIXED, self._object, said)
         elif not any(LONG in one.text for one in found):
             yield self._cut(printed, node, now, [len(one.text) for one in found if LONG[:50] in one.text])
 
@@ -115,8 +178,7 @@ class Pipeline:
         if not lengths:
             return self._lost(printed, node, now, f"a line of 100 KB from {node} is missing")
         said = f"a line of {len(LONG)} characters ends after {lengths[0]}"
-        advice = "Let the collector join the runtime's partial lines, and raise its limit for a line."
-        return Finding(self._object, "LineCut", said, advice)
+        return Finding.of(LINE_CUT, self._object, said)
 
     def absent(self, pods: Collection[JsonObject], now: float) -> Iterator[Finding]:
         """Yield each namespace that is not in the store, although one of these pods has printed in the last hour."""
@@ -133,22 +195,26 @@ class Pipeline:
                 missing[namespace] = pod["metadata"]["name"]
         for namespace, name in missing.items():
             said = f"its pod {name} has printed in the last hour, and {self.store.server.object} has no line of it"
-            yield Finding(f"Namespace {namespace}", "NotCollected", said, "Check the collector's filters.")
+            yield Finding.of(NOT_COLLECTED, Ref("Namespace", "", namespace), said)
         if not stored and not missing:
-            yield Finding(
-                self._object, "NotCollected", "no line of the last hour is stored", "Start the collector."
+            yield Finding.of(
+                NOT_COLLECTED,
+                self._object,
+                "no line of the last hour is stored",
+                remediation="Start the collector.",
             )
 
     @property
-    def _object(self) -> str:
-        return f"DaemonSet {self.collector}" if self.collector else self.store.server.object
+    def _object(self) -> Ref:
+        namespace, _, name = (self.collector or "").partition("/")
+        return Ref("DaemonSet", namespace, name) if self.collector else self.store.server.object
 
     def _lost(self, printed: Printed, node: str, now: float, said: str) -> Finding:
         """Return the finding for missing lines. Their cause is not looked for while they are probably on their way."""
         if now - printed.since > _ON_THEIR_WAY:
             with contextlib.suppress(CannotObserve):
                 return self._cause(printed, node, said)
-        return Finding(self._object, "LinesLost", said, _READ_ITS_LOG)
+        return Finding.of(LINES_LOST, self._object, said)
 
     def _cause(self, printed: Printed, node: str, said: str) -> Finding:
         """The store refuses them, or the collector does not send them."""
@@ -162,20 +228,20 @@ class Pipeline:
             return next(retention.cramped(usage, 0.0))
         pod = self._collector_on(node)
         if self.collector and (pod is None or not is_ready(pod)):
-            advice = "Check its tolerations and its nodeSelector, and its pod on that node."
-            return Finding(self._object, "CollectorDown", f"{said}, where it has no ready pod", advice)
+            return Finding.of(COLLECTOR_DOWN, self._object, f"{said}, where it has no ready pod")
         refused = sorted(
             why for why, count in self.store.dropped().items() if count > printed.dropped.get(why, 0)
         )
         if refused:
-            reason = "RateLimited" if _LIMITED.search(" ".join(refused)) else "LinesRefused"
-            advice = "Raise that limit." if reason == "RateLimited" else _WHAT_IT_ACCEPTS
-            return Finding(server.object, reason, f"{said}; it refuses lines: {', '.join(refused)}", advice)
+            said = f"{said}; it refuses lines: {', '.join(refused)}"
+            if _LIMITED.search(" ".join(refused)):
+                return Finding.of(RATE_LIMITED, server.object, said, remediation="Raise that limit.")
+            return Finding.of(LINES_REFUSED, server.object, said)
         log = "\n".join(container_logs(self.api, pod, "sinceSeconds=180&tailLines=200")) if pod else ""
         troubles = [line[:300] for line in log.splitlines() if _TROUBLE.search(line)]
         if limited := [line for line in troubles if _LIMITED.search(line)] or self._limits_reached(pod):
-            return Finding(self._object, "RateLimited", said, "Raise the rate limit.", tuple(limited[-1:]))
-        return Finding(self._object, "LinesLost", said, _READ_ITS_LOG, tuple(troubles[-3:]))
+            return Finding.of(RATE_LIMITED, self._object, said, *limited[-1:])
+        return Finding.of(LINES_LOST, self._object, said, *troubles[-3:])
 
     def _limits_reached(self, pod: JsonObject | None) -> list[str]:
         """Return the collector's own counters of a rate limit that are not 0."""

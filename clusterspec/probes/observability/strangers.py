@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability.servers import Server, custom
 from clusterspec.probes.together import at_once
@@ -17,6 +19,15 @@ from clusterspec.probes.web import http
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import Vantage
+
+OPEN_TO_STRANGERS = Rule(
+    "OpenToStrangers",
+    summary="A store of metrics, logs or traces gives its data to a client without a login.",
+    remediation="Require a login there, or remove it.",
+    failing="An Ingress publishes Prometheus without authentication.",
+    harmless="The Ingress leads to a login page.",
+)
+
 
 QUESTIONS: Mapping[str, tuple[str, str]] = {
     "prometheus": ("/api/v1/query?query=count(up)", '"resultType"'),
@@ -36,7 +47,7 @@ _TENANT = frozenset({"X-Scope-OrgID", "AccountID", "ProjectID"})
 class Entrance:
     """An address that an object publishes. public: it has a host name, and is tried from the internet."""
 
-    object: str
+    object: Ref
     url: str
     public: bool
 
@@ -73,7 +84,7 @@ def open_to_all(
     for entrance, answers in at_once(ask, among, most=8).items():
         if answers:
             said = f"{entrance.url}{path} answers without a login, with the data of {server.object}"
-            yield Finding(entrance.object, "OpenToStrangers", said, "Require a login there, or remove it.")
+            yield Finding.of(OPEN_TO_STRANGERS, entrance.object, said)
 
 
 def _has_data(reply: object, mark: str) -> bool:
@@ -82,11 +93,11 @@ def _has_data(reply: object, mark: str) -> bool:
     return reply.text.startswith(("{", "[")) and mark in reply.text
 
 
-def _named(kind: str, item: JsonObject) -> str:
-    return f"{kind} {item['metadata']['namespace']}/{item['metadata']['name']}"
+def _named(kind: str, item: JsonObject) -> Ref:
+    return Ref(kind, item["metadata"]["namespace"], item["metadata"]["name"])
 
 
-def _websites(name: str, hosts: Iterable[str], paths: Iterable[str]) -> Iterator[Entrance]:
+def _websites(name: Ref, hosts: Iterable[str], paths: Iterable[str]) -> Iterator[Entrance]:
     # What follows a bracket is a regular expression.
     prefixes = [path.partition("(")[0].rstrip("/") for path in paths] or [""]
     for host in (one for one in hosts if one and "*" not in one):

@@ -13,6 +13,8 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
@@ -20,6 +22,39 @@ from clusterspec.probes.web import http
 if TYPE_CHECKING:
     from clusterspec.probes.observability.servers import Server
     from clusterspec.probes.vantage import Vantage
+
+OTLP_CLOSED = Rule(
+    "OtlpClosed",
+    summary="A pod cannot connect to the collector's port for OTLP.",
+    remediation=(
+        "Check that its OTLP receiver listens on the pod's address, and "
+        "that no NetworkPolicy blocks the port."
+    ),
+    failing="The receiver listens only on localhost.",
+    harmless="The receiver answers, and rejects the spans.",
+)
+SPANS_REJECTED = Rule(
+    "SpansRejected",
+    summary="The collector does not accept all the spans of a trace.",
+    remediation="Read the collector's log.",
+    failing="Its answer counts rejected spans.",
+    harmless="Its answer has an empty `partialSuccess`.",
+)
+TRACE_NOT_FOUND = Rule(
+    "TraceNotFound",
+    summary="The store does not have a trace that the collector has accepted.",
+    remediation="Check the collector's exporter to this store, and its sampling.",
+    failing="The collector exports to a store that is gone.",
+    harmless="The trace appears after some seconds.",
+)
+TRACE_INCOMPLETE = Rule(
+    "TraceIncomplete",
+    summary="The store has a trace with missing or changed spans.",
+    remediation="Check the collector's processors, and the store's limits.",
+    failing="A processor removes the spans' attributes.",
+    harmless="The store lists the spans in another order.",
+)
+
 
 _NOTE = "clusterspec.note"
 
@@ -58,7 +93,7 @@ class Trace:
         return f"the trace {self.id} with {len(self.spans)} spans"
 
 
-def refused(vantage: Vantage, collector: str, url: str, trace: Trace) -> Iterator[Finding]:
+def refused(vantage: Vantage, collector: Ref, url: str, trace: Trace) -> Iterator[Finding]:
     """Send a trace, and yield that it was not accepted whole. collector: the object at this URL."""
     service = {"key": "service.name", "value": {"stringValue": "clusterspec"}}
     spans = [_encoded(trace, one) for one in trace.spans]
@@ -68,12 +103,11 @@ def refused(vantage: Vantage, collector: str, url: str, trace: Trace) -> Iterato
     headers = {"Content-Type": "application/json"}
     reply = http.request(vantage, "POST", f"{url}/v1/traces", headers=headers, body=body.encode())
     if isinstance(reply, NetworkFailure):
-        advice = "Check that its OTLP receiver listens on the pod's address, and that no NetworkPolicy blocks the port."
-        yield Finding(collector, "OtlpClosed", f"{url} from {vantage.name}: {reply}", advice)
+        yield Finding.of(OTLP_CLOSED, collector, f"{url} from {vantage.name}: {reply}")
     elif reply.status != HTTPStatus.OK or int(
         part(parsed(reply.body) or {}, "partialSuccess").get("rejectedSpans", 0)
     ):
-        yield Finding(collector, "SpansRejected", str(reply), "Read the collector's log.")
+        yield Finding.of(SPANS_REJECTED, collector, str(reply))
 
 
 def incomplete(kind: str, server: Server, trace: Trace) -> Iterator[Finding]:
@@ -81,18 +115,12 @@ def incomplete(kind: str, server: Server, trace: Trace) -> Iterator[Finding]:
     path = f"/api/traces/{trace.id}"
     reply = server.ask(path)
     if reply.status == HTTPStatus.NOT_FOUND:
-        advice = "Check the collector's exporter to this store, and its sampling."
-        yield Finding(server.object, "TraceNotFound", f"it does not have {trace}", advice)
+        yield Finding.of(TRACE_NOT_FOUND, server.object, f"it does not have {trace}")
         return
     found = set((_of_jaeger if kind == "jaeger" else _of_tempo)(server.parsed(path, reply)))
     if wrong := [one.name for one in trace.spans if one not in found]:
         said = f"of {trace}, these are missing or changed: {', '.join(wrong)}"
-        yield Finding(
-            server.object,
-            "TraceIncomplete",
-            said,
-            "Check the collector's processors, and the store's limits.",
-        )
+        yield Finding.of(TRACE_INCOMPLETE, server.object, said)
 
 
 def _encoded(trace: Trace, span: Span) -> JsonObject:

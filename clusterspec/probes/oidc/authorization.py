@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlsplit
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.describe import describe
 from clusterspec.probes.oidc import codes, offers, pages
 from clusterspec.probes.oidc.entrances import AS_A_BROWSER, MOST_REDIRECTS, is_outage, onward
@@ -24,6 +26,15 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.oidc.entrances import Stranger
     from clusterspec.probes.oidc.relying_party import Start
+
+REDIRECT_URI_OPEN = Rule(
+    "RedirectUriOpen",
+    summary="An identity provider sends a browser to a foreign redirect URI.",
+    remediation="Register exactly the redirect URI that the application sends.",
+    failing="The client has the redirect URI `*`.",
+    harmless="The provider shows an error page for the foreign URI.",
+)
+
 
 FOREIGN_HOST = "clusterspec-foreign.invalid"
 """It never resolves (RFC 6761, 6.4), and is never requested."""
@@ -84,9 +95,8 @@ class ForeignRedirect:
     @property
     def findings(self) -> tuple[Finding, ...]:
         """That it accepts one."""
-        advice = "Register exactly the redirect URI that the application sends."
         return (
-            (Finding(f"Client {self.client_id}", "RedirectUriOpen", str(self), advice),)
+            (Finding.of(REDIRECT_URI_OPEN, Ref("Client", "", self.client_id), str(self)),)
             if self.accepted
             else ()
         )

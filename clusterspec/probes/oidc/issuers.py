@@ -13,6 +13,8 @@ from joserfc import jwk
 from joserfc.errors import JoseError
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.oidc import discovery, keys, offers
 from clusterspec.probes.oidc.discovery import Discovery
@@ -24,6 +26,50 @@ from clusterspec.probes.web.http import Response
 
 if TYPE_CHECKING:
     from clusterspec.probes.oidc.entrances import Entrance, Stranger
+
+DISCOVERY_NOT_SERVED = Rule(
+    "DiscoveryNotServed",
+    summary="The issuer that the inventory names serves no discovery document.",
+    remediation="",
+    failing="The realm has been renamed.",
+    harmless="The issuer is written with a slash at its end.",
+)
+DISCOVERY_INCOMPLETE = Rule(
+    "DiscoveryIncomplete",
+    summary="A discovery document lacks a field that clients need.",
+    remediation="",
+    failing="It has no `jwks_uri`.",
+    harmless="It has no `end_session_endpoint`.",
+)
+PROVIDER_ADDRESS_INTERNAL = Rule(
+    "ProviderAddressInternal",
+    summary="An identity provider sends browsers to an address that is not public HTTPS.",
+    remediation="Set the provider's own address to its public one.",
+    failing="Its authorization endpoint is the name of a Service.",
+    harmless="Only its keys are at the name of a Service.",
+)
+ISSUER_DIFFERS = Rule(
+    "IssuerDiffers",
+    summary="An identity provider calls itself otherwise than the inventory does.",
+    remediation="",
+    failing="It still has the host name from before a move.",
+    harmless="The two differ only in a slash at the end.",
+)
+SECRET_KEY_PUBLISHED = Rule(
+    "SecretKeyPublished",
+    summary="An identity provider publishes a key with which anybody can sign a token.",
+    remediation="Replace the key.",
+    failing="Its key set has the member `d` of a private key.",
+    harmless="Its key set has public keys and their certificates.",
+)
+KEYS_NOT_SERVED = Rule(
+    "KeysNotServed",
+    summary="An identity provider serves no key by which its tokens can be verified.",
+    remediation="",
+    failing="It signs with RS256, and its key set is empty.",
+    harmless="It signs only with HS256, which needs no published key.",
+)
+
 
 CLIENT = "{client}"
 """In an issuer, it stands for the client ID."""
@@ -47,9 +93,9 @@ class Provider:
     keys: Keys | Response | NetworkFailure | None = None
 
     @property
-    def object(self) -> str:
+    def object(self) -> Ref:
         """The provider as findings name it."""
-        return f"IdentityProvider {host_of(self.issuer)}"
+        return Ref("IdentityProvider", "", host_of(self.issuer))
 
     @property
     def outage(self) -> str:
@@ -118,20 +164,19 @@ def document_findings(provider: Provider) -> Iterator[Finding]:
     document, evidence = provider.document, (discovery.address_of(provider.issuer),)
     if not isinstance(document, Discovery):
         message = f"it serves no discovery document for the inventory's issuer: {document}"
-        yield Finding(provider.object, "DiscoveryNotServed", message, evidence=evidence)
+        yield Finding.of(DISCOVERY_NOT_SERVED, provider.object, message, *evidence)
         return
     if document.missing:
         message = f"its discovery document lacks {', '.join(document.missing)}"
-        yield Finding(provider.object, "DiscoveryIncomplete", message, evidence=evidence)
+        yield Finding.of(DISCOVERY_INCOMPLETE, provider.object, message, *evidence)
     endpoint = document.url("authorization_endpoint")
     if endpoint and (not endpoint.startswith("https://") or is_of_a_cluster(_host(endpoint))):
         message = f"it sends browsers to {endpoint!r}, which is no public HTTPS address"
-        advice = "Set the provider's own address to its public one."
-        yield Finding(provider.object, "ProviderAddressInternal", message, advice, evidence)
+        yield Finding.of(PROVIDER_ADDRESS_INTERNAL, provider.object, message, *evidence)
     # A document that was searched for may be a copy, or be shared by many issuers.
     elif provider.named and document.issuer.rstrip("/") != provider.issuer.rstrip("/"):
         message = f"it calls itself {document.issuer!r}, and the inventory calls it {provider.issuer!r}"
-        yield Finding(provider.object, "IssuerDiffers", message, evidence=evidence)
+        yield Finding.of(ISSUER_DIFFERS, provider.object, message, *evidence)
 
 
 def key_findings(provider: Provider) -> Iterator[Finding]:
@@ -146,10 +191,10 @@ def key_findings(provider: Provider) -> Iterator[Finding]:
     needs_key = any(algorithm != "none" and not algorithm.startswith("HS") for algorithm in algorithms)
     if any(not _SECRET_MEMBERS.isdisjoint(key) for key in published):
         message = "it publishes a secret key, with which anybody can sign a token"
-        yield Finding(provider.object, "SecretKeyPublished", message, "Replace the key.", evidence)
+        yield Finding.of(SECRET_KEY_PUBLISHED, provider.object, message, *evidence)
     elif needs_key and not any(map(_verifies, published)):
         message = f"it serves no key by which a client can verify its tokens: {provider.keys}"
-        yield Finding(provider.object, "KeysNotServed", message, evidence=evidence)
+        yield Finding.of(KEYS_NOT_SERVED, provider.object, message, *evidence)
 
 
 def _candidates(entrance: Entrance, likely: str) -> list[str]:

@@ -6,12 +6,23 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
-_CURE = "cert-manager must reach that directory and trust its certificate, and the authority must accept the account"
+ACCOUNT_NOT_REGISTERED = Rule(
+    "AccountNotRegistered",
+    summary="A ClusterIssuer gets no account at an ACME directory.",
+    remediation=(
+        "cert-manager must reach that directory and trust its certificate, "
+        "and the authority must accept the account"
+    ),
+    failing="cert-manager does not trust the directory's certificate.",
+    harmless="The issuer is Ready, with an account at that directory.",
+)
 
 
 def settings(api: Api, name: str) -> JsonObject:
@@ -28,7 +39,7 @@ def lacking(api: Api, name: str, directory: str, shown_as: str) -> tuple[Finding
     if current and ready.get("status") == "True" and urlsplit(account).netloc == urlsplit(directory).netloc:
         return ()
     why = ready.get("message") if current else "cert-manager has not finished its attempt"
-    return (Finding(f"ClusterIssuer {shown_as}", "AccountNotRegistered", f"at {directory}: {why}", _CURE),)
+    return (Finding.of(ACCOUNT_NOT_REGISTERED, Ref("ClusterIssuer", "", shown_as), f"at {directory}: {why}"),)
 
 
 def _issuer(api: Api, name: str) -> JsonObject:

@@ -35,8 +35,8 @@ cat "$folder/out.json" || { tail -n 5 "$folder/log" >&2; exit 2; }
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
-    """A finding. id: testssl.sh's name of the check; severity: one of `SEVERITIES`."""
+class Result:
+    """The result of a check. id: testssl.sh's name of the check; severity: one of `SEVERITIES`."""
 
     id: str
     severity: str
@@ -60,13 +60,13 @@ class Finding:
 class Report:
     """All findings, in testssl.sh's order."""
 
-    findings: tuple[Finding, ...]
+    findings: tuple[Result, ...]
 
     def of(self, check: str) -> str:
         """Return the result of a check; "" if there is none."""
         return next((one.finding for one in self.findings if one.check == check), "")
 
-    def of_severity(self, severity: str) -> tuple[Finding, ...]:
+    def of_severity(self, severity: str) -> tuple[Result, ...]:
         """Return the findings of this severity or above."""
         return tuple(one for one in self.findings if one.rank >= SEVERITIES.index(severity))
 
@@ -104,4 +104,4 @@ def parse(text: str) -> Report:
         lines = listed(json.loads(text))
     except ValueError:
         return Report(())
-    return Report(tuple(Finding(str(one["id"]), str(one["severity"]), str(one["finding"])) for one in lines))
+    return Report(tuple(Result(str(one["id"]), str(one["severity"]), str(one["finding"])) for one in lines))

@@ -5,11 +5,64 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import claims_of
 from clusterspec.probes.settings.recorded import Settings, flat
+
+DELETED = Rule(
+    "Deleted",
+    summary="A claim, a CronJob, a route, a Service or a workload that was accepted no longer exists.",
+    remediation="Restore it. If this is wanted, accept it by `clusterspec drift --accept`.",
+    failing="A CronJob was pruned with its folder.",
+    harmless="An HTTPRoute publishes all the paths of a deleted Ingress.",
+)
+VOLUME_REPLACED = Rule(
+    "VolumeReplaced",
+    summary="A claim has another volume than when it was accepted.",
+    remediation="Look for the former volume, and keep both.",
+    failing="The claim was deleted and made anew.",
+    harmless="The whole cluster was rebuilt.",
+)
+ROUTE_LOST = Rule(
+    "RouteLost",
+    summary="Nothing publishes a host and path any longer.",
+    remediation="Restore it. If this is wanted, accept it by `clusterspec drift --accept`.",
+    failing="An Ingress has lost its rule for `/api`.",
+    harmless="Another Ingress has taken over the path.",
+)
+GUARD_LOST = Rule(
+    "GuardLost",
+    summary="A path is still published, and what kept strangers out of it is gone.",
+    remediation="Restore it. If this is wanted, accept it by `clusterspec drift --accept`.",
+    failing="An Ingress has lost its annotation `auth-url`.",
+    harmless="The path has moved to a route that demands a login too.",
+)
+CLAIM_LEFT = Rule(
+    "ClaimLeft",
+    summary="A workload no longer mounts a claim that it had.",
+    remediation="Restore it. If this is wanted, accept it by `clusterspec drift --accept`.",
+    failing="A chart's upgrade has switched persistence off.",
+    harmless="The claim is mounted at another path.",
+)
+TOLERATION_LOST = Rule(
+    "TolerationLost",
+    summary="A DaemonSet no longer tolerates a taint.",
+    remediation="Restore it. If this is wanted, accept it by `clusterspec drift --accept`.",
+    failing="The log collector has lost its toleration of control-plane nodes.",
+    harmless="It tolerates every taint now.",
+)
+ADDRESS_CHANGED = Rule(
+    "AddressChanged",
+    summary="A load balancer no longer has an address and port that it had.",
+    remediation="Restore it. If this is wanted, accept it by `clusterspec drift --accept`.",
+    failing="The Service was made anew, and got the next address of the pool.",
+    harmless="The Service has a further port.",
+)
+
 
 HOLDINGS = "the objects"
 """Their name among the sources of accepted settings."""
@@ -23,14 +76,14 @@ _GUARDS = {"auth-url", "auth-type", "auth-tls-secret", "whitelist-source-range",
 _ANY = "(any)"
 _PARTS = {
     "volume": (
-        "VolumeReplaced",
+        VOLUME_REPLACED,
         "the claim was recreated with a new volume; its data were in the former one",
     ),
-    "routes": ("RouteLost", "no Ingress or route has {} any longer"),
-    "guards": ("GuardLost", "its annotation {} is gone, which kept strangers out"),
-    "claims": ("ClaimLeft", "it no longer mounts the claim {}, which has its data"),
-    "tolerated": ("TolerationLost", "it no longer tolerates the taint {}, so such nodes get no pod of it"),
-    "addresses": ("AddressChanged", "clients no longer reach it at {}"),
+    "routes": (ROUTE_LOST, "no Ingress or route has {} any longer"),
+    "guards": (GUARD_LOST, "its annotation {} is gone, which kept strangers out"),
+    "claims": (CLAIM_LEFT, "it no longer mounts the claim {}, which has its data"),
+    "tolerated": (TOLERATION_LOST, "it no longer tolerates the taint {}, so such nodes get no pod of it"),
+    "addresses": (ADDRESS_CHANGED, "clients no longer reach it at {}"),
 }
 
 
@@ -39,7 +92,9 @@ def held(listing: Listing) -> Settings:
     cluster = part(listing.get("Namespace", "", "kube-system") or {}, "metadata").get("uid", "")
     items = (item for kind in _KINDS for item in listing.all(kind))
     return {
-        called(item): _kept(item, cluster) for item in items if not parts(item, "metadata", "ownerReferences")
+        str(called(item)): _kept(item, cluster)
+        for item in items
+        if not parts(item, "metadata", "ownerReferences")
     }
 
 
@@ -109,18 +164,22 @@ def losses(accepted: Settings, present: Settings) -> list[Finding]:
     for name, old in sorted(accepted.items()):
         accept = f"If this is wanted: clusterspec drift --accept '{name}'"
         advice = f"Restore it. {accept}"
-        new = present.get(name)
+        subject, new = Ref.read(name), present.get(name)
         opened = _opened(old, routed, guarded)
         if name == NOT_LISTED or (new is None and not opened and _has_moved(old, routed, guarded)):
             continue
         if opened and not (new and {*_each(old, "guards")} - {*_each(new, "guards")}):
             had = (f"it was guarded by: {old[GUARDED_BY]}",) if GUARDED_BY in old else ()
-            found.append(Finding(name, "GuardLost", f"nothing demands the {opened} any longer", advice, had))
+            found.append(
+                Finding.of(
+                    GUARD_LOST, subject, f"nothing demands the {opened} any longer", *had, remediation=advice
+                )
+            )
         elif new is None:
             had = tuple(f"its {key}: {value}" for key, value in old.items() if key != "cluster")
-            found.append(Finding(name, "Deleted", "it no longer exists", advice, had))
+            found.append(Finding.of(DELETED, subject, "it no longer exists", *had, remediation=advice))
         if new is not None and old.get("cluster") == new.get("cluster"):
-            for key, (reason, said) in _PARTS.items():
+            for key, (rule, said) in _PARTS.items():
                 # A route may move to another Ingress.
                 left = routed if key == "routes" else _each(new, key)
                 if lost := ", ".join(one for one in _each(old, key) if {one, _ANY}.isdisjoint(left)):
@@ -131,5 +190,5 @@ def losses(accepted: Settings, present: Settings) -> list[Finding]:
                         if key == "volume"
                         else advice
                     )
-                    found.append(Finding(name, reason, said.format(lost), cure, (change,)))
+                    found.append(Finding.of(rule, subject, said.format(lost), change, remediation=cure))
     return found

@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 from typing import Any
 from urllib.parse import quote
 
+from clusterspec.findings.ref import Ref
 from clusterspec.kube.fields import SCRATCH
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, shaped
@@ -129,12 +130,16 @@ def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
         if key.get("validTo") and key.get("status") == "ACTIVE":
             ends = datetime.fromtimestamp(key["validTo"] / 1000, UTC)
             yield Expiry(
-                f"Keycloak realm {realm}", f"the certificate of its key for {key['algorithm']}", ends
+                Ref("Keycloak", "", f"realm {realm}"),
+                f"the certificate of its key for {key['algorithm']}",
+                ends,
             )
     for client in shaped(ask("GET", f"{base}/clients"), [dict]):
         if seconds := int(part(client, "attributes").get("client.secret.expiration.time") or 0):
             yield Expiry(
-                f"Keycloak client {client['clientId']}", "its secret", datetime.fromtimestamp(seconds, UTC)
+                Ref("Keycloak", "", f"client {client['clientId']}"),
+                "its secret",
+                datetime.fromtimestamp(seconds, UTC),
             )
 
 
@@ -187,10 +192,12 @@ def ends_in_authentik(listed: Listed) -> Iterator[Expiry]:
     for each in listed("/core/tokens/"):
         if each.get("expiring") and each.get("expires") and each.get("intent") in {"api", "app_password"}:
             yield Expiry(
-                f"authentik token {each['identifier']}", "its key", datetime.fromisoformat(each["expires"])
+                Ref("authentik", "", f"token {each['identifier']}"),
+                "its key",
+                datetime.fromisoformat(each["expires"]),
             )
     signing = {each.get("signing_key") for each in listed("/providers/oauth2/")}
     for each in listed("/crypto/certificatekeypairs/"):
         if each["pk"] in signing and each.get("cert_expiry"):
             ends = datetime.fromisoformat(each["cert_expiry"])
-            yield Expiry(f"authentik certificate {each['name']}", "the certificate", ends)
+            yield Expiry(Ref("authentik", "", f"certificate {each['name']}"), "the certificate", ends)

@@ -8,7 +8,7 @@ from urllib.parse import quote, urlencode
 
 from clusterspec.findings.finding import Finding
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.strangers.visitor import Visitor
+from clusterspec.probes.strangers.visitor import DEFAULT_PASSWORD, SETUP_OPEN, SIGN_UP_OPEN, Visitor
 
 _CHALLENGE = "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM"
 """The example of RFC 7636: the client needs one, and no code is exchanged."""
@@ -30,7 +30,7 @@ def keycloak(visitor: Visitor, realm: str) -> Iterator[Finding]:
         page = visitor.ask(f"{path}?{urlencode(asked)}")
         if page.status == HTTPStatus.OK and "login-actions/registration" in page.text:
             yield visitor.may(
-                "SignUpOpen", f"sign up in the realm {name}", path, "Turn user registration off."
+                SIGN_UP_OPEN, f"sign up in the realm {name}", path, "Turn user registration off."
             )
         elif name == realm and page.status != HTTPStatus.BAD_REQUEST:
             raise CannotObserve(f"the registration of the realm {name}", visitor.vantage.name, str(page))
@@ -42,7 +42,7 @@ def keycloak(visitor: Visitor, realm: str) -> Iterator[Finding]:
 
     if visitor.has_password("admin", "admin", works):
         what = "sign in as admin with the password of the product's examples"
-        yield visitor.may("DefaultPassword", what, path, "Change the password.")
+        yield visitor.may(DEFAULT_PASSWORD, what, path)
 
 
 def authentik(visitor: Visitor, enrollments: Iterable[str]) -> Iterator[Finding]:
@@ -58,12 +58,12 @@ def authentik(visitor: Visitor, enrollments: Iterable[str]) -> Iterator[Finding]
     for slug in sorted({*enrollments, linked.partition("/")[0]} - {""}):
         if first_stage(slug).get("component") in {"ak-stage-prompt", "ak-stage-captcha"}:
             advice = "Begin the flow with an invitation stage, or delete it."
-            yield visitor.may("SignUpOpen", f"sign up by the flow {slug}", f"/if/flow/{slug}/", advice)
+            yield visitor.may(SIGN_UP_OPEN, f"sign up by the flow {slug}", f"/if/flow/{slug}/", advice)
     what, advice = "set the password of akadmin", "Complete the initial setup."
     if first_stage("initial-setup").get("component") == "ak-stage-prompt":
-        yield visitor.may("SetupOpen", what, "/if/flow/initial-setup/", advice)
+        yield visitor.may(SETUP_OPEN, what, "/if/flow/initial-setup/", advice)
     elif _setup_page_is_open(visitor):
-        yield visitor.may("SetupOpen", what, "/setup", advice)
+        yield visitor.may(SETUP_OPEN, what, "/setup", advice)
 
 
 def _setup_page_is_open(visitor: Visitor) -> bool:

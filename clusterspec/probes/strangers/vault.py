@@ -6,8 +6,27 @@ import re
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject
 from clusterspec.probes.secret_stores.vault_reader import Reader
+
+BOUND_TO_EVERY_ACCOUNT = Rule(
+    "BoundToEveryAccount",
+    summary="A role of Vault admits anybody.",
+    remediation="Bind the role to the accounts that need it.",
+    failing="A role for Kubernetes is bound to the accounts `*`.",
+    harmless="A role for OIDC admits every user, with only the policy `default`.",
+)
+GRANTED_TO_EVERY_TOKEN = Rule(
+    "GrantedToEveryToken",
+    summary="Vault's policy `default`, which every token has, grants more than a token's own affairs.",
+    remediation="Move these paths to a policy of their own.",
+    failing="It allows reading `secret/*`.",
+    harmless="It has a further path that it denies.",
+    former_reasons=("GrantedToEveryAccount",),
+)
+
 
 _PATH = re.compile(r'^[^#\n]*?\bpath\s+"([^"]+)"\s*\{([^}]*)', re.MULTILINE)
 _ABOUT_ITSELF = re.compile(
@@ -33,14 +52,12 @@ def open_to_anybody(vault: Reader) -> list[Finding]:
                 for key, value in sorted(role.items())
                 if key.startswith(("bound_", "bind_")) and value
             )
-            advice = "Bind the role to the accounts that need it."
-            found.append(Finding(f"Vault role {path}", "BoundToEveryAccount", message, advice, bounds))
+            found.append(
+                Finding.of(BOUND_TO_EVERY_ACCOUNT, Ref("Vault", "", f"role {path}"), message, *bounds)
+            )
     if paths := list(_beyond_itself(str(vault.get("sys/policies/acl/default").get("policy", "")))):
-        message, advice = (
-            f"every token has rights at {', '.join(paths)}",
-            "Move these paths to a policy of their own.",
-        )
-        found.append(Finding("Vault policy default", "GrantedToEveryAccount", message, advice))
+        message = f"every token has rights at {', '.join(paths)}"
+        found.append(Finding.of(GRANTED_TO_EVERY_TOKEN, Ref("Vault", "", "policy default"), message))
     return found
 
 

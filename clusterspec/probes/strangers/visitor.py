@@ -16,11 +16,50 @@ from urllib.parse import urlsplit
 from requests.cookies import RequestsCookieJar
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes import refusals
 from clusterspec.probes.jsonobjects import ANY, Shape, shaped
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http, redirects
+
+SIGN_UP_OPEN = Rule(
+    "SignUpOpen",
+    summary="A visitor can make an account.",
+    remediation="Turn registration off.",
+    failing="Gitea shows its form for signing up.",
+    harmless="Registration needs an invitation.",
+)
+SETUP_OPEN = Rule(
+    "SetupOpen",
+    summary="A visitor can set a product up, and so become its administrator.",
+    remediation="Complete the initial setup.",
+    failing="Vault says at its public name that it is not initialized.",
+    harmless="A proxy answers every path with a page of its own.",
+)
+DEFAULT_PASSWORD = Rule(
+    "DefaultPassword",
+    summary="An administrator has the password of the product's examples.",
+    remediation="Change the password.",
+    failing="Grafana accepts `admin` with `prom-operator`.",
+    harmless="The account is called `admin`, and has the inventory's password.",
+)
+ANONYMOUS_READ = Rule(
+    "AnonymousRead",
+    summary="A visitor without an account can read an application's data.",
+    remediation="Require a login for it.",
+    failing="Harbor has a public project with images.",
+    harmless="Harbor's only public project is a proxy cache.",
+)
+INTERNALS_PUBLIC = Rule(
+    "InternalsPublic",
+    summary="A website shows a visitor its metrics, profiles, environment or Git folder.",
+    remediation="Block the path at the Ingress.",
+    failing="`/metrics` answers with metrics.",
+    harmless="`/metrics` answers with the website's first page.",
+)
+
 
 _HOPS = 5
 _INTERNALS = {
@@ -45,7 +84,7 @@ class Visitor:
     object: the website as findings name it. password_of: returns the inventory's password of an account, or "".
     """
 
-    object: str
+    object: Ref
     host: str
     vantage: Vantage
     roots: Path | None = None
@@ -120,10 +159,12 @@ class Visitor:
         except ValueError as error:
             raise CannotObserve(f"https://{self.host}{path}", self.vantage.name, str(error)) from None
 
-    def may(self, reason: str, what: str, path: str, remediation: str) -> Finding:
+    def may(self, rule: Rule, what: str, path: str, remediation: str | None = None) -> Finding:
         """Return the finding that a visitor may do something."""
-        evidence = (f"https://{self.host}{path} from {self.vantage.name}",)
-        return Finding(self.object, reason, f"a visitor without an account may {what}", remediation, evidence)
+        evidence = f"https://{self.host}{path} from {self.vantage.name}"
+        return Finding.of(
+            rule, self.object, f"a visitor without an account may {what}", evidence, remediation=remediation
+        )
 
     def defaults(self, path: str, *logins: tuple[str, str]) -> Iterator[Finding]:
         """Yield the first published login that works at a path of the API that needs one."""
@@ -136,7 +177,7 @@ class Visitor:
         for account, published in logins:
             if self.has_password(account, published, partial(works, account)):
                 what = f"sign in as {account} with the product's default password"
-                yield self.may("DefaultPassword", what, path, "Change the password.")
+                yield self.may(DEFAULT_PASSWORD, what, path)
                 return
 
     def has_password(self, account: str, published: str, works: Callable[[str], bool]) -> bool:
@@ -155,4 +196,4 @@ def internals(visitor: Visitor) -> Iterator[Finding]:
     for path, sign in _INTERNALS.items():
         reply = visitor.ask(path)
         if reply.status == HTTPStatus.OK and re.search(sign, reply.text[:5000]):
-            yield visitor.may("InternalsPublic", f"read {path}", path, "Block the path at the Ingress.")
+            yield visitor.may(INTERNALS_PUBLIC, f"read {path}", path)

@@ -8,18 +8,186 @@ from datetime import datetime, timedelta
 from ipaddress import ip_network
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.network.routes import Hop, NoRoute
 from clusterspec.probes.outcomes import NetworkFailure, Untrusted
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.tailnet.client import RUNNING, Pong, Status
 from clusterspec.probes.tailnet.headscale import ApiKey, Member
 
-VPS, CONTROL = "vps", "Tailnet control server"
-Members = Sequence[Member]
-_CHECK_UDP = (
-    "Run `tailscale netcheck` on both machines: a direct path needs UDP to the VPS' port 41641. "
-    "A relay is slow, and may stop with the control server."
+CERTIFICATE_NOT_TRUSTED = Rule(
+    "CertificateNotTrusted",
+    summary="The certificate of the tailnet's control server is not trusted.",
+    remediation="Renew its certificate: clients refuse its relay, without which they find no new path.",
+    failing="It ended yesterday.",
+    harmless="It is signed by an authority that the inventory names.",
 )
+CERTIFICATE_EXPIRES_SOON = Rule(
+    "CertificateExpiresSoon",
+    summary="The certificate of the tailnet's control server ends soon.",
+    remediation="Renew it, and restart Headscale.",
+    failing="It ends next week.",
+    harmless="It ends in two months.",
+)
+CONTROL_UNREACHABLE = Rule(
+    "ControlUnreachable",
+    summary="The tailnet's control server does not answer.",
+    remediation=(
+        "Check that Headscale runs, and the way to it: without it no "
+        "route fails over, and no client can join."
+    ),
+    failing="Headscale is stopped.",
+    harmless="Headscale answers, and no node is connected.",
+)
+NOT_JOINED = Rule(
+    "NotJoined",
+    summary="A machine is no node of the tailnet.",
+    remediation="Join it with a new pre-auth key; the one in its configuration may have expired.",
+    failing="A rebuilt machine had an expired pre-auth key.",
+    harmless="The machine has a node, which is offline.",
+)
+DUPLICATE_NODE = Rule(
+    "DuplicateNode",
+    summary="Several nodes of the tailnet have the name of one machine.",
+    remediation="Remove the node that is left over: `headscale nodes delete`.",
+    failing="A rebuilt machine has joined again.",
+    harmless="Two of the owner's own devices have one name.",
+)
+NO_NODE_CONNECTED = Rule(
+    "NoNodeConnected",
+    summary="The control server answers, and no node is connected to it.",
+    remediation="Read the log of a machine's tailscaled. If the server's noise_private.key is new, restart each one.",
+    failing="The server has a new noise key.",
+    harmless="One node is offline.",
+)
+OFFLINE = Rule(
+    "Offline",
+    summary="A machine's node is not connected to the control server.",
+    remediation="Read the log of its tailscaled: it is stopped, or does not reach the control server.",
+    failing="Its tailscaled is stopped.",
+    harmless="One of the owner's own devices is offline.",
+)
+ROUTE_NOT_ADVERTISED = Rule(
+    "RouteNotAdvertised",
+    summary="A router does not advertise the route to the cluster.",
+    remediation="Set --advertise-routes on it.",
+    failing="Its client was started without `--advertise-routes`.",
+    harmless="A worker advertises nothing.",
+)
+ROUTE_NOT_APPROVED = Rule(
+    "RouteNotApproved",
+    summary="A router advertises the route, and the control server has not approved it.",
+    remediation="Run `headscale nodes approve-routes`.",
+    failing="Its key had no tag that the policy approves.",
+    harmless="The route is approved, and another router serves it.",
+)
+FOREIGN_ROUTER = Rule(
+    "ForeignRouter",
+    summary="A node that is no router may serve the route, or a part of it.",
+    remediation="Withdraw the approval of this route.",
+    failing="A laptop has an approved route to one address of the cluster.",
+    harmless="An exit node has the route `0.0.0.0/0`.",
+)
+ROUTE_NOT_SERVED = Rule(
+    "RouteNotServed",
+    summary="No node of the tailnet serves the route to the cluster.",
+    remediation="Start tailscaled on the control-plane nodes; approve their route.",
+    failing="All routers are offline.",
+    harmless="One router is offline, and another serves the route.",
+)
+KEY_EXPIRED = Rule(
+    "KeyExpired",
+    summary="The key of a node, or the suite's key for the control server, has ended.",
+    remediation="Log the node in again, or create another key.",
+    failing="The router's key ended yesterday.",
+    harmless="A node that has joined by a pre-auth key has no end.",
+)
+KEY_EXPIRES_SOON = Rule(
+    "KeyExpiresSoon",
+    summary="The key of a node, or the suite's key for the control server, ends soon.",
+    remediation="Log the node in again, or create another key.",
+    failing="The API key ends next week.",
+    harmless="The key of one of the owner's own devices ends next week.",
+)
+LOSS_UNNOTICED = Rule(
+    "LossUnnoticed",
+    summary="The control server leaves the route with a router that is lost.",
+    remediation=(
+        "Run Headscale 0.29 or newer, with node.routes.ha.probe_interval above 0: it then probes the "
+        "routers. Without that it waits until TCP gives up, after a quarter of an hour."
+    ),
+    failing="The router has lost its power, and still counts as online.",
+    harmless="Another router serves the route after some seconds.",
+)
+RELAYED = Rule(
+    "Relayed",
+    summary="The VPS reaches a router only through a relay.",
+    remediation=(
+        "Run `tailscale netcheck` on both machines: a direct path needs UDP to the VPS' port "
+        "41641. A relay is slow, and may stop with the control server."
+    ),
+    failing="A firewall drops UDP to the VPS' port 41641.",
+    harmless="The first pings are relayed, and later ones are direct.",
+)
+CLIENT_NOT_RUNNING = Rule(
+    "ClientNotRunning",
+    summary="The tailnet's client on the VPS does not run.",
+    remediation="Start tailscaled, and run `tailscale up`.",
+    failing="Its state is `NeedsLogin`.",
+    harmless="It runs, and has lost the control server.",
+)
+ROUTES_NOT_ACCEPTED = Rule(
+    "RoutesNotAccepted",
+    summary="The VPS ignores the routes of the tailnet.",
+    remediation="Run `tailscale set --accept-routes` on the VPS.",
+    failing="Its client was started without `--accept-routes`.",
+    harmless="It accepts routes, and no peer offers one.",
+)
+ROUTE_NOT_RECEIVED = Rule(
+    "RouteNotReceived",
+    summary="No peer offers the VPS the route to the cluster.",
+    remediation="Check that a node serves the route, and that the tailnet's policy lets the VPS reach it.",
+    failing="The policy has no rule from the VPS to the route.",
+    harmless="Another router than before offers it.",
+)
+ROUTE_OUTDATED = Rule(
+    "RouteOutdated",
+    summary="The VPS still sends to a router that is lost.",
+    remediation="Check its connection to the control server.",
+    failing="Its client has no connection to the control server.",
+    harmless="It has switched to the next router.",
+)
+ROUTER_SILENT = Rule(
+    "RouterSilent",
+    summary="A router answers no ping of the VPS.",
+    remediation="Check its tailscaled.",
+    failing="The router is off.",
+    harmless="The router answers through a relay.",
+)
+ROUTER_NOT_FORWARDING = Rule(
+    "RouterNotForwarding",
+    summary="A router answers pings, and the VPS does not reach what is behind it.",
+    remediation=(
+        "Check its chain FORWARD (ts-forward must come before any refusal), net.ipv4.ip_forward, "
+        "--snat-subnet-routes, and the ports in the tailnet's policy."
+    ),
+    failing="Its firewall refuses forwarded packets.",
+    harmless="The address does not answer at home either.",
+    shallow=True,
+    former_reasons=("NotForwarded",),
+)
+OWN_NETWORK_THROUGH_TUNNEL = Rule(
+    "OwnNetworkThroughTunnel",
+    summary="A node sends to addresses of its own network through the tailnet.",
+    remediation="Remove --accept-routes from its client: Tailscale's table comes before the main one.",
+    failing="A router has `--accept-routes`.",
+    harmless="It sends only to the tailnet's own addresses through the tunnel.",
+)
+
+
+VPS, CONTROL = "vps", Ref("Tailnet", "", "control server")
+Members = Sequence[Member]
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,24 +219,21 @@ class Plan:
         return next((one for one in members if self.route in one.served), None)
 
 
-def node(name: str) -> str:
+def node(name: str) -> Ref:
     """Return the object of a finding about a machine's client."""
-    return f"Tailnet node {name}"
+    return Ref("Tailnet", "", f"node {name}")
 
 
 def unreachable(failure: NetworkFailure) -> Finding:
     """Return the finding for a control server that does not answer."""
     if isinstance(failure, Untrusted):
-        advice = "Renew its certificate: clients refuse its relay, without which they find no new path."
-        return Finding(CONTROL, "CertificateNotTrusted", failure.reason, advice)
-    advice = "Check that Headscale runs, and the way to it: without it no route fails over, and no client can join."
-    return Finding(CONTROL, "ControlUnreachable", str(failure), advice)
+        return Finding.of(CERTIFICATE_NOT_TRUSTED, CONTROL, failure.reason)
+    return Finding.of(CONTROL_UNREACHABLE, CONTROL, str(failure))
 
 
 def _absent(plan: Plan, machine: str) -> Finding:
     what = f"the address {plan.vps}" if machine == VPS else "this name"
-    advice = "Join it with a new pre-auth key; the one in its configuration may have expired."
-    return Finding(node(machine), "NotJoined", f"no node of the tailnet has {what}", advice)
+    return Finding.of(NOT_JOINED, node(machine), f"no node of the tailnet has {what}")
 
 
 def of_membership(plan: Plan, members: Members) -> Iterator[Finding]:
@@ -78,8 +243,8 @@ def of_membership(plan: Plan, members: Members) -> Iterator[Finding]:
             yield _absent(plan, machine)
         elif len(found) > 1:
             message = f"{len(found)} nodes have the host name {found[0].name}"
-            yield Finding(
-                node(machine), "DuplicateNode", message, _of_twins(plan, found), tuple(map(str, found))
+            yield Finding.of(
+                DUPLICATE_NODE, node(machine), message, *map(str, found), remediation=_of_twins(plan, found)
             )
 
 
@@ -97,16 +262,14 @@ def of_connections(plan: Plan, members: Members, vps: Status) -> Iterator[Findin
     """Yield the machines that are not connected to the control server; or that server, if no node is."""
     if members and not any(one.online for one in members) and vps.state == RUNNING:
         message = "its API answers and the VPS' client runs, but no node is connected"
-        advice = "Read the log of a machine's tailscaled. If the server's noise_private.key is new, restart each one."
-        yield Finding(CONTROL, "NoNodeConnected", message, advice, vps.health)
+        yield Finding.of(NO_NODE_CONNECTED, CONTROL, message, *vps.health)
         return
     current = plan.current(members)
     for machine in plan.entries(members):
         if machine not in current:
             yield _absent(plan, machine)
         elif not current[machine].online:
-            advice = "Read the log of its tailscaled: it is stopped, or does not reach the control server."
-            yield Finding(node(machine), "Offline", str(current[machine]), advice)
+            yield Finding.of(OFFLINE, node(machine), str(current[machine]))
 
 
 def of_routers(plan: Plan, members: Members) -> Iterator[Finding]:
@@ -117,7 +280,9 @@ def of_routers(plan: Plan, members: Members) -> Iterator[Finding]:
             yield _absent(plan, name)
         elif plan.route not in one.advertised:
             message = f"it advertises {', '.join(one.advertised) or 'nothing'}, not {plan.route}"
-            yield Finding(node(name), "RouteNotAdvertised", message, f"Set --advertise-routes={plan.route}.")
+            yield Finding.of(
+                ROUTE_NOT_ADVERTISED, node(name), message, remediation=f"Set --advertise-routes={plan.route}."
+            )
         elif plan.route not in one.approved:
             message = (
                 f"{plan.route} is advertised but not approved; its tags: {', '.join(one.tags) or 'none'}"
@@ -127,7 +292,7 @@ def of_routers(plan: Plan, members: Members) -> Iterator[Finding]:
                 f"Run `headscale nodes approve-routes --identifier {one.id} --routes {routes}`. For the next"
                 " rebuild, give its pre-auth key a tag that the policy's autoApprovers name."
             )
-            yield Finding(node(name), "RouteNotApproved", message, advice)
+            yield Finding.of(ROUTE_NOT_APPROVED, node(name), message, remediation=advice)
     for one in (one for one in members if one.name not in plan.routers):
         # The longest prefix wins, so a wider route, such as an exit node's, takes nothing.
         routes = map(ip_network, sorted({*one.advertised} & {*one.approved}))
@@ -135,7 +300,7 @@ def of_routers(plan: Plan, members: Members) -> Iterator[Finding]:
             str(each) for each in routes if each.overlaps(route) and each.prefixlen >= route.prefixlen
         ]:
             message = f"it is no control-plane node, and may serve {', '.join(taken)}"
-            yield Finding(node(one.name), "ForeignRouter", message, "Withdraw the approval of this route.")
+            yield Finding.of(FOREIGN_ROUTER, node(one.name), message)
 
 
 def of_holder(plan: Plan, members: Members, now: datetime) -> Iterator[Finding]:
@@ -152,21 +317,28 @@ def of_holder(plan: Plan, members: Members, now: datetime) -> Iterator[Finding]:
         message = (
             f"no node serves it, {'although one' if able else 'and none'} with the approved route is online"
         )
-        yield Finding(
-            f"Tailnet route {plan.route}", "RouteNotServed", message, advice, tuple(map(str, routers))
+        yield Finding.of(
+            ROUTE_NOT_SERVED,
+            Ref("Tailnet", "", f"route {plan.route}"),
+            message,
+            *map(str, routers),
+            remediation=advice,
         )
     elif holder.expires and holder.expires <= now:
         message = f"it serves {plan.route} with an expired key, so its peers drop its packets"
-        yield Finding(
-            node(holder.name), "KeyExpired", message, "Log it in again: `tailscale up --force-reauth`."
+        yield Finding.of(
+            KEY_EXPIRED,
+            node(holder.name),
+            message,
+            remediation="Log it in again: `tailscale up --force-reauth`.",
         )
     elif not holder.online:
         message = f"it serves {plan.route}, and is offline"
-        yield Finding(
+        yield Finding.of(
+            OFFLINE,
             node(holder.name),
-            "Offline",
             message,
-            "Start its tailscaled, or restart Headscale, which then chooses another router.",
+            remediation="Start its tailscaled, or restart Headscale, which then chooses another router.",
         )
 
 
@@ -177,40 +349,33 @@ def of_successor(plan: Plan, members: Members, lost: str, now: datetime) -> Iter
         message = (
             f"{lost} is lost, and still counts as {'online' if holder.online else 'offline'} with the route"
         )
-        advice = (
-            "Run Headscale 0.29 or newer, with node.routes.ha.probe_interval above 0: it then probes the routers."
-            " Without that it waits until TCP gives up, after a quarter of an hour."
-        )
-        yield Finding(CONTROL, "LossUnnoticed", message, advice)
+        yield Finding.of(LOSS_UNNOTICED, CONTROL, message)
     elif unserved := list(of_holder(plan, members, now)):
         yield from [one for one in of_routers(plan, members) if one.object != node(lost)] or unserved
 
 
 def needs_control(found: Finding) -> Finding:
     """Return what a finding means if it has appeared with the loss of the control server."""
-    if found.reason != "RouterSilent":
+    if found.reason != ROUTER_SILENT.reason:
         return found
     message = f"without the control server and its relay, it does not reach {found.object}"
-    return Finding(node(VPS), "Relayed", message, _CHECK_UDP, (found.message,))
+    return Finding.of(RELAYED, node(VPS), message, found.message)
 
 
 def of_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
     """Yield why the client of the VPS does not use the route. lost: a router that it must no longer use."""
     if vps.state != RUNNING:
-        advice = "Start tailscaled, and run `tailscale up`."
-        yield Finding(node(VPS), "ClientNotRunning", f"its state is {vps.state}", advice, vps.health)
+        yield Finding.of(CLIENT_NOT_RUNNING, node(VPS), f"its state is {vps.state}", *vps.health)
     elif not vps.accepts_routes:
-        advice = "Run `tailscale set --accept-routes` on the VPS."
-        yield Finding(node(VPS), "RoutesNotAccepted", "it ignores advertised routes", advice, vps.health)
+        yield Finding.of(ROUTES_NOT_ACCEPTED, node(VPS), "it ignores advertised routes", *vps.health)
     elif (router := vps.router(plan.route)) is None:
         message = f"none of its {len(vps.peers)} peers offers it {plan.route}"
         advice = (
             f"Check that a node serves {plan.route}, and that the tailnet's policy lets the VPS reach it."
         )
-        yield Finding(node(VPS), "RouteNotReceived", message, advice, vps.health)
+        yield Finding.of(ROUTE_NOT_RECEIVED, node(VPS), message, *vps.health, remediation=advice)
     elif router.name == lost:
-        advice = "Check its connection to the control server."
-        yield Finding(node(VPS), "RouteOutdated", f"it still sends to {lost}", advice, vps.health)
+        yield Finding.of(ROUTE_OUTDATED, node(VPS), f"it still sends to {lost}", *vps.health)
 
 
 def of_forwarding(router: str, pong: Pong | None, failed: Mapping[str, NetworkFailure]) -> Iterator[Finding]:
@@ -222,28 +387,24 @@ def of_forwarding(router: str, pong: Pong | None, failed: Mapping[str, NetworkFa
         advice = (
             "Check its power and its key. Only Headscale 0.29 or newer notices a silent loss within seconds."
         )
-        yield Finding(node(router), "RouterSilent", f"it has the route and answers no ping; {said}", advice)
-    else:
-        advice = (
-            "Check its chain FORWARD (ts-forward must come before any refusal), net.ipv4.ip_forward,"
-            " --snat-subnet-routes, and the ports in the tailnet's policy."
+        yield Finding.of(
+            ROUTER_SILENT, node(router), f"it has the route and answers no ping; {said}", remediation=advice
         )
-        yield Finding(node(router), "NotForwarded", f"it answers pings, but behind it {said}", advice)
+    else:
+        yield Finding.of(ROUTER_NOT_FORWARDING, node(router), f"it answers pings, but behind it {said}")
 
 
 def of_paths(pongs: Mapping[str, Pong | None]) -> Iterator[Finding]:
     """Yield the routers to which the VPS has no direct path; or the VPS, if all are relayed."""
     relayed = {name: pong.via for name, pong in pongs.items() if pong and not pong.direct}
     if relayed and len(relayed) == len(pongs):
-        yield Finding(node(VPS), "Relayed", f"it reaches {', '.join(relayed)} only by a relay", _CHECK_UDP)
+        yield Finding.of(RELAYED, node(VPS), f"it reaches {', '.join(relayed)} only by a relay")
         return
     for name, pong in pongs.items():
         if pong is None:
-            yield Finding(
-                node(name), "RouterSilent", "it answers no ping of the VPS", "Check its tailscaled."
-            )
+            yield Finding.of(ROUTER_SILENT, node(name), "it answers no ping of the VPS")
         elif name in relayed:
-            yield Finding(node(name), "Relayed", f"the VPS reaches it only by {pong.via}", _CHECK_UDP)
+            yield Finding.of(RELAYED, node(name), f"the VPS reaches it only by {pong.via}")
 
 
 def of_own_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator[Finding]:
@@ -252,19 +413,22 @@ def of_own_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator[Find
         to for to, hop in hops.items() if isinstance(hop, Hop) and hop.interface.startswith("tailscale")
     ]:
         message = f"it sends to {', '.join(far)} through the tailnet, although they are on its own network"
-        advice = "Remove --accept-routes from its client: Tailscale's table comes before the main one."
-        yield Finding(node(name), "OwnNetworkThroughTunnel", message, advice)
+        yield Finding.of(OWN_NETWORK_THROUGH_TUNNEL, node(name), message)
 
 
 def of_keys(plan: Plan, members: Members, key: ApiKey, now: datetime) -> Iterator[Finding]:
     """Yield the keys of the machines, and the suite's own, that end too soon."""
     again = "Log it in again with a pre-auth key: such a node has no end."
     ends = [(node(name), one.expires, again) for name, one in plan.current(members).items()]
-    ends.append((f"Tailnet API key {key.id}", key.expires, "Create another: `headscale apikeys create`."))
+    ends.append(
+        (Ref("Tailnet", "", f"API key {key.id}"), key.expires, "Create another: `headscale apikeys create`.")
+    )
     for what, end, advice in ends:
         if end and end < now + timedelta(days=plan.days_left):
-            reason = "KeyExpired" if end <= now else "KeyExpiresSoon"
-            yield Finding(what, reason, f"the key is valid until {end:%Y-%m-%d %H:%M} UTC", advice)
+            rule = KEY_EXPIRED if end <= now else KEY_EXPIRES_SOON
+            yield Finding.of(
+                rule, what, f"the key is valid until {end:%Y-%m-%d %H:%M} UTC", remediation=advice
+            )
 
 
 def of_certificate(plan: Plan, shown: Handshake | NetworkFailure, now: datetime) -> Iterator[Finding]:
@@ -276,4 +440,4 @@ def of_certificate(plan: Plan, shown: Handshake | NetworkFailure, now: datetime)
     if not shown.verified:
         yield unreachable(Untrusted(f"{shown.why_not}; {until}"))
     elif shown.not_after < now + timedelta(days=plan.days_left):
-        yield Finding(CONTROL, "CertificateExpiresSoon", until, "Renew it, and restart Headscale.")
+        yield Finding.of(CERTIFICATE_EXPIRES_SOON, CONTROL, until)

@@ -9,11 +9,43 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import namespace_of
 from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
+
+VOLUME_NOT_MOUNTED = Rule(
+    "VolumeNotMounted",
+    summary="A container has a bare folder of the node in place of its claim.",
+    remediation="Copy what it has written out of the pod first; then restart it.",
+    failing="The driver reported a mount that it had not made.",
+    harmless="The volume is a folder of the node by design.",
+)
+VOLUME_FOLDER_DELETED = Rule(
+    "VolumeFolderDeleted",
+    summary="The folder behind a mounted claim was deleted.",
+    remediation="Restore the data, and restart the pod.",
+    failing="Somebody has removed the folder of a local volume on its node.",
+    harmless="The folder exists, and is empty.",
+)
+VOLUME_STALE = Rule(
+    "VolumeStale",
+    summary="The file system of a mounted claim does not answer.",
+    remediation="Check its server or disk, and restart the pod.",
+    failing="The NFS server was replaced, and the handle is stale.",
+    harmless="The probe is not permitted to enter the folder.",
+)
+VOLUME_READ_ONLY = Rule(
+    "VolumeReadOnly",
+    summary="A claim that its pod mounts for writing is read-only.",
+    remediation="Read the kernel log of its node: a full pool or a disk error makes a volume read-only.",
+    failing="The kernel has remounted it after an I/O error.",
+    harmless="The pod asks for `readOnly`.",
+)
+
 
 _SCRIPT = r"""
 while [ $# -gt 0 ]; do
@@ -39,8 +71,8 @@ _ESCAPED = re.compile(r"\\([0-7]{3})")
 class Mount:
     """A claim in a running container, as the pod asks for it."""
 
-    claim: str
-    pod: str
+    claim: Ref
+    pod: Ref
     container: str
     container_id: str
     path: str
@@ -83,7 +115,7 @@ def declared(listing: Listing) -> dict[str, list[Mount]]:
                     )
                     found[pod["spec"]["nodeName"]].append(
                         Mount(
-                            f"PersistentVolumeClaim {namespace_of(pod)}/{source['claimName']}",
+                            Ref("PersistentVolumeClaim", namespace_of(pod), source["claimName"]),
                             called(pod),
                             container["name"],
                             running[container["name"]].rpartition("/")[2],
@@ -143,19 +175,14 @@ def findings(mounted: Sequence[Mounted]) -> Iterator[Finding]:
         save_first = f"Copy what it has written out of {mount.pod} first; then restart it."
         if _FOLDER_OF_THE_KUBELET.search(found.root):
             message = f"{where} is a bare folder of the node, and not the volume; its files end with the pod"
-            yield Finding(mount.claim, "VolumeNotMounted", message, save_first, (f"it is {found.root}",))
+            yield Finding.of(
+                VOLUME_NOT_MOUNTED, mount.claim, message, f"it is {found.root}", remediation=save_first
+            )
         elif found.root.endswith("//deleted"):
             message = f"the folder behind {where} was deleted"
-            yield Finding(
-                mount.claim, "VolumeFolderDeleted", message, "Restore the data, and restart the pod."
-            )
+            yield Finding.of(VOLUME_FOLDER_DELETED, mount.claim, message)
         elif _BROKEN.search(found.statfs):
             message = f"the file system at {where} does not work: {found.statfs}"
-            yield Finding(
-                mount.claim, "VolumeStale", message, "Check its server or disk, and restart the pod."
-            )
+            yield Finding.of(VOLUME_STALE, mount.claim, message)
         elif mount.writable and found.options & _REFUSES_WRITES:
-            remediation = (
-                "Read the kernel log of its node: a full pool or a disk error makes a volume read-only."
-            )
-            yield Finding(mount.claim, "VolumeReadOnly", f"{where} is read-only", remediation)
+            yield Finding.of(VOLUME_READ_ONLY, mount.claim, f"{where} is read-only")

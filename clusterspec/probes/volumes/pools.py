@@ -5,10 +5,22 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.capacity.levels import BYTES, Level
 from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
+
+STORAGE_POOL_NEARLY_FULL = Rule(
+    "StoragePoolNearlyFull",
+    summary="A thin pool of LVM or a disk of Longhorn is used to 90 %, or will be full soon.",
+    remediation="Extend the pool, or delete snapshots.",
+    failing="The volumes are half empty, and their pool is at 95 %.",
+    harmless="The volumes together are larger than their pool, which is half empty.",
+    former_reasons=("PoolNearlyFull",),
+)
+
 
 _SCRIPT = """
 grep -qs '_tdata$' /proc/1/root/sys/block/dm-*/dm/name || exit 0
@@ -17,7 +29,6 @@ chroot /proc/1/root dmsetup status --noflush --target thin-pool
 # NAME: START SECTORS thin-pool TRANSACTION USED/ALL (metadata) USED/ALL (data) …: thin-provisioning.rst
 _STATUS = re.compile(r"^(\S+): \d+ (\d+) thin-pool (?:\d+ (\d+)/(\d+) (\d+)/(\d+)|Fail|Error)", re.MULTILINE)
 _SECTOR_BYTES = 512
-_REASON = "PoolNearlyFull"
 
 
 def of_lvm(node: Vantage, name: str) -> list[Level]:
@@ -40,10 +51,23 @@ def of_status(node: str, status: str) -> Iterator[Level]:
             raise CannotObserve(f"the thin pool {pool}", node, "the kernel says that it has failed")
         size, advice = int(sectors) * _SECTOR_BYTES, "Extend the pool by `lvextend`."
         yield Level(
-            f"Node {node}", f"thin pool {pool}", size * int(used) / int(blocks), size, _REASON, advice, BYTES
+            Ref("Node", "", node),
+            f"thin pool {pool}",
+            size * int(used) / int(blocks),
+            size,
+            STORAGE_POOL_NEARLY_FULL,
+            advice,
+            BYTES,
         )
         advice = "Extend it by `lvextend --poolmetadatasize`."
-        yield Level(f"Node {node}", f"metadata of {pool}", int(metadata_used), int(metadata), _REASON, advice)
+        yield Level(
+            Ref("Node", "", node),
+            f"metadata of {pool}",
+            int(metadata_used),
+            int(metadata),
+            STORAGE_POOL_NEARLY_FULL,
+            advice,
+        )
 
 
 def of_longhorn(node: JsonObject) -> Iterator[Level]:
@@ -52,11 +76,11 @@ def of_longhorn(node: JsonObject) -> Iterator[Level]:
         if size := table(disk).get("storageMaximum"):
             used, advice = size - disk.get("storageAvailable", 0), "Add a disk, or delete snapshots."
             yield Level(
-                f"Node {node['metadata']['name']}",
+                Ref("Node", "", node["metadata"]["name"]),
                 f"Longhorn's disk {name}",
                 used,
                 size,
-                _REASON,
+                STORAGE_POOL_NEARLY_FULL,
                 advice,
                 BYTES,
             )

@@ -9,11 +9,11 @@ from datetime import UTC, datetime
 from typing import Any
 
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.references import missing, policy_targets
 from clusterspec.health.references.index import References
 from clusterspec.health.references.missing import KEY_NOT_FOUND, SERVICE_PORT_NOT_FOUND
 from clusterspec.health.references.model import Reference
-from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube.objects import kind_of
 from clusterspec.probes.jsonobjects import parts

@@ -9,8 +9,9 @@ import jsonschema
 import pytest
 
 from clusterspec import health
-from clusterspec.cli import main
-from clusterspec.health import Ref, catalogue, reference
+from clusterspec.cli import main, reference
+from clusterspec.findings import catalogue
+from clusterspec.health import Ref
 from clusterspec.health.snapshot import UnreadLog
 from clusterspec.reports import brief, console, results
 from clusterspec.reports.digest import Step

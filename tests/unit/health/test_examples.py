@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 import pytest
 
 from clusterspec import health
-from clusterspec.health import catalogue
+from clusterspec.findings import catalogue
 from clusterspec.health.analysis import by_object
 from clusterspec.health.scenarios.selection import on_request
 from tests.apiserver.site import Site
@@ -40,7 +40,7 @@ def defects_of(snapshot, rule):
     ]
 
 
-@pytest.mark.parametrize("rule", catalogue.all_rules().values(), ids=lambda rule: rule.reason)
+@pytest.mark.parametrize("rule", catalogue.about_objects().values(), ids=lambda rule: rule.reason)
 def test_a_rule_has_both_examples(rule):
     assert rule in examples.FAILING
     assert rule in examples.HARMLESS

@@ -22,7 +22,7 @@ from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import cert_manager, certificates, testssl, tls
 from clusterspec.probes.pki.cert_manager import CertificateResource, IssuanceStep, Issuer, Solver
-from clusterspec.probes.pki.testssl import Finding
+from clusterspec.probes.pki.testssl import Result
 from clusterspec.probes.vantage import Completed, LocalVantage
 from clusterspec.probes.web import http, ingresses
 from clusterspec.probes.web.ingresses import Ingress, IngressClass
@@ -153,7 +153,7 @@ def test_reads_testssl_findings(recording: Callable[[str], str]) -> None:
     assert found.of("cert_subjectAltName") == "git.example"
     assert found.of("no such check") == ""
     assert [one.id for one in found.of_severity("MEDIUM")] == ["cert_expirationStatus", "cert_revocation"]
-    assert Finding("new", "UNHEARD OF", "").rank > Finding("old", "CRITICAL", "").rank
+    assert Result("new", "UNHEARD OF", "").rank > Result("old", "CRITICAL", "").rank
 
 
 @pytest.mark.parametrize(

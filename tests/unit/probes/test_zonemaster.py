@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 import pytest
 
 from clusterspec.probes.nameservers import zonemaster
-from clusterspec.probes.nameservers.zonemaster import Finding, Report
+from clusterspec.probes.nameservers.zonemaster import Message, Report
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed
 
@@ -44,7 +44,7 @@ class Printing:
 @pytest.mark.parametrize("text", [json.dumps(ENTRIES), json.dumps({"results": ENTRIES})])
 def test_returns_serious_findings(text: str) -> None:
     found = zonemaster.examine(Printing(text), "home.example")
-    assert found == Report((Finding("DEL_NS_SAME_IP", "ERROR"), Finding("NO_RESPONSE_PTR_QUERY", "WARNING")))
+    assert found == Report((Message("DEL_NS_SAME_IP", "ERROR"), Message("NO_RESPONSE_PTR_QUERY", "WARNING")))
     assert str(found).splitlines() == [
         "2 of 4 findings are serious",
         "ERROR Delegation:DEL_NS_SAME_IP (ns_ip=192.0.2.1, nsname_list=ns1.home.example;ns2.home.example)",

@@ -13,7 +13,7 @@ from clusterspec.probes.nameservers import dns, resolvers
 from clusterspec.probes.nodes import talos
 from clusterspec.probes.oidc.relying_party import Refusal, SignedIn, unread
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.pki.testssl import Finding, Report
+from clusterspec.probes.pki.testssl import Report, Result
 from clusterspec.steps.certificates.tls import Scan, findings_are_known
 from clusterspec.steps.nodes.nodes import only_in
 from clusterspec.steps.vocabulary.rate_limits import admitted
@@ -73,7 +73,7 @@ def test_a_refused_administrator_is_named_as_the_cause():
 
 def test_testssl_need_not_report_the_finding_of_a_private_authority():
     def judge(*checks):
-        report = Report(tuple(Finding(check, "HIGH", "") for check in checks))
+        report = Report(tuple(Result(check, "HIGH", "") for check in checks))
         findings_are_known(Scan(None, report), "MEDIUM", [["finding", "because"], ["cert_revocation", ""]])
 
     judge()

@@ -1,5 +1,6 @@
+from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS
-from clusterspec.health.pods.containers import CRASH_LOOP_BACK_OFF, CREATE_CONTAINER_ERROR, NOT_READY
+from clusterspec.health.pods.containers import CRASH_LOOP_BACK_OFF, CREATE_CONTAINER_ERROR
 from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME
 from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.pods.probes import (

@@ -1,8 +1,9 @@
 from datetime import UTC, datetime
 
+from clusterspec.findings.rules import CORDONED
 from clusterspec.health import Snapshot
 from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION
-from clusterspec.health.nodes.drains import BUDGETS_OVERLAP, CORDONED
+from clusterspec.health.nodes.drains import BUDGETS_OVERLAP
 from clusterspec.health.operators.conversions import CONVERSION_FAILS
 from clusterspec.health.operators.deletions import STUCK_TERMINATING
 from tests.apiserver import failures

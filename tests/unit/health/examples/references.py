@@ -1,5 +1,5 @@
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.references.missing import KEY_NOT_FOUND, SERVICE_PORT_NOT_FOUND
-from clusterspec.health.references.rules import NOT_FOUND
 from tests.apiserver.objects import READY
 from tests.apiserver.site import said
 from tests.unit.health.examples import failing, harmless

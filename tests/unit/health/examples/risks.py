@@ -1,6 +1,13 @@
 from datetime import UTC, datetime
 
 from clusterspec import health
+from clusterspec.findings.rules import (
+    OBJECT_NEARLY_TOO_LARGE,
+    POD_RANGE_NEARLY_FULL,
+    POOL_NEARLY_FULL,
+    QUOTA_NEARLY_FULL,
+    TOO_MANY_PODS,
+)
 from clusterspec.health.access.grants import (
     ANONYMOUS_ACCESS,
     GRANTED_TO_EVERY_ACCOUNT,
@@ -9,13 +16,6 @@ from clusterspec.health.access.grants import (
 from clusterspec.health.admission.webhooks import WEBHOOK_BLOCKS_ITSELF
 from clusterspec.health.gitops.components import STORE_NOT_VALIDATED
 from clusterspec.health.nodes.conditions import NODE_CONDITION_RAISED
-from clusterspec.health.nodes.rules import (
-    OBJECT_NEARLY_TOO_LARGE,
-    POD_RANGE_NEARLY_FULL,
-    POOL_NEARLY_FULL,
-    QUOTA_NEARLY_FULL,
-    TOO_MANY_PODS,
-)
 from clusterspec.health.pods.memory_kills import OOM_KILLED_WITHIN_A_DAY
 from clusterspec.health.scheduling.rescheduling import (
     ALL_ON_ONE_NODE,

@@ -1,9 +1,36 @@
-"""The rules of this subject that several modules apply."""
+"""The rules that both the analyzers of a snapshot and probes apply."""
 
 from __future__ import annotations
 
 from clusterspec.findings.rule import Rule
 
+NOT_FOUND = Rule(
+    "NotFound",
+    summary="An object that another one needs does not exist.",
+    remediation="Create it, or correct the name.",
+    failing="A Deployment takes its variables from a Secret that is absent.",
+    harmless="The reference to the absent Secret is marked `optional`.",
+    check="references",
+    repeats=True,
+)
+NOT_READY = Rule(
+    "NotReady",
+    summary="An object is not ready, and gives no reason of its own.",
+    remediation="",
+    failing="A pod has run for five minutes, and one of its readiness gates is closed.",
+    harmless="The pod of a Job runs, and is not ready.",
+    check="workloads",
+    grace=45,
+    symptom=True,
+)
+CORDONED = Rule(
+    "Cordoned",
+    summary="A node takes no new pods. It counts where a pod or a volume has no other node.",
+    remediation="Uncordon a worker when its maintenance is over. A control-plane node may be closed on purpose.",
+    failing="The only node of a local volume is cordoned.",
+    harmless="The node has been uncordoned.",
+    needs=("Node",),
+)
 QUOTA_NEARLY_FULL = Rule(
     "QuotaNearlyFull",
     summary="A ResourceQuota is used to 90 % or more.",

@@ -1,0 +1,97 @@
+"""The rules in words. ``python -m clusterspec.cli.reference`` writes them to ``docs/findings.md``."""
+
+from __future__ import annotations
+
+from clusterspec import paths, text
+from clusterspec.findings import catalogue
+from clusterspec.findings.rule import Rule
+from clusterspec.health.scenarios import definitions
+
+PAGE = paths.ROOT / "docs/findings.md"
+_INTRODUCTION = """\
+# Findings
+
+<!-- `make reference` generates this page from the rules, each of which stands beside the code that applies it. -->
+
+Every rule, by the reason that its findings have. `clusterspec explain REASON` prints one,
+`clusterspec check --rules` lists them, and `--disable REASON` switches one off.
+
+| level | means |
+|---|---|
+| problem | Something fails, and the objects or an observation confirm it. It is red. |
+| warning | A log or a heuristic alone says so. It is red with `--strict`, or if a second fact confirms it. |
+| on a path | It may be meant, so it counts only as the cause of another failure. |
+
+A finding with a word that is not listed here has it from the object's own condition, status or Event: see
+[ConditionFailed](#conditionfailed), [StatusFailed](#statusfailed) and [EventRepeats](#eventrepeats).
+Or it is the name of an alert: see [AlertFiring](#alertfiring).
+
+A former reason still matches in `[[accepted]]` and `--disable`.
+"""
+_OF_OBJECTS = "Objects"
+_OF_SCENARIOS = "Requests, probes and scenarios"
+
+
+def scenario_of(rule: Rule) -> str:
+    """Return the id of the scenario that reports its findings; "" if they count only on a path."""
+    return "" if rule.check == "other" else definitions.scenario_of(rule.check).id
+
+
+def level_of(rule: Rule) -> str:
+    """Return "problem", "warning" or "on a path"."""
+    is_on_a_path = not scenario_of(rule) and rule.reason in catalogue.about_objects()
+    return "on a path" if is_on_a_path else rule.level
+
+
+def facts(rule: Rule) -> dict[str, str]:
+    """Return what is declared of a rule beside its summary, by label."""
+    declared = {
+        "Level": level_of(rule),
+        "Scenario": scenario_of(rule),
+        "Reported": rule.failing,
+        "Not reported": rule.harmless,
+        "To do": rule.remediation,
+        "Counts after": _duration(rule.grace),
+        "Needs": ", ".join(rule.needs),
+        "Also called": ", ".join(rule.own_reasons),
+        "Formerly": ", ".join(rule.former_reasons),
+    }
+    return {label: words for label, words in declared.items() if words}
+
+
+def _duration(seconds: float) -> str:
+    for unit, length in (("day", 86400), ("hour", 3600), ("minute", 60), ("second", 1)):
+        if seconds and not seconds % length:
+            return text.counted(int(seconds // length), unit)
+    return ""
+
+
+def page() -> str:
+    """Return the text of the page."""
+    others = [package for package in catalogue.PACKAGES if package not in catalogue.OF_OBJECTS]
+    parts = [_INTRODUCTION]
+    for title, packages in ((_OF_OBJECTS, catalogue.OF_OBJECTS), (_OF_SCENARIOS, others)):
+        parts.append(f"## {title}\n")
+        for topic, rules in catalogue.by_topic(packages).items():
+            parts.append(f"### {topic}\n")
+            if brief := [rule for rule in rules if not rule.failing]:
+                parts.append("".join(["| reason | means | to do |\n|---|---|---|\n", *map(_row, brief)]))
+            parts += (_section(rule) for rule in rules if rule.failing)
+    return "\n".join(parts)
+
+
+def _section(rule: Rule) -> str:
+    items = "".join(f"* {label}: {words}\n" for label, words in facts(rule).items())
+    return f"#### {rule.reason}\n\n{rule.summary}\n\n{items}"
+
+
+def _row(rule: Rule) -> str:
+    """A rule without examples, whose scenario says what is expected."""
+    notable = facts(rule).items() - {("Level", "problem"), ("To do", rule.remediation)}
+    means = " ".join([rule.summary, *(f"{label}: {words}." for label, words in sorted(notable))])
+    cells = (cell.replace("|", r"\|") for cell in (f"`{rule.reason}`", means, rule.remediation))
+    return f"| {' | '.join(cells)} |\n"
+
+
+if __name__ == "__main__":
+    PAGE.write_text(page(), encoding="utf-8")

@@ -1,0 +1,49 @@
+"""What took or held a reason, and has a rule now."""
+
+from __future__ import annotations
+
+import functools
+import inspect
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from clusterspec.findings import catalogue
+from clusterspec.findings.rule import Rule
+
+reason = property(lambda self: self.rule.reason)
+
+
+def by_reason(function: Callable[..., Any]) -> Callable[..., Any]:
+    """Let the parameter ``rule`` be a reason, also a user's own."""
+
+    @functools.wraps(function)
+    def call(*given: Any, **named: Any) -> Any:
+        place = _place(function)
+        if place < len(given):
+            given = (*given[:place], _rule(given[place]), *given[place + 1 :])
+        named.update({key: _rule(named[key]) for key in ("rule", "reason") if key in named})
+        return function(*given, **named)
+
+    return call
+
+
+@functools.cache
+def _place(function: Callable[..., Any]) -> int:
+    return list(inspect.signature(function).parameters).index("rule")
+
+
+def _rule(given: Rule | str) -> Rule:
+    if isinstance(given, Rule):
+        return given
+    known = catalogue.rule_of(given)
+    return known if known and known.reason == given else Rule(given, "", "")
+
+
+def rules_about_objects() -> Mapping[str, Rule]:
+    """``health.catalogue.all_rules``."""
+    return catalogue.about_objects()
+
+
+def topics_about_objects() -> Mapping[str, tuple[Rule, ...]]:
+    """``health.catalogue.by_topic``."""
+    return catalogue.by_topic(catalogue.OF_OBJECTS)
