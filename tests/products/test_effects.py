@@ -173,13 +173,13 @@ def test_the_alerts_that_are_said_to_be_held_back_now_are_those_that_do_not_arri
             **dict.fromkeys(
                 ("Muted", "MutedByDates", "MutedToday", "MutedLater", "Inactive"), ("Muted", False)
             ),
-            **dict.fromkeys(("BySeries", "Renamed"), ("NoRoute", False)),
+            **dict.fromkeys(("BySeries", "Renamed"), ("AlertNotRouted", False)),
             "Waits": ("Delayed", False),
             "Inhibited": ("Inhibited", False),
             "Dropped": ("AlertDropped", False),
             "Silenced": ("Silenced", False),
             "Named": ("Silenced", True),
-            "Partly": ("NoRoute", True),
+            "Partly": ("AlertNotRouted", True),
         }
         assert "for 24 hours of the next week, first from" in said["MutedLater"].message
         assert "at every hour of the week" in said["Muted"].message

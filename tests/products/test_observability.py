@@ -134,7 +134,7 @@ def test_targets_monitors_and_rules_are_named(tmp_path):
         becomes(lambda: prometheus.not_reloaded(server))
         (tmp_path / "rules.yaml").write_text("groups: 1")
         server.ask("/-/reload", {})
-        becomes(lambda: prometheus.not_reloaded(server), "Service prometheus: ReloadFailed")
+        becomes(lambda: prometheus.not_reloaded(server), "Service prometheus: ConfigurationRejected")
     becomes(lambda: prometheus.down(server), "Service prometheus: NoAnswer")
 
 
@@ -274,8 +274,10 @@ def test_an_alert_is_followed_to_its_receiver(tmp_path, listed):
         becomes(followed.still_firing, "Alert Failing: NotResolved")
         becomes(lambda: followed.undelivered("resolved"), "Receiver test: NotDelivered")
         becomes(lambda: followed.misrouted({}))
-        becomes(lambda: replace(followed, receiver="another").misrouted({}), "Receiver another: NoRoute")
-        becomes(lambda: alertmanager.unrouted(server, manager), "Receiver null: NoRoute")
+        becomes(
+            lambda: replace(followed, receiver="another").misrouted({}), "Receiver another: AlertNotRouted"
+        )
+        becomes(lambda: alertmanager.unrouted(server, manager), "Receiver null: AlertNotRouted")
         becomes(lambda: alertmanager.inactive(server, manager, "Watchdog"))
         becomes(lambda: alertmanager.inactive(server, manager, "Unheard"), "Alert Unheard: NoRule")
         becomes(lambda: alertmanager.not_reloaded([manager, manager]), "Service alertmanager: ClusterSplit")

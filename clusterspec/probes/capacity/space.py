@@ -82,7 +82,7 @@ def of_kubelet(listing: Listing, node: str) -> list[Level]:
     workloads = templates(listing)
     for stats in parts(summary, "pods"):
         if pod := listing.get("Pod", stats["podRef"]["namespace"], stats["podRef"]["name"]):
-            owner = next((one.workload for one in workloads if one.owns(pod)), called(pod))
+            owner = next((Ref.read(one.workload) for one in workloads if one.owns(pod)), called(pod))
             found += _of_pod(owner, pod, stats)
     return found
 

@@ -188,7 +188,9 @@ def test_a_loki_that_deletes_nothing_is_projected_from_what_it_holds(
 
 def test_a_data_source_that_answers_is_healthy_without_a_health_check(listening):
     assert said(grafana.unhealthy(listening(a_grafana()))) == []
-    assert said(grafana.unhealthy(listening(a_grafana(loki_answers=False)))) == ["DataSource Loki: Unhealthy"]
+    assert said(grafana.unhealthy(listening(a_grafana(loki_answers=False)))) == [
+        "DataSource Loki: DataSourceUnhealthy"
+    ]
 
 
 @pytest.mark.parametrize(

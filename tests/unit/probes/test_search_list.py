@@ -161,7 +161,7 @@ def test_the_same_failure_on_all_nodes_is_one(clients):
 def test_a_name_without_an_address_is_not_blamed_on_a_firewall(clients):
     nameless = clients({}, shut=NODES)
     (found,) = nameless.connecting(HOST, 443)
-    assert (found.reason, nameless.resolving(HOST)) == ("NameNotResolved", (found,))
+    assert (found.reason, nameless.resolving(HOST)) == ("PodCannotResolve", (found,))
 
 
 def test_the_next_server_is_asked_and_an_address_is_not(resolver):

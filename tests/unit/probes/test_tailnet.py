@@ -154,7 +154,7 @@ def test_a_stopped_daemon_is_a_finding_and_a_missing_right_is_not(survey, machin
 def test_a_failed_connection_is_traced_to_the_router_or_the_vps(survey, machine, web):
     places = (("127.0.0.1", web.port), ("127.0.0.1", free_port()))
     assert survey.forwarding(places[:1]) == survey.forwarding(places, all_of_them=False) == ()
-    assert reasons(survey.forwarding(places)) == [("Tailnet node controlplane0", "NotForwarded")]
+    assert reasons(survey.forwarding(places)) == [("Tailnet node controlplane0", "RouterNotForwarding")]
     machine.answers["debug"] = (0, '{"RouteAll": false}', "")
     assert reasons(survey.forwarding(places)) == [("Tailnet node vps", "RoutesNotAccepted")]
 
@@ -166,7 +166,7 @@ def test_a_failover_needs_another_router_and_one_connection(survey, web):
     assert "node.routes.ha.probe_interval" in found[0].remediation
     assert survey.failover("controlplane1", places) == ()
     assert reasons(survey.failover("controlplane1", places[1:])) == [
-        ("Tailnet node controlplane0", "NotForwarded")
+        ("Tailnet node controlplane0", "RouterNotForwarding")
     ]
 
 

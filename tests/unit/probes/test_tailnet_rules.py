@@ -166,8 +166,8 @@ def test_the_client_of_the_vps(status, lost, reason):
 def test_a_router_that_answers_pings_is_told_from_a_silent_one():
     failed = {"10.0.3.2:443": TimedOut(2.0)}
     (filtering,), (silent,) = (rules.of_forwarding("a", pong, failed) for pong in (Pong("DERP(lab)"), None))
-    assert named([filtering, silent]) == ["a: NotForwarded", "a: RouterSilent"]
-    assert named(map(rules.needs_control, (filtering, silent))) == ["a: NotForwarded", "vps: Relayed"]
+    assert named([filtering, silent]) == ["a: RouterNotForwarding", "a: RouterSilent"]
+    assert named(map(rules.needs_control, (filtering, silent))) == ["a: RouterNotForwarding", "vps: Relayed"]
     assert list(rules.of_forwarding("a", None, {})) == []
 
 

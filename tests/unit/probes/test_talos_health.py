@@ -36,4 +36,4 @@ def test_a_check_that_passes_at_last_or_is_skipped_has_passed() -> None:
 )
 def test_a_check_of_a_later_version_is_a_finding_too(because: str, object_: str) -> None:
     (found,) = parse(f"waiting for enough entropy: {because}\n").findings(NODES)
-    assert (found.object, found.reason) == (object_, "HealthCheckFailed")
+    assert (found.object, found.reason) == (object_, "TalosCheckFailed")
