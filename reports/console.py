@@ -1,4 +1,4 @@
-"""A digest as text: coloured and wrapped on a terminal, plain in a pipe."""
+"""What a command has found, as text: coloured and wrapped on a terminal, plain in a pipe."""
 
 from __future__ import annotations
 
@@ -6,16 +6,18 @@ import os
 import re
 import shutil
 import textwrap
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from typing import TextIO
 
 from clusterspec import text
+from clusterspec.findings.finding import Finding
 from clusterspec.reports import folding
-from clusterspec.reports.digest import Digest, Entry
+from clusterspec.reports.causes import cause_of
+from clusterspec.reports.digest import Digest, Entry, Step
 from clusterspec.reports.findings import CHANGED
-from clusterspec.reports.model import NotJudged
+from clusterspec.reports.model import Cause, NotJudged
 
 _STYLES = {
     "red": "1;31",
@@ -33,6 +35,7 @@ _GAPS_SHOWN = 8
 _NAMES_SHOWN = 3
 _MESSAGE_LENGTH = 280
 _NARROWEST = 40
+_WIDEST_PROSE = 100
 # time="2026-01-02T03:04:05Z", [2026/01/02 03:04:05], E0102 03:04:05.123456 1 scraper.go:147]
 _STAMP_OF_A_LOG = re.compile(
     r"(?:(?<=: )|\b(?:time|ts)=)[\[\"]?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z| UTC)?[\]\"]? "
@@ -76,13 +79,44 @@ class Style:
         )
         yield from (self.painted(line, style) for line in wrapper.wrap(words))
 
+    def fields(self, texts: Mapping[str, str]) -> Iterator[str]:
+        """Yield each text that is not empty behind its label. They are for reading, so a pipe gets them wrapped too."""
+        prose = replace(self, width=min(self.width or _WIDEST_PROSE, _WIDEST_PROSE))
+        indent = max(map(len, texts), default=0) + 2
+        for label, words in texts.items():
+            if words:
+                yield from prose.paragraph(words, "", f"{label}:".ljust(indent), " " * indent)
+
+    def headline(self, place: str, words: str, colour: str) -> str:
+        """Return the first line of an answer."""
+        return f"{self.painted(place, 'bold')}: {self.painted(words, colour)}"
+
+    def next_step(self, step: Step, indent: str = "  ") -> Iterator[str]:
+        """Yield what to do. A command is never wrapped, so that it can be copied."""
+        if step.words:
+            yield from self.paragraph(f"Next: {step.words}{':' if step.command else ''}", "", indent)
+        if step.command:
+            yield f"{indent}{'  ' if step.words else 'Next: '}{self.painted(step.command, 'cyan')}"
+
+    def notes(self, notes: Iterable[str]) -> Iterator[str]:
+        """Yield the remarks at the end of an answer."""
+        for note in notes:
+            yield from self.paragraph(f"note: {note}", "", "")
+
+    def accepted(self, causes: Iterable[Cause]) -> Iterator[str]:
+        """Yield the findings that the owner accepts."""
+        for cause in causes:
+            yield from self.paragraph(
+                f"accepted: {cause.object}: {cause.reason} ({cause.accepted})", "dim", ""
+            )
+
 
 def lines(found: Digest, style: Style, now: datetime | None = None, *, scenarios: bool = False) -> list[str]:
     """Return the text. now: from when "since" is counted. scenarios: name those that each cause turns red."""
     writer = _Writer(style, now or datetime.now(UTC), scenarios=scenarios or style.verbose)
     blocks = [
         [
-            f"{style.painted(found.place, 'bold')}: {style.painted(found.headline, _colour(found))}",
+            style.headline(found.place, found.headline, _colour(found)),
             *writer.counts(found.problems, "problem", "red"),
             *writer.counts(found.warnings, "warning", "yellow"),
         ],
@@ -97,7 +131,24 @@ def lines(found: Digest, style: Style, now: datetime | None = None, *, scenarios
         [*writer.remarks(found)],
         [*style.paragraph(f"{found.colour}: {found.passes}", found.colour, "")],
     ]
-    return [line for block in blocks if block for line in ("", *block)][1:]
+    return joined(blocks)
+
+
+def joined(blocks: Iterable[Iterable[str]]) -> list[str]:
+    """Return the lines of the blocks that have any, with an empty one between them."""
+    return [line for block in map(list, blocks) if block for line in ("", *block)][1:]
+
+
+def of_findings(
+    problems: Iterable[Finding], warnings: Iterable[Finding], style: Style, now: datetime | None = None
+) -> list[str]:
+    """Return findings as `lines` shows them, but each of them and uncut, for a command that has no ``-v``."""
+    writer = _Writer(style, now or datetime.now(UTC), scenarios=False, uncut=True)
+    return joined(
+        writer.entry(Entry(cause_of(finding), ()), kind, colour)
+        for findings, kind, colour in ((problems, "problem", "red"), (warnings, "warning", "yellow"))
+        for finding in findings
+    )
 
 
 def of_problem(entry: Entry) -> list[str]:
@@ -131,9 +182,10 @@ def shortened(message: str, limit: int = _MESSAGE_LENGTH) -> str:
 
 
 class _Writer:
-    def __init__(self, style: Style, now: datetime, *, scenarios: bool) -> None:
+    def __init__(self, style: Style, now: datetime, *, scenarios: bool, uncut: bool = False) -> None:
         self.style = style
         self.now = now
+        self.uncut = uncut or style.verbose
         self.scenarios = scenarios
         self.marks = _MARKS if style.unicode else _ASCII_MARKS
 
@@ -149,9 +201,12 @@ class _Writer:
             [first for first, *_ in groups], len(groups) if self.style.verbose else _ENTRIES_SHOWN
         )
         for entry in shown:
-            yield [*self._heading(entry, kind, colour), *self._body(entry), *self._equals(equals[id(entry)])]
+            yield [*self.entry(entry, kind, colour), *self._equals(equals[id(entry)])]
         if rest := len(entries) - sum(1 + len(equals[id(entry)]) for entry in shown):
             yield [self.style.painted(f"{self.marks[kind]} and {rest:,} more, which -v lists", colour)]
+
+    def entry(self, entry: Entry, kind: str, colour: str) -> list[str]:
+        return [*self._heading(entry, kind, colour), *self._body(entry)]
 
     def _equals(self, others: Sequence[Entry]) -> Iterator[str]:
         if not others:
@@ -188,14 +243,13 @@ class _Writer:
         if places := entry.places:
             yield from self._places(places)
         elif cause.message:
-            is_whole = style.verbose or cause.reason == CHANGED
+            is_whole = self.uncut or cause.reason == CHANGED
             yield from style.paragraph(cause.message if is_whole else shortened(cause.message))
         if style.verbose and not places:
             yield from self._evidence(entry)
         elif cause.effects:
-            yield from style.paragraph(
-                f"It causes: {text.listed(list(cause.effects), _NAMES_SHOWN + 1)}", "dim"
-            )
+            most = len(cause.effects) if self.uncut else _NAMES_SHOWN + 1
+            yield from style.paragraph(f"It causes: {text.listed(list(cause.effects), most)}", "dim")
         if cause.change:
             yield from style.paragraph(f"Changed before: {cause.change}", "" if cause.revert else "dim")
         if cause.revert:
@@ -203,12 +257,7 @@ class _Writer:
         if self.scenarios and entry.scenarios:
             limit = len(entry.scenarios) if style.verbose else _NAMES_SHOWN + 1
             yield from style.paragraph(f"Scenarios: {text.listed(list(entry.scenarios), limit)}", "dim")
-        step = entry.step
-        # A command is never wrapped, so that it can be copied.
-        if step.words:
-            yield from style.paragraph(f"Next: {step.words}{':' if step.command else ''}")
-        if step.command:
-            yield f"  {'  ' if step.words else 'Next: '}{style.painted(step.command, 'cyan')}"
+        yield from style.next_step(entry.step)
 
     def _places(self, places: Sequence[str]) -> Iterator[str]:
         shown = places if self.style.verbose else places[:_ENTRIES_SHOWN]
@@ -234,14 +283,10 @@ class _Writer:
         if rest := found.not_judged[len(gaps) :]:
             yield f"not judged: {sum(gap.count for gap in rest):,} more, which -v lists"
         accepted = found.accepted if style.verbose else found.accepted[:_ENTRIES_SHOWN]
-        for cause in accepted:
-            yield from style.paragraph(
-                f"accepted: {cause.object}: {cause.reason} ({cause.accepted})", "dim", ""
-            )
+        yield from style.accepted(accepted)
         if len(found.accepted) > len(accepted):
             yield f"accepted: {len(found.accepted) - len(accepted):,} more, which -v lists"
-        for note in found.notes:
-            yield from style.paragraph(f"note: {note}", "", "")
+        yield from style.notes(found.notes)
 
     def _gap(self, gap: NotJudged) -> str:
         names = [name for name in gap.names if name not in gap.why]

@@ -24,6 +24,11 @@ class Status(IntEnum):
     USAGE = 4
     INTERRUPTED = 130
 
+    @property
+    def colour(self) -> str:
+        """That of an answer with this status."""
+        return {Status.OK: "green", Status.RED: "red"}.get(self, "unknown")
+
 
 MEANINGS = {
     Status.OK: "green, or done",

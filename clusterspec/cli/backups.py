@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Iterator, Sequence
+import sys
+from collections.abc import Sequence
 from dataclasses import asdict
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -12,11 +13,7 @@ from clusterspec.cli import check, parsing
 from clusterspec.cli.answer import Answer, Failure, Status
 
 if TYPE_CHECKING:
-    from datetime import datetime
-
-    from clusterspec.findings.finding import Finding
-    from clusterspec.health.backups.table import Copy, Row
-    from clusterspec.health.settings.acceptance import Sorted
+    from clusterspec.health.backups.table import Row
     from clusterspec.health.settings.expectations import Expectations
     from clusterspec.health.snapshot import Snapshot
 
@@ -25,18 +22,6 @@ It reads VolSync, Kopiur, Velero, K8up, CloudNativePG, Longhorn, VolumeSnapshots
 It is red if a backup fails, is overdue or is gone. Data that never had one is listed, and red only if
 [[cluster.promised_backups]] names it. A success is the tool's own word; a restore is proven by a drill
 (docs/backups.md)."""
-_HEADINGS = (
-    "DATA",
-    "APPLICATION",
-    "SIZE",
-    "REPLICAS",
-    "STATE",
-    "BACKUP",
-    "SCHEDULE",
-    "LAST SUCCESS",
-    "LAST PROVEN RESTORE",
-)
-_HOUR_SECONDS, _DAY_SECONDS = 3600, 86400
 
 
 def add(commands: parsing.Commands) -> None:
@@ -77,10 +62,12 @@ def _backups(given: argparse.Namespace) -> Answer:
     from datetime import UTC, datetime
 
     from clusterspec import health
-    from clusterspec.cli import checked, owner
+    from clusterspec.cli import backups_table, checked, owner
     from clusterspec.health.backups import table
     from clusterspec.health.settings import unmatched
-    from clusterspec.text import clean, counted
+    from clusterspec.reports import console
+    from clusterspec.reports.causes import cause_of
+    from clusterspec.text import counted
 
     live_only = ("kubeconfig", "context", "run_dir", "secrets", "no_logs", "forget")
     if given.snapshot and (options := [name for name in live_only if getattr(given, name)]):
@@ -98,12 +85,17 @@ def _backups(given: argparse.Namespace) -> Answer:
                 f"{given.snapshot} cannot be read: an object in it is not as the API has it"
             ) from error
     notes, unseen = [*notes, *unmatched.notes(snapshot)], _unseen(snapshot, rows)
-    output = [
-        f"{name}: {table.summary(rows)}; {counted(len(found.open), 'problem')}",
-        *lines(rows, snapshot.taken),
-        *_findings(found),
-        *(f"note: {note}" for note in (*notes, *unseen)),
-    ]
+    status = Status.RED if found.open else Status.UNKNOWN if unseen else Status.OK
+    style, summary = (
+        console.Style.of(sys.stdout),
+        f"{table.summary(rows)}; {counted(len(found.open), 'problem')}",
+    )
+    blocks = (
+        [style.headline(name, summary, status.colour)],
+        backups_table.lines(rows, snapshot.taken, style),
+        console.of_findings(found.open, found.warnings, style, snapshot.taken),
+        [*style.accepted(cause_of(*pair) for pair in found.accepted), *style.notes((*notes, *unseen))],
+    )
     document = {
         "cluster": name,
         "taken": snapshot.taken.isoformat(),
@@ -114,8 +106,7 @@ def _backups(given: argparse.Namespace) -> Answer:
         "accepted": [f"{finding.object}: {finding.reason} ({why})" for finding, why in found.accepted],
         "remarks": [*notes, *unseen],
     }
-    status = Status.RED if found.open else Status.UNKNOWN if unseen else Status.OK
-    return Answer("\n".join(map(clean, output)), document, status)
+    return Answer("\n".join(console.joined(blocks)), document, status)
 
 
 def _of_file(given: argparse.Namespace, expectations: Expectations) -> tuple[str, Snapshot, Sequence[str]]:
@@ -167,76 +158,3 @@ def _unseen(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:
         return ["the file has no claim and no database"]
     unknown = sum(row.state == "unknown" for row in rows)
     return [f"the backup of {counted(unknown, 'row')} is not known"] if unknown else []
-
-
-def lines(rows: Sequence[Row], now: datetime) -> list[str]:
-    """Return the table as text; what does not fit a column stands below its row."""
-    cells = [[*_cells(row, now)] for row in rows]
-    widths = [
-        max(map(len, column))
-        for column in zip(_HEADINGS, *(line for own in cells for line in own), strict=True)
-    ]
-
-    def aligned(line: Sequence[str]) -> str:
-        return "  ".join(cell.ljust(width) for cell, width in zip(line, widths, strict=True)).rstrip()
-
-    output = ["", aligned(_HEADINGS)] if rows else []
-    for row, own in zip(rows, cells, strict=True):
-        beside = (f"the copy by {copy.tool} is on {copy.beside}" for copy in row.backups if copy.beside)
-        output += (*map(aligned, own), *(f"  {note}" for note in (*row.findings, *beside, *row.notes)))
-    return output
-
-
-def _cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
-    """Yield a line for each backup of a row."""
-    from clusterspec.text import listed, moment
-
-    name = f"{row.namespace}/{row.name}" if row.namespace else row.name
-    own = (
-        name if row.kind == "PersistentVolumeClaim" else f"{name} (database)",
-        listed([application.partition(" ")[2] for application in row.applications], 2)
-        if row.applications
-        else "-",
-        row.size or "-",
-        str(row.replicas or "?"),
-        row.state,
-    )
-    first, *further = [_of_copy(copy, now) for copy in row.backups] or [("-", "-", "-")]
-    proof = row.last_proven_restore
-    passed = moment(proof.at) if proof else None
-    yield (*own, *first, f"{_ago(passed, now)}, in {proof.seconds:.0f} s" if proof and passed else "-")
-    yield from ((*[""] * len(own), *cells, "") for cells in further)
-
-
-def _of_copy(copy: Copy, now: datetime) -> tuple[str, str, str]:
-    from clusterspec.text import moment
-
-    name = copy.object.rpartition("/")[2]
-    schedule = "suspended" if copy.suspended else copy.schedule or "none"
-    last = moment(copy.last_success or "")
-    if last is None:
-        return f"{copy.tool} {name}", schedule, "?" if copy.last_success is None else "never"
-    return f"{copy.tool} {name}", schedule, _ago(last, now)
-
-
-def _ago(last: datetime, now: datetime) -> str:
-    seconds = max(0, (now - last).total_seconds())
-    if seconds < 2 * _HOUR_SECONDS:
-        age = f"{seconds // 60:.0f} min"
-    else:
-        age = (
-            f"{seconds // _HOUR_SECONDS:.0f} h"
-            if seconds < 2 * _DAY_SECONDS
-            else f"{seconds // _DAY_SECONDS:.0f} days"
-        )
-    return f"{age} ago"
-
-
-def _findings(found: Sorted[Finding]) -> Iterator[str]:
-    for word, findings in (("problem", found.open), ("warning", found.warnings)):
-        for finding in findings:
-            yield from ("", f"{word}: {finding.object}  {finding.reason}", f"  {finding.message}")
-            if finding.remediation:
-                yield f"  Next: {finding.remediation}"
-    for finding, why in found.accepted:
-        yield f"accepted: {finding.object}  {finding.reason} ({why})"

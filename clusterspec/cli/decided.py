@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import sys
-import textwrap
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import asdict, replace
@@ -12,13 +11,13 @@ from pathlib import Path
 
 from clusterspec import paths
 from clusterspec.cli.answer import Answer, Status
-from clusterspec.reports import model, sarif
+from clusterspec.reports import columns, model, sarif
+from clusterspec.reports.console import Style
 from clusterspec.repository import audit, catalogue, checking, listing, settings, waivers
 from clusterspec.repository.audit import Audit, Judgement, Verdict
 from clusterspec.repository.rule import Rule, discover
 from clusterspec.text import clean, counted
 
-_WIDTH = 100
 _OFF = "off"
 _WORDS = {
     "fail": "violated",
@@ -77,7 +76,7 @@ def answer(
         notes.append(f"One cause or habit is one line; --each lists all {in_all:,} findings.")
     lines += _summary(checked, every, verdicts, written, notes)
     data = {
-        "verdict": {Status.OK: "green", Status.RED: "red"}.get(status, "unknown"),
+        "verdict": status.colour,
         "read": checked.summary,
         "rules": verdicts,
         "findings": [asdict(one) for one in found],
@@ -171,10 +170,10 @@ def rules(every: Iterable[Rule]) -> Answer:
         }
         for each in every
     ]
-    width = max(len(str(each["rule"])) for each in rows)
-    lines = (
-        f"{'on ' if each['on'] else 'off'}  {each['rule']:<{width}}  {each['decision']}" for each in rows
-    )
+    cells = [
+        columns.Row(("on" if row["on"] else "off", str(row["rule"]), str(row["decision"]))) for row in rows
+    ]
+    lines = columns.lines([columns.Column()] * 3, cells, Style.of(sys.stdout))
     return Answer("\n".join(lines), {"rules": rows})
 
 
@@ -199,18 +198,7 @@ def explanation(slug: str) -> Answer:
         said["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}.'
     elif slug != listing.WAIVERS:
         said["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}, or --write-baseline.'
-    width = max(map(len, said)) + 2
-    lines = (
-        textwrap.fill(
-            text,
-            _WIDTH,
-            initial_indent=f"{label}:".ljust(width),
-            subsequent_indent=" " * width,
-            break_on_hyphens=False,
-        )
-        for label, text in said.items()
-        if text
-    )
+    lines = Style.of(sys.stdout).fields(said)
     data = {
         "rule": slug,
         "decision": title,

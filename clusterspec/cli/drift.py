@@ -3,12 +3,19 @@
 from __future__ import annotations
 
 import argparse
-import dataclasses
+import sys
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing, run
 from clusterspec.cli.answer import Answer, Failure, Status
+
+if TYPE_CHECKING:
+    from clusterspec.findings.finding import Finding
+    from clusterspec.probes.settings.recorded import Settings
 
 _MORE = """\
 It reads Vault, the identity provider, the applications, the zone and RBAC, as far as the inventory has them, and
@@ -38,7 +45,6 @@ def add(commands: parsing.Commands) -> None:
 
 def _drift(given: argparse.Namespace) -> Answer:
     run.locate(given)
-    from clusterspec import text
     from clusterspec.cli import cluster
     from clusterspec.probes.settings.holdings import HOLDINGS, losses
     from clusterspec.probes.settings.recorded import differences
@@ -51,49 +57,55 @@ def _drift(given: argparse.Namespace) -> Answer:
     file = baseline.file_of(Path(getattr(provider, "attached_inventory", given.inventory)))
     accepted, now = baseline.read(file), baseline.present(provider.attach())
     found = [
-        one
-        for name, each in now.settings.items()
-        if name in accepted
-        for one in (losses if name == HOLDINGS else differences)(accepted[name], each)
+        finding
+        for source, settings in now.settings.items()
+        if source in accepted
+        for finding in (losses if source == HOLDINGS else differences)(accepted[source], settings)
     ]
-    new = [name for name in now.settings if name not in accepted]
+    new = [source for source in now.settings if source not in accepted]
     if given.accept is not None:
-        found = [one for one in found if fnmatchcase(one.object, given.accept)]
+        found = [finding for finding in found if fnmatchcase(finding.object, given.accept)]
         if given.accept != "*" and not found:
             raise Failure(f"no object that has changed is called {given.accept!r}")
-        for name, each in now.settings.items():
-            if given.accept == "*" or name in accepted:
-                kept = {
-                    key: old
-                    for key, old in accepted.get(name, {}).items()
-                    if not fnmatchcase(key, given.accept)
-                }
-                accepted[name] = kept | {
-                    key: own for key, own in each.items() if fnmatchcase(key, given.accept)
-                }
-        baseline.write(file, accepted)
-    lines = [
-        line
-        for one in found
-        for line in (f"{one.object}: {one.reason}", *(f"  {each}" for each in one.evidence))
-    ]
-    lines += [f"{name} could not be read: {why}" for name, why in now.unread.items()]
-    if given.accept is not None:
-        lines.append(
-            f"accepted in {file}: {', '.join(now.settings) if given.accept == '*' else given.accept}"
-        )
+        baseline.write(file, _accepting(given.accept, accepted, now.settings))
+        summary = f"accepted in {file}: {', '.join(now.settings) if given.accept == '*' else given.accept}"
     elif new:
-        lines.append(f"nothing is accepted yet of {', '.join(new)}\n  to do: clusterspec drift --accept")
+        summary = f"nothing is accepted yet of {', '.join(new)}"
     else:
-        lines.append(
-            "to accept all of it: clusterspec drift --accept"
-            if found
-            else f"no change in {', '.join(now.settings)}"
-        )
+        summary = "" if found else f"no change in {', '.join(now.settings)}"
     # A file that an earlier release has written lacks the objects, and is still complete.
-    lacking = given.accept is None and any(name != HOLDINGS for name in new)
+    lacking = given.accept is None and any(source != HOLDINGS for source in new)
     status = Status.UNKNOWN if now.unread or lacking else Status.OK
-    data = {"file": file, "changes": list(map(dataclasses.asdict, found)), "unread": now.unread}
-    return Answer(
-        text.clean("\n".join(lines)), data, Status.RED if found and given.accept is None else status
-    )
+    data = {"file": file, "changes": [finding.as_json() for finding in found], "unread": now.unread}
+    lines = _lines(found, now.unread, summary, is_open=given.accept is None and bool(found or new))
+    return Answer("\n".join(lines), data, Status.RED if found and given.accept is None else status)
+
+
+def _accepting(
+    pattern: str, accepted: Mapping[str, Settings], present: Mapping[str, Settings]
+) -> dict[str, Settings]:
+    """Return the accepted settings with the present ones of the objects that match. Only "*" adds a source."""
+    merged = dict(accepted)
+    for source, settings in present.items():
+        if pattern == "*" or source in accepted:
+            kept = {
+                name: old for name, old in accepted.get(source, {}).items() if not fnmatchcase(name, pattern)
+            }
+            merged[source] = kept | {
+                name: new for name, new in settings.items() if fnmatchcase(name, pattern)
+            }
+    return merged
+
+
+def _lines(found: Sequence[Finding], unread: Mapping[str, str], summary: str, *, is_open: bool) -> list[str]:
+    """is_open: something is left to accept."""
+    from clusterspec.reports import console
+    from clusterspec.reports.digest import Step
+
+    style = console.Style.of(sys.stdout, verbose=True)
+    # The evidence has each changed value, of which a message repeats the first; one advice stands for all.
+    changes = [replace(finding, message="", remediation="") for finding in found]
+    remarks = [*(f"{source} could not be read: {why}" for source, why in unread.items()), summary]
+    step = Step("To accept all of it", "clusterspec drift --accept") if is_open else Step()
+    ending = (line for remark in remarks if remark for line in style.paragraph(remark, "", ""))
+    return console.joined((console.of_findings(changes, (), style), [*ending, *style.next_step(step, "")]))

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Iterator, Sequence
+import sys
+from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from clusterspec.cli import parsing
@@ -85,7 +86,6 @@ def _next_node(given: argparse.Namespace) -> Answer:
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import LocalVantage
     from clusterspec.provisioning import kubeconfig, vantages
-    from clusterspec.text import clean
 
     stated = owner.of(given)
     access = kubeconfig.find(given.kubeconfig, given.context)
@@ -93,12 +93,16 @@ def _next_node(given: argparse.Namespace) -> Answer:
         Api(access.path, LocalVantage(vantages.SPOKEN["workstation"])), stated, given.wait
     )
     status = _status(results)
-    word = {Status.OK: "safe", Status.RED: "not safe"}.get(status, "not known whether it is safe")
-    lines = [f"{access.cluster_name}: {word} to take the next node", "", *_lines(results)]
     remarks = [*notes, _LIMITS]
-    lines += (f"note: {remark}" for remark in remarks)
-    document = {"cluster": access.cluster_name, "scenarios": [*map(asdict, results)], "remarks": remarks}
-    return Answer("\n".join(map(clean, lines)), document, status)
+    scenarios = [
+        {
+            **asdict(replace(result, problems=())),
+            "problems": [problem.as_json() for problem in result.problems],
+        }
+        for result in results
+    ]
+    document = {"cluster": access.cluster_name, "scenarios": scenarios, "remarks": remarks}
+    return Answer("\n".join(_lines(access.cluster_name, results, remarks)), document, status)
 
 
 def _awaited(api: Api, stated: Owner, seconds: float) -> _Look:
@@ -121,8 +125,6 @@ def _awaited(api: Api, stated: Owner, seconds: float) -> _Look:
 
 
 def _look(api: Api, stated: Owner) -> _Look:
-    from dataclasses import replace
-
     from clusterspec import health
     from clusterspec.health.nodes.next_node import ANALYZERS
     from clusterspec.health.settings import unmatched
@@ -155,12 +157,21 @@ def _status(results: Sequence[_Result]) -> Status:
     return Status.RED if "fail" in verdicts else Status.UNKNOWN if "unknown" in verdicts else Status.OK
 
 
-def _lines(results: Sequence[_Result]) -> Iterator[str]:
-    for result in results:
-        yield f"{result.verdict:<12}{result.name}{result.why and f': {result.why}'}"
-        for problem in result.problems:
-            yield from (f"  {problem.object}  {problem.reason}", f"    {problem.message}")
-            if problem.effects:
-                yield f"    It causes: {', '.join(problem.effects)}"
-            if problem.remediation:
-                yield f"    Next: {problem.remediation}"
+def _lines(cluster: str, results: Sequence[_Result], remarks: Sequence[str]) -> list[str]:
+    from clusterspec.reports import columns, console
+
+    style, status = console.Style.of(sys.stdout), _status(results)
+    word = {Status.OK: "safe", Status.RED: "not safe"}.get(status, "not known whether it is safe")
+    verdict = columns.Column(colours={"pass": "green", "fail": "red", "unknown": "yellow"})
+    rows = [
+        columns.Row((result.verdict, f"{result.name}{result.why and f': {result.why}'}"))
+        for result in results
+    ]
+    return console.joined(
+        (
+            [style.headline(cluster, f"{word} to take the next node", status.colour)],
+            columns.lines((verdict, columns.Column()), rows, style),
+            console.of_findings((problem for result in results for problem in result.problems), (), style),
+            style.notes(remarks),
+        )
+    )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import sys
 import time
 
 from clusterspec.cli import cluster
@@ -11,6 +12,7 @@ from clusterspec.preflight import checks, table
 from clusterspec.preflight.specification import Collecting
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
 from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.reports.console import Style
 from clusterspec.runner.options import find_own_tools
 
 
@@ -36,10 +38,11 @@ def tried(given: argparse.Namespace) -> Answer:
     verbose = getattr(given, "verbose", False)
     rows = [*table.missing(results, specification), *(table.left_out(specification) if verbose else ())]
     supported = f"the inventory supports {every - len(specification.unsupported)} of {every} scenarios"
+    style, in_short = Style.of(sys.stdout), [] if verbose else table.left_out_in_short(specification)
     lines = [
         f"{len(missing)} missing; {supported}; {time.monotonic() - began:.1f} s",
-        table.shown(rows, works),
-        *([] if verbose else table.left_out_in_short(specification)),
+        *table.lines(rows, works, style),
+        *(line for note in in_short for line in style.paragraph(note, "", "")),
     ]
     text = "\n".join(lines)
     data = {"works": works, "missing": missing, "unsupported": dict(specification.unsupported)}

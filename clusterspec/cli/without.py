@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import sys
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
@@ -12,6 +13,7 @@ from clusterspec.cli.answer import Answer, Failure, Status
 if TYPE_CHECKING:
     from clusterspec.health.nodes.failure_domains import Loss
     from clusterspec.health.snapshot import Snapshot
+    from clusterspec.reports.console import Style
 
 _MORE = """\
 examples:
@@ -45,7 +47,8 @@ def add(commands: parsing.Commands) -> None:
 
 def _without(given: argparse.Namespace) -> Answer:
     from clusterspec.health.nodes import failure_domains
-    from clusterspec.text import clean, listed
+    from clusterspec.reports import console
+    from clusterspec.text import listed
 
     snapshot = _snapshot(given)
     label, has_value, value = str(given.label).partition("=")
@@ -56,7 +59,8 @@ def _without(given: argparse.Namespace) -> Answer:
     if has_value and value not in values:
         raise Failure(f"no node has {given.label}; the values are {listed(values)}")
     losses = [failure_domains.loss(snapshot, label, value) for value in ([value] if has_value else values)]
-    lines = [*(line for loss in losses for line in (*_lines(loss), "")), f"note: {_LIMITS}"]
+    style = console.Style.of(sys.stdout)
+    lines = console.joined([*(_lines(loss, style) for loss in losses), style.notes([_LIMITS])])
     is_red = any(
         loss.control_plane
         or loss.stopped
@@ -64,7 +68,7 @@ def _without(given: argparse.Namespace) -> Answer:
         for loss in losses
     )
     document = {"losses": [*map(_document, losses)], "remarks": [_LIMITS]}
-    return Answer("\n".join(map(clean, lines)), document, Status.RED if is_red else Status.OK)
+    return Answer("\n".join(lines), document, Status.RED if is_red else Status.OK)
 
 
 def _snapshot(given: argparse.Namespace) -> Snapshot:
@@ -95,21 +99,29 @@ def _snapshot(given: argparse.Namespace) -> Snapshot:
     return snapshot
 
 
-def _lines(loss: Loss) -> Iterator[str]:
+def _lines(loss: Loss, style: Style) -> Iterator[str]:
     from clusterspec.text import listed
 
-    yield f"without {loss.domain} ({listed([*loss.nodes])}):"
+    yield from style.paragraph(f"without {loss.domain} ({listed([*loss.nodes])}):", "bold", "")
+    effects = [*_effects(loss)]
+    for word, what in effects:
+        yield from style.paragraph(what, "" if word == "moves" else "red", f"  {word:<7}", " " * 9)
+    if not effects:
+        yield from style.paragraph("nothing stops, and no data is gone", "green")
+
+
+def _effects(loss: Loss) -> Iterator[tuple[str, str]]:
+    from clusterspec.text import listed
+
     if loss.control_plane:
-        yield f"  stops  the control plane, so no pod moves: {loss.control_plane}"
-    yield from (f"  stops  {workload}: {why}" for workload, why in loss.stopped.items())
+        yield "stops", f"the control plane, so no pod moves: {loss.control_plane}"
+    yield from (("stops", f"{workload}: {why}") for workload, why in loss.stopped.items())
     for stored in loss.data:
         copy = f"its last backup is of {stored.backup}" if stored.backup else "it has no backup elsewhere"
         peers = "; other pods of its StatefulSet keep theirs" if stored.has_peers else ""
-        yield f"  gone   {stored.ref}: {copy}{peers}"
+        yield "gone", f"{stored.ref}: {copy}{peers}"
     if loss.moved:
-        yield f"  moves  {listed([*map(str, loss.moved)])}"
-    if not (loss.control_plane or loss.stopped or loss.data or loss.moved):
-        yield "  nothing stops, and no data is gone"
+        yield "moves", listed([*map(str, loss.moved)])
 
 
 def _document(loss: Loss) -> dict[str, object]:

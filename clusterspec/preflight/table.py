@@ -2,26 +2,25 @@
 
 from __future__ import annotations
 
-import shutil
-import textwrap
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 
 from clusterspec.inventory.needs import summed_up
 from clusterspec.preflight.checks import Result
 from clusterspec.preflight.specification import Specification
+from clusterspec.reports import columns, console
+from clusterspec.reports.columns import Column
 from clusterspec.text import counted
 
 Row = tuple[str, str, str, str]
-_HEAD: Row = ("", "what", "scenarios that need it", "to do")
+_COLUMNS = (Column(colours={"MISSING": "red"}), *map(Column, ("what", "scenarios that need it", "to do")))
 _CHANGES = {
     "the inventory has no": "add it to the inventory, if the cluster has it",
     "this target does not allow": "see [capabilities] in inventories/README.md",
 }
 """What to do about a reason, by its beginning."""
-_STATE = 8
-_SHARES = (39, 32, 29)
-"""The width of the first column, and the shares of the others in percent."""
-_NARROWEST, _WIDEST = 100, 160
+_IN_A_PIPE = 100
+"""Columns: the cells are sentences, so they are always wrapped."""
 
 
 def needed(results: Iterable[Result], specification: Specification) -> tuple[Result, ...]:
@@ -66,18 +65,8 @@ def _by_reason(unsupported: Mapping[str, str]) -> Mapping[str, list[str]]:
     return dict(sorted(found.items(), key=lambda one: -len(one[1])))
 
 
-def shown(table: Iterable[Row], works: Iterable[str] = ()) -> str:
-    """Return the table as text, as wide as the terminal. works: the names of what works, which come first."""
-    whole = min(max(shutil.get_terminal_size().columns, _NARROWEST), _WIDEST)
-    widths = [_STATE, *((whole - _STATE) * share // 100 - 2 for share in _SHARES)]
-    lines = [*textwrap.wrap(f"works: {', '.join(works)}", whole)]
-    if body := list(table):
-        lines.append("")
-    for row in (_HEAD, *body) if body else ():
-        cells = [textwrap.wrap(cell, size) or [""] for cell, size in zip(row, widths, strict=True)]
-        for number in range(max(map(len, cells))):
-            parts = [cell[number] if number < len(cell) else "" for cell in cells]
-            lines.append(
-                "  ".join(part.ljust(size) for part, size in zip(parts, widths, strict=True)).rstrip()
-            )
-    return "\n".join(lines)
+def lines(table: Iterable[Row], works: Iterable[str], style: console.Style) -> list[str]:
+    """Return the table as text. works: the names of what works, which come first."""
+    style = replace(style, width=style.width or _IN_A_PIPE)
+    rows = columns.lines(_COLUMNS, [*map(columns.Row, table)], style)
+    return console.joined((style.paragraph(f"works: {', '.join(works)}", "", ""), rows))

@@ -7,6 +7,8 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any, cast
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import SCRATCH
 
 Settings = Mapping[str, Mapping[str, str]]
@@ -24,6 +26,17 @@ _SIGNED = re.compile(r"\?(?:[^\s,;)]*&)?(?:token|sig|signature|x-amz-signature)=
 """The query of a signed URL, which is another at each reading: "/files/media/public/wiki.png?token=eyJhbGciOi…"."""
 _PEM = re.compile(r"-----BEGIN ([A-Z ]+)-----.*-----END [A-Z ]+-----", re.DOTALL)
 _SHOWN = 160
+_UNDO = "Undo it. If it is wanted: clusterspec drift --accept"
+
+SETTING_ADDED = Rule(
+    "SettingAdded",
+    "A role, client, record or the like was added outside Git since the settings were accepted.",
+    _UNDO,
+)
+SETTING_REMOVED = Rule("SettingRemoved", "An object of the accepted settings was removed outside Git.", _UNDO)
+SETTING_CHANGED = Rule(
+    "SettingChanged", "A value differs from the accepted one, and Git does not declare it.", _UNDO
+)
 
 
 def flat(value: object, without: Collection[str] = (), prefix: str = "") -> dict[str, str]:
@@ -66,19 +79,21 @@ def of_the_platform(settings: Settings) -> dict[str, Mapping[str, str]]:
 
 def differences(accepted: Settings, present: Settings) -> list[Finding]:
     """Return one finding for each object that was added, removed or changed."""
-    advice = "Undo it. If it is wanted: clusterspec drift --accept"
     found: list[Finding] = []
     for name in sorted({*accepted, *present}):
         old, new = accepted.get(name), present.get(name)
         if DECLARED in ((old or {}) if new is None else new):
             continue
         if (lines := tuple(_changes(old or {}, new or {}))) or None in (old, new):
-            how = "Added" if old is None else "Removed" if new is None else "Changed"
-            summary = "; ".join(_cut(each) for each in lines[:3]) + f"; and {len(lines) - 3} more" * bool(
-                lines[3:]
-            )
-            message = summary if how == "Changed" else f"it was {how.lower()} ({summary})".removesuffix(" ()")
-            found.append(Finding(name, f"Setting{how}", message, advice, lines))
+            summary = "; ".join(map(_cut, lines[:3])) + (f"; and {len(lines) - 3} more" if lines[3:] else "")
+            details = f" ({summary})" if summary else ""
+            if old is None:
+                rule, message = SETTING_ADDED, f"it was added{details}"
+            elif new is None:
+                rule, message = SETTING_REMOVED, f"it was removed{details}"
+            else:
+                rule, message = SETTING_CHANGED, summary
+            found.append(Finding.of(rule, Ref.read(name), message, *lines))
     return found
 
 

@@ -8,6 +8,8 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import parsed, part
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
@@ -17,7 +19,7 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.vantage import Vantage
 
-_FIRECRAWL = "Application firecrawl"
+_FIRECRAWL = Ref("Application", "", "firecrawl")
 _OPTIONS = {
     "formats": ["markdown"],
     "onlyMainContent": False,
@@ -28,7 +30,17 @@ _OPTIONS = {
     "timeout": 45_000,
 }
 _WORD = re.compile(r"[^\W_]+")
-_CURE = "see the logs of its API, its workers and its Playwright service"
+
+SCRAPE_FAILED = Rule(
+    "ScrapeFailed",
+    "Firecrawl does not answer a request to scrape a page, or answers with an error.",
+    remediation="see the logs of its API, its workers and its Playwright service",
+)
+WRONG_PAGE = Rule(
+    "WrongPage",
+    "Firecrawl reports a success, but has got an error page or another website.",
+    remediation="its pods must resolve and reach the website",
+)
 
 
 def unscraped(vantage: Vantage, origin: str, url: str, text: str, roots: Path | None) -> tuple[Finding, ...]:
@@ -43,12 +55,12 @@ def unscraped(vantage: Vantage, origin: str, url: str, text: str, roots: Path | 
         vantage, "POST", f"{origin}/v2/scrape", verify=roots, headers=headers, body=body, timeout=60.0
     )
     if isinstance(reply, NetworkFailure):
-        return (Finding(_FIRECRAWL, "ScrapeFailed", str(reply), _CURE),)
+        return (Finding.of(SCRAPE_FAILED, _FIRECRAWL, str(reply)),)
     if reply.status == HTTPStatus.UNAUTHORIZED:
         raise CannotObserve(f"a scrape of {url}", vantage.name, f"Firecrawl demands an API key: {reply}")
     answer = parsed(reply.body) or {}
     if answer.get("success") is not True:
-        return (Finding(_FIRECRAWL, "ScrapeFailed", str(answer.get("error") or reply)[:300], _CURE),)
+        return (Finding.of(SCRAPE_FAILED, _FIRECRAWL, str(answer.get("error") or reply)[:300]),)
     # A page with an error is a success too.
     status, markdown = (
         part(answer, "data", "metadata").get("statusCode"),
@@ -58,7 +70,7 @@ def unscraped(vantage: Vantage, origin: str, url: str, text: str, roots: Path | 
     if status == HTTPStatus.OK and _words(text) in _words(str(markdown)):
         return ()
     said = f"it got HTTP {status} from {url}, and returns {str(markdown)[:120]!r}"
-    return (Finding(_FIRECRAWL, "WrongPage", said, "its pods must resolve and reach the website"),)
+    return (Finding.of(WRONG_PAGE, _FIRECRAWL, said),)
 
 
 def _words(text: str) -> str:

@@ -19,6 +19,7 @@ from clusterspec.inventory.services import Acme
 from clusterspec.preflight import checks, table
 from clusterspec.preflight.specification import Collecting, Needs, Specification
 from clusterspec.preflight.wanted import PROGRAMS
+from clusterspec.reports.console import Style
 from tests.unit.discovery import paper
 from tests.unit.discovery.measure import LAB
 
@@ -117,9 +118,9 @@ def test_what_is_missing_is_named_with_what_it_costs(cluster: tuple[Path, paper.
         "bind this role to the kubeconfig's user: `clusterspec report rights --profile=readonly` prints it",
     )
     assert rows["the inventory has no [vantages.internet]"][0] == "left out"
-    shown = table.shown(table.rows(results, specification), ["kubectl"])
-    assert shown.startswith("works: kubectl\n")
-    assert max(map(len, shown.splitlines())) <= 160
+    shown = table.lines(table.rows(results, specification), ["kubectl"], Style(width=80))
+    assert shown[0] == "works: kubectl"
+    assert max(map(len, shown)) <= 80
 
 
 def test_a_cluster_that_does_not_answer_is_one_line(cluster: tuple[Path, paper.Objects]) -> None:

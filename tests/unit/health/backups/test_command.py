@@ -10,8 +10,10 @@ from clusterspec import cli, health
 from clusterspec.cli import checked
 from clusterspec.health.backups import memory
 from clusterspec.reports import backups, check_page
+from clusterspec.reports.console import Style
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Observation, Run, Scenario, Verdict
+from clusterspec.text import clean
 from tests.apiserver.site import Site
 from tests.unit.health.backups import objects
 from tests.unit.health.backups.objects import DAY, taken
@@ -40,13 +42,31 @@ def test_the_table_as_text_and_as_json(shop, capsys):
     lines = [" ".join(line.split()) for line in text.splitlines()]
     assert status == 1
     assert lines[0] == "snapshot.json: 1 no backup, 1 failing; 1 problem"
-    assert "shop/data web 5Gi ? failing VolSync web 0 3 * * * 10 days ago -" in lines
+    assert "shop/data web 5Gi failing VolSync web 0 3 * * * 10 days ago" in lines
     document = json.loads(command(shop, capsys, "--output", "json")[1])
     assert [(row["name"], row["state"]) for row in document["data"]] == [
         ("cache", "no backup"),
         ("data", "failing"),
     ]
     assert [problem["reason"] for problem in document["problems"]] == ["Overdue"]
+
+
+@pytest.mark.parametrize(
+    "name", ["cache", "prometheus-kube-prometheus-stack-db-prometheus-kube-prometheus-0"]
+)
+@pytest.mark.parametrize("width", [64, 80, 120])
+def test_a_terminal_gets_what_fits_it_in_colour(shop, capsys, monkeypatch, name, width):
+    objects.claim(shop, name)
+    objects.volsync(shop, last=10 * DAY)
+    monkeypatch.setattr(Style, "of", lambda _stream: Style(colours=True, width=width))
+    coloured = command(shop, capsys)[1]
+    lines = clean(coloured).splitlines()
+    assert "\x1b[1;31mfailing" in coloured
+    assert max(map(len, lines)) <= width
+    assert any(line.startswith(f"shop/{name}") for line in lines)
+    assert "    kubectl -n shop describe replicationsource/web" in lines
+    assert "PROVEN" not in coloured
+    assert ("SCHEDULE" in coloured) is (width > 64)
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,78 @@
+"""The table that ``clusterspec backups`` prints."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+
+from clusterspec.health.backups.table import Copy, Row
+from clusterspec.reports import columns
+from clusterspec.reports.columns import Column
+from clusterspec.reports.console import Style
+from clusterspec.text import listed, moment
+
+_COLUMNS = (
+    Column("DATA"),
+    Column("APPLICATION", spare=1),
+    Column("SIZE", spare=2),
+    Column("REPLICAS", spare=3),
+    Column(
+        "STATE", colours={"backed up": "green", "failing": "red", "no backup": "yellow", "unknown": "yellow"}
+    ),
+    Column("BACKUP"),
+    Column("SCHEDULE", spare=4),
+    Column("LAST SUCCESS"),
+    Column("LAST PROVEN RESTORE"),
+)
+_HOUR_SECONDS, _DAY_SECONDS = 3600, 86400
+
+
+def lines(rows: Sequence[Row], now: datetime, style: Style) -> list[str]:
+    """Return the table as text; what does not fit a column stands below its row."""
+    table: list[columns.Row] = []
+    for row in rows:
+        *upper, last = _cells(row, now)
+        beside = (f"the copy by {copy.tool} is on {copy.beside}" for copy in row.backups if copy.beside)
+        table += (*map(columns.Row, upper), columns.Row(last, (*row.findings, *beside, *row.notes)))
+    return columns.lines(_COLUMNS, table, style)
+
+
+def _cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
+    """Yield a line for each backup of a row."""
+    name = f"{row.namespace}/{row.name}" if row.namespace else row.name
+    own = (
+        name if row.kind == "PersistentVolumeClaim" else f"{name} (database)",
+        listed([application.partition(" ")[2] for application in row.applications], 2)
+        if row.applications
+        else "-",
+        row.size or "-",
+        str(row.replicas or "?"),
+        row.state,
+    )
+    first, *further = [_of_copy(copy, now) for copy in row.backups] or [("-", "-", "-")]
+    proof = row.last_proven_restore
+    passed = moment(proof.at) if proof else None
+    yield (*own, *first, f"{_ago(passed, now)}, in {proof.seconds:.0f} s" if proof and passed else "-")
+    yield from ((*[""] * len(own), *cells, "") for cells in further)
+
+
+def _of_copy(copy: Copy, now: datetime) -> tuple[str, str, str]:
+    name = copy.object.rpartition("/")[2]
+    schedule = "suspended" if copy.suspended else copy.schedule or "none"
+    last = moment(copy.last_success or "")
+    if last is None:
+        return f"{copy.tool} {name}", schedule, "?" if copy.last_success is None else "never"
+    return f"{copy.tool} {name}", schedule, _ago(last, now)
+
+
+def _ago(last: datetime, now: datetime) -> str:
+    seconds = max(0, (now - last).total_seconds())
+    if seconds < 2 * _HOUR_SECONDS:
+        age = f"{seconds // 60:.0f} min"
+    else:
+        age = (
+            f"{seconds // _HOUR_SECONDS:.0f} h"
+            if seconds < 2 * _DAY_SECONDS
+            else f"{seconds // _DAY_SECONDS:.0f} days"
+        )
+    return f"{age} ago"

@@ -1,0 +1,21 @@
+"""The tables that commands laid out by themselves."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+
+from clusterspec.cli import backups_table
+from clusterspec.health.backups.table import Row
+from clusterspec.preflight import table as preflight
+from clusterspec.reports.console import Style
+
+
+def of_backups(rows: Sequence[Row], now: datetime) -> list[str]:
+    """Return the table of backups as text, after an empty line."""
+    return ["", *backups_table.lines(rows, now, Style())] if rows else []
+
+
+def of_preflight(table: Iterable[preflight.Row], works: Iterable[str] = ()) -> str:
+    """Return what works, and the table of what does not."""
+    return "\n".join(preflight.lines(table, works, Style()))

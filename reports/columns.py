@@ -1,0 +1,103 @@
+"""A table as text that fits the terminal."""
+
+from __future__ import annotations
+
+import re
+import textwrap
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from itertools import zip_longest
+
+from clusterspec import text
+from clusterspec.reports.console import Style
+
+_GAP = "  "
+_EMPTY = {"", "-", "?"}
+_BEFORE_A_UNIT = re.compile(r"(?<=\d) (?=(?:s|min|h)\b)")
+_NO_BREAK = "\u00a0"
+_SHARE_OF_NAMES = 0.4
+"""Of the terminal. A longer name in the first column gets a line of its own."""
+
+
+@dataclass(frozen=True, slots=True)
+class Column:
+    """spare: unless 0, a narrow terminal may go without it, the highest first. colours: by the text of a cell."""
+
+    heading: str = ""
+    spare: int = 0
+    colours: Mapping[str, str] = field(default_factory=dict[str, str])
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """notes: sentences that stand below it."""
+
+    cells: Sequence[str]
+    notes: Sequence[str] = ()
+
+
+def lines(columns: Sequence[Column], rows: Sequence[Row], style: Style) -> list[str]:
+    """Return the table without its empty columns. If it is too wide, spare ones go, and then cells are wrapped."""
+    if not rows:
+        return []
+    texts = {
+        number: [column.heading, *(_cell(row.cells[number]) for row in rows)]
+        for number, column in enumerate(columns)
+    }
+    widths = {number: max(map(len, cells)) for number, cells in texts.items() if not {*cells[1:]} <= _EMPTY}
+    if _excess(widths, style):
+        lengths = map(len, texts[min(widths)])
+        widths[min(widths)] = max(
+            length for length in (1, *lengths) if length <= style.width * _SHARE_OF_NAMES
+        )
+    spare = sorted((number for number in widths if columns[number].spare), key=lambda n: columns[n].spare)
+    dropped: list[int] = []
+    while spare and _excess(widths, style):
+        dropped.append(spare.pop())
+        del widths[dropped[-1]]
+    _narrow(widths, texts, style)
+    found: list[str] = []
+    if any(column.heading for column in columns):
+        found += _row([(texts[number][0], width, "bold") for number, width in widths.items()], style)
+    for place, row in enumerate(rows, 1):
+        cells = ((texts[number][place], width, columns[number]) for number, width in widths.items())
+        found += _row([(cell, width, column.colours.get(cell, "")) for cell, width, column in cells], style)
+        found += (line for note in row.notes for line in style.paragraph(note, "dim", further="    "))
+    if dropped:
+        headings = [columns[number].heading.lower() for number in sorted(dropped)]
+        found += style.paragraph(f"A wider terminal also shows {text.listed(headings)}.", "dim", "")
+    return found
+
+
+def _cell(words: str) -> str:
+    return _BEFORE_A_UNIT.sub(_NO_BREAK, " ".join(text.clean(words).split()))
+
+
+def _excess(widths: Mapping[int, int], style: Style) -> int:
+    return max(0, sum(widths.values()) + len(_GAP) * (len(widths) - 1) - style.width) if style.width else 0
+
+
+def _narrow(widths: dict[int, int], texts: Mapping[int, Sequence[str]], style: Style) -> None:
+    """Take from the widest columns, down to their longest words. A name is never broken."""
+    least = {number: max(map(len, " ".join(texts[number]).split(" "))) for number in widths}
+    while _excess(widths, style) and (
+        wide := [number for number in widths if widths[number] > least[number]]
+    ):
+        widths[max(wide, key=widths.__getitem__)] -= 1
+
+
+def _row(cells: Sequence[tuple[str, int, str]], style: Style) -> Iterator[str]:
+    """Yield the lines of one row. cells: each with its width and its colour."""
+    wrapped = [
+        textwrap.wrap(cell, max(width, 1), break_long_words=False, break_on_hyphens=False)
+        for cell, width, _ in cells
+    ]
+    first, width, colour = cells[0]
+    if any(len(line) > width for line in wrapped[0]):
+        yield from style.paragraph(first, colour, "")
+        wrapped[0] = []
+    for parts in zip_longest(*wrapped, fillvalue=""):
+        yield _GAP.join(
+            style.painted(part.replace(_NO_BREAK, " "), colour) + " " * (width - len(part))
+            for part, (_, width, colour) in zip(parts, cells, strict=True)
+        ).rstrip()
