@@ -87,9 +87,22 @@ class Style:
             if words:
                 yield from prose.paragraph(words, "", f"{label}:".ljust(indent), " " * indent)
 
-    def headline(self, place: str, words: str, colour: str) -> str:
-        """Return the first line of an answer."""
-        return f"{self.painted(place, 'bold')}: {self.painted(words, colour)}"
+    def side_by_side(self, parts: Sequence[str], gap: str) -> Iterator[str]:
+        """Yield painted texts in one line, as far as they fit."""
+        line = parts[0]
+        for part in filter(None, parts[1:]):
+            if self.width and len(text.clean(f"{line}{gap}{part}")) > self.width:
+                yield line
+                line = f"  {part}"
+            else:
+                line += f"{gap}{part}"
+        yield line
+
+    def headline(self, place: str, words: str, colour: str) -> Iterator[str]:
+        """Yield the beginning of an answer."""
+        first, *further = self.paragraph(words, "", f"{text.clean(place)}: ")
+        yield f"{self.painted(place, 'bold')}: {self.painted(first[len(text.clean(place)) + 2 :], colour)}"
+        yield from (self.painted(line, colour) for line in further)
 
     def next_step(self, step: Step, indent: str = "  ") -> Iterator[str]:
         """Yield what to do. A command is never wrapped, so that it can be copied."""
@@ -116,7 +129,7 @@ def lines(found: Digest, style: Style, now: datetime | None = None, *, scenarios
     writer = _Writer(style, now or datetime.now(UTC), scenarios=scenarios or style.verbose)
     blocks = [
         [
-            style.headline(found.place, found.headline, _colour(found)),
+            *style.headline(found.place, found.headline, _colour(found)),
             *writer.counts(found.problems, "problem", "red"),
             *writer.counts(found.warnings, "warning", "yellow"),
         ],
@@ -230,13 +243,15 @@ class _Writer:
             *(["no harm yet"] if cause.latent and not cause.affects else ()),
             *([when] if when and not entry.outage else ()),
         ]
-        rest = f"  {style.painted(entry.reason, 'bold')}" if entry.reason else ""
-        rest += style.painted(f"  ({', '.join(remarks)})", "dim") if remarks else ""
         if entry.outage:
             yield from style.paragraph(", ".join(filter(None, (entry.outage, when))), colour, mark)
-            yield f"  {style.painted(cause.object, '')}{rest}"
-        else:
-            yield f"{style.painted(mark + cause.object, colour)}{rest}"
+        subject = (
+            style.painted(f"  {cause.object}", "")
+            if entry.outage
+            else style.painted(mark + cause.object, colour)
+        )
+        reason, remark = style.painted(entry.reason, "bold"), f"({', '.join(remarks)})" if remarks else ""
+        yield from style.side_by_side((subject, reason, style.painted(remark, "dim")), "  ")
 
     def _body(self, entry: Entry) -> Iterator[str]:
         style, cause = self.style, entry.cause

@@ -91,7 +91,7 @@ def _backups(given: argparse.Namespace) -> Answer:
         f"{table.summary(rows)}; {counted(len(found.open), 'problem')}",
     )
     blocks = (
-        [style.headline(name, summary, status.colour)],
+        style.headline(name, summary, status.colour),
         backups_table.lines(rows, snapshot.taken, style),
         console.of_findings(found.open, found.warnings, style, snapshot.taken),
         [*style.accepted(cause_of(*pair) for pair in found.accepted), *style.notes((*notes, *unseen))],

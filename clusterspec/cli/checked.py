@@ -64,6 +64,7 @@ def record(
         namespace=snapshot.namespace,
         finished=text.timestamp(now),
         scenarios=scenarios,
+        nodes=tuple(node.name for node in snapshot.of("Node")),
         acceptances=tuple(map(label, accepted)),
         notes=(*run.notes, *snapshot.expectations.notes, *unmatched.notes(snapshot)),
         limits=_LIMITS_WITH_NETWORK if asked else _LIMITS,

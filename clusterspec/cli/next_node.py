@@ -169,7 +169,7 @@ def _lines(cluster: str, results: Sequence[_Result], remarks: Sequence[str]) -> 
     ]
     return console.joined(
         (
-            [style.headline(cluster, f"{word} to take the next node", status.colour)],
+            style.headline(cluster, f"{word} to take the next node", status.colour),
             columns.lines((verdict, columns.Column()), rows, style),
             console.of_findings((problem for result in results for problem in result.problems), (), style),
             style.notes(remarks),

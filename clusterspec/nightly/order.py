@@ -21,9 +21,6 @@ from clusterspec.provisioning.provider import Provider
 from clusterspec.provisioning.secret import Secret
 from clusterspec.state import locks
 
-TIERS = PROFILES
-"""The former name of the profiles."""
-
 
 class Refused(Exception):
     """The night must not run; the text says why."""

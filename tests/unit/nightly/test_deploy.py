@@ -16,8 +16,8 @@ import yaml
 
 from clusterspec.inventory.nightly import Budgets
 from clusterspec.nightly import __main__, command, memory, metrics, session
-from clusterspec.nightly.order import TIERS
 from clusterspec.nightly.outcome import Outcome
+from clusterspec.nightly.profiles import PROFILES
 from tests.architecture.code import ROOT
 from tests.unit.nightly import example
 from tests.unit.nightly.test_channels import RED
@@ -87,7 +87,7 @@ def test_the_service_starts_a_command_that_exists(units: Path, tmp_path: Path) -
     assert f"\nWorkingDirectory={tmp_path / PLACE}\n" in text.replace("%%", "%")
     assert module == "nightly"
     given = __main__._parser(ROOT).parse_args([*arguments, "--tier=all", "--confirm-target=core"])
-    assert given.tier in TIERS
+    assert given.tier in PROFILES
 
 
 def test_an_inventory_that_is_missing_is_one_clear_error(tmp_path: Path) -> None:

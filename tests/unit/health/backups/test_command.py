@@ -51,9 +51,7 @@ def test_the_table_as_text_and_as_json(shop, capsys):
     assert [problem["reason"] for problem in document["problems"]] == ["Overdue"]
 
 
-@pytest.mark.parametrize(
-    "name", ["cache", "prometheus-kube-prometheus-stack-db-prometheus-kube-prometheus-0"]
-)
+@pytest.mark.parametrize("name", ["cache", "prometheus-kube-prometheus-stack-db-prometheus-0"])
 @pytest.mark.parametrize("width", [64, 80, 120])
 def test_a_terminal_gets_what_fits_it_in_colour(shop, capsys, monkeypatch, name, width):
     objects.claim(shop, name)
