@@ -14,7 +14,10 @@ import pytest
 pytest.register_assert_rewrite("clusterspec.steps")
 
 from clusterspec import suites
+from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.inventory import LeftOut
 from clusterspec.inventory import Planned as Inventory
 from clusterspec.probes import kubernetes
@@ -44,12 +47,15 @@ __all__ = [
     "NetworkFailure",
     "NotRun",
     "Recorder",
+    "Ref",
+    "Rule",
     "Scratch",
     "Sentence",
     "Timeouts",
     "Unsupported",
     "Vantage",
     "Wait",
+    "blaming",
     "dns",
     "feature_of",
     "http",

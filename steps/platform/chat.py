@@ -40,13 +40,15 @@ class Chat:
         return Ref("Host", "", self.guest.session.host)
 
 
-def _client(party: Party, person: Person, sign_in: SignIn) -> Client:
+def _client(party: Party, person: Person, sign_in: SignIn, record: Recorder) -> Client:
     def once() -> Login | Refusal | NetworkFailure:
         attempt = sign_in(party, person)
         token = api.login_token(attempt.visitor, attempt.callback.url)
         return api.login(attempt.visitor, party.host, token) if isinstance(token, str) else token
 
     login = admitted(once(), once, party.eventually)
+    if isinstance(login, NetworkFailure):  # a login itself has a token
+        record(f"the login at {party.host}", login, party.internet)
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
         assert isinstance(login, Login), f"{party.name} does not sign the user in: {login}"
     return Client(Session("matrix", party.host, party.internet, party.roots, login.headers), login.user)
@@ -56,7 +58,7 @@ def _client(party: Party, person: Person, sign_in: SignIn) -> Client:
     "a user has created a private room with an alias, and another user has signed in", target_fixture="chat"
 )
 def room_and_users(relying_party: GetParty, people: People, sign_in: SignIn, record: Recorder) -> Chat:
-    owner, guest = (_client(relying_party("Matrix"), people.make(), sign_in) for _ in range(2))
+    owner, guest = (_client(relying_party("Matrix"), people.make(), sign_in, record) for _ in range(2))
     return Chat(record("the room", owner.create_room()), owner, guest)
 
 
