@@ -7,6 +7,8 @@ from collections.abc import Callable
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.cluster.etcd import ETCD_PORT
 from clusterspec.probes.kubernetes import Api
@@ -14,6 +16,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import expiry
 from clusterspec.probes.pki.expiry import Validity
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.certificates.rules import CLUSTER_CERTIFICATE_NOT_VALID
 from clusterspec.steps.vocabulary.record import Recorder, Some
 from clusterspec.steps.wiring import SayUnsupported
 
@@ -49,4 +52,7 @@ def certificates_are_valid(
 ) -> None:
     found = some(f"certificate of {owner}", record(f"the certificates of {owner}", certificates_of(owner)))
     least = inventory.cluster.days_left
-    assert [str(one) for one in found if not isinstance(one, Validity) or one.days < least] == []
+    with blaming(CLUSTER_CERTIFICATE_NOT_VALID, Ref("Certificates", "", f"of {owner}")):
+        assert [
+            str(validity) for validity in found if not isinstance(validity, Validity) or validity.days < least
+        ] == []

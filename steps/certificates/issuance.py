@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from datetime import UTC, datetime, timedelta
 
 import pytest
 from pytest_bdd import scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, AcmeEnvironment, Planned
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.kubernetes import Api
@@ -17,6 +19,8 @@ from clusterspec.probes.pki.cert_manager import CertificateResource, Issuer
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.certificates.rules import ISSUER_NOT_AS_PLANNED, ISSUER_NOT_READY, TRUST_BUNDLE_DIFFERS
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import (
     PORT,
     Shown,
@@ -25,7 +29,10 @@ from clusterspec.steps.vocabulary.certificates import (
     shown_at,
     verified,
 )
+from clusterspec.steps.vocabulary.name_rules import CERTIFICATE_NOT_ISSUED
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing
+from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
+from clusterspec.steps.vocabulary.subjects import blaming_last
 from clusterspec.steps.vocabulary.websites import MakeWebsites, Website, Websites, websites_of_the_cluster
 from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 
@@ -33,6 +40,7 @@ scenarios("certificates/issuance.feature")
 
 WILDCARD = "wildcard"
 DNS_01 = "DNS-01"
+_CERT_MANAGER = Ref("cert-manager", "", "")
 HandshakesWith = Callable[[AcmeEnvironment], Shown]
 
 
@@ -58,7 +66,11 @@ def handshakes_with(
 @then("every website's chain verifies with the chosen environment's roots")
 def chains_verify(handshakes_with: HandshakesWith, acme: Acme) -> None:
     shown = handshakes_with(acme.chosen)
-    assert {host: str(one) for host, one in shown.items() if not _is_from(one, acme.chosen)} == {}
+    wrong = {
+        host: str(handshake) for host, handshake in shown.items() if not _is_from(handshake, acme.chosen)
+    }
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", wrong)):
+        assert wrong == {}
 
 
 def _is_from(shown: Handshake | NetworkFailure, environment: AcmeEnvironment) -> bool:
@@ -70,19 +82,32 @@ def _is_from(shown: Handshake | NetworkFailure, environment: AcmeEnvironment) ->
 @then("no website's chain verifies with the other environment's roots")
 def chains_do_not_verify_elsewhere(handshakes_with: HandshakesWith, acme: Acme) -> None:
     shown = handshakes_with(acme.other)
-    assert [host for host, one in shown.items() if isinstance(one, Handshake)] == list(shown)
-    assert {host: str(one) for host, one in shown.items() if verified(one)} == {}
+    with blaming(
+        UNEXPECTED_CERTIFICATE,
+        subjects.first_named("Host", (host for host in shown if not isinstance(shown[host], Handshake))),
+    ):
+        assert [host for host, handshake in shown.items() if isinstance(handshake, Handshake)] == list(shown)
+    with blaming(
+        UNEXPECTED_CERTIFICATE,
+        subjects.first_named("Host", (host for host in shown if verified(shown[host]))),
+    ):
+        assert {host: str(handshake) for host, handshake in shown.items() if verified(handshake)} == {}
 
 
 @then("every certificate names its host and is valid for the planned days")
 def certificates_are_valid(handshakes_with: HandshakesWith, acme: Acme) -> None:
     until = datetime.now(UTC) + timedelta(days=acme.days_left)
-    shown = handshakes_with(acme.chosen)
-    assert {host: str(one) for host, one in shown.items() if not _is_valid(one, host, until)} == {}
+    wrong = {
+        host: str(shown)
+        for host, shown in handshakes_with(acme.chosen).items()
+        if not _is_valid(shown, host, until)
+    }
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", wrong)):
+        assert wrong == {}
 
 
-def _is_valid(one: object, host: str, until: datetime) -> bool:
-    return isinstance(one, Handshake) and one.covers(host) and one.not_after >= until
+def _is_valid(shown: object, host: str, until: datetime) -> bool:
+    return isinstance(shown, Handshake) and shown.covers(host) and shown.not_after >= until
 
 
 @then("the trust bundle of every namespace has a staging root exactly when staging is chosen")
@@ -91,9 +116,14 @@ def bundles_fit_environment(
 ) -> None:
     own, staging = inventory.internal_ca, _staging_roots(acme, unsupported)
     found = record("the trust bundles", cert_manager.bundles(api, own.bundle, own.bundle_key))
-    assert {name: bool(staging & {one.fingerprint for one in bundle}) for name, bundle in found.items()} == (
-        dict.fromkeys({inventory.services["cert-manager"].namespace, *found}, acme.environment == "staging")
-    )
+    with blaming(TRUST_BUNDLE_DIFFERS, Ref("Bundle", "", own.bundle)):
+        assert {
+            name: bool(staging & {one.fingerprint for one in bundle}) for name, bundle in found.items()
+        } == (
+            dict.fromkeys(
+                {inventory.services["cert-manager"].namespace, *found}, acme.environment == "staging"
+            )
+        )
 
 
 def _staging_roots(acme: Acme, unsupported: SayUnsupported) -> set[str]:
@@ -105,8 +135,14 @@ def _staging_roots(acme: Acme, unsupported: SayUnsupported) -> set[str]:
 @then("every issuer is Ready", target_fixture="issuers")
 def issuers_are_ready(api: Api, record: Recorder) -> tuple[Issuer, ...]:
     issuers = existing("issuer", record("the issuers", cert_manager.issuers(api)))
-    assert [str(one) for one in issuers if not one.ready] == []
+    with blaming(ISSUER_NOT_READY, _first_issuer(issuer for issuer in issuers if not issuer.ready)):
+        assert [str(issuer) for issuer in issuers if not issuer.ready] == []
     return issuers
+
+
+def _first_issuer(issuers: Iterable[Issuer]) -> Ref:
+    found = subjects.first("ClusterIssuer", issuers)
+    return Ref("Issuer", found.namespace, found.name) if found.namespace else found
 
 
 @then(
@@ -117,14 +153,27 @@ def certificates_are_ready(
     api: Api, issuers: tuple[Issuer, ...], eventually: Wait, some: Some
 ) -> tuple[CertificateResource, ...]:
     some("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS))
-    return eventually(
-        lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
-        lambda found: all(one.ready and one.names_one_of(issuers) for one in found),
-        expected="every Certificate is Ready, from an existing issuer",
-        # A first issuance may be under way.
-        timeouts="certificate_issued",
-        abort_if=lambda found: "; ".join(str(one) for one in found if not one.names_one_of(issuers)) or None,
-    )
+    with blaming_last(
+        CERTIFICATE_NOT_ISSUED, lambda found: subjects.first("Certificate", _not_issued(found, issuers))
+    ):
+        return eventually(
+            lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
+            lambda found: not _not_issued(found, issuers),
+            expected="every Certificate is Ready, from an existing issuer",
+            # A first issuance may be under way.
+            timeouts="certificate_issued",
+            abort_if=lambda found: (
+                "; ".join(str(one) for one in found if not one.names_one_of(issuers)) or None
+            ),
+        )
+
+
+def _not_issued(
+    resources: Iterable[CertificateResource], issuers: tuple[Issuer, ...]
+) -> list[CertificateResource]:
+    """Return those that are not Ready or lack their issuer; the latter first, as they end the wait."""
+    wrong = (resource for resource in resources if not (resource.ready and resource.names_one_of(issuers)))
+    return sorted(wrong, key=lambda resource: resource.names_one_of(issuers))
 
 
 @then("on the roadmap's platform, every website with TLS has a Certificate from the planned issuer")
@@ -133,7 +182,8 @@ def websites_have_certificates(
 ) -> None:
     if inventory.conventions:
         websites = websites_of_the_cluster(api, inventory, record, some)
-        assert _issuers_of(websites, resources) == {f"ClusterIssuer/{inventory.acme.issuer}"}
+        with blaming(ISSUER_NOT_AS_PLANNED, Ref("ClusterIssuer", "", inventory.acme.issuer)):
+            assert _issuers_of(websites, resources) == {f"ClusterIssuer/{inventory.acme.issuer}"}
 
 
 def _issuers_of(websites: Websites, resources: tuple[CertificateResource, ...]) -> set[str]:
@@ -146,23 +196,33 @@ def _issuers_of(websites: Websites, resources: tuple[CertificateResource, ...]) 
 def issuer_uses_environment(api: Api, acme: Acme, record: Recorder) -> None:
     found = record("the issuers", cert_manager.issuers(api))
     directories = {one.name: one.directory for one in found if not one.namespace}
-    assert directories.get(acme.issuer) == acme.chosen.directory
+    with blaming(ISSUER_NOT_AS_PLANNED, Ref("ClusterIssuer", "", acme.issuer)):
+        assert directories.get(acme.issuer) == acme.chosen.directory
 
 
 @then("every ACME issuer has only DNS-01 solvers, one of them for the domain")
 def only_dns01_solvers(api: Api, inventory: Planned, record: Recorder) -> None:
-    issuers = record("the ACME issuers", [one for one in cert_manager.issuers(api) if one.directory])
-    assert [one for one in issuers if any(each.is_for(inventory.cluster.domain) for each in one.solvers)]
-    assert [
-        str(one) for one in issuers if not all(each.kind.startswith(f"{DNS_01} ") for each in one.solvers)
-    ] == []
+    issuers = record("the ACME issuers", [issuer for issuer in cert_manager.issuers(api) if issuer.directory])
+    with blaming(ISSUER_NOT_AS_PLANNED, _CERT_MANAGER):
+        assert [
+            issuer
+            for issuer in issuers
+            if any(solver.is_for(inventory.cluster.domain) for solver in issuer.solvers)
+        ]
+    with blaming(ISSUER_NOT_AS_PLANNED, _first_issuer(filter(_has_other_solver, issuers))):
+        assert [str(issuer) for issuer in issuers if _has_other_solver(issuer)] == []
+
+
+def _has_other_solver(issuer: Issuer) -> bool:
+    return not all(solver.kind.startswith(f"{DNS_01} ") for solver in issuer.solvers)
 
 
 @then("every recent challenge is DNS-01")
 def only_dns01_challenges(api: Api, record: Recorder) -> None:
     pending = record("the pending challenges", cert_manager.challenges(api))
     presented = record("the types of challenge in the last hour", cert_manager.presented(api))
-    assert presented | {one.kind for one in pending} <= {DNS_01}
+    with blaming(ISSUER_NOT_AS_PLANNED, _CERT_MANAGER):
+        assert presented | {one.kind for one in pending} <= {DNS_01}
 
 
 @when("cert-manager issues a certificate for exactly one wildcard name", target_fixture="wildcard")
@@ -184,14 +244,15 @@ def issue_wildcard_certificate(
 def _issued(
     eventually: Wait, api: Api, scratch: Scratch, wildcard: str, record: Recorder, timeouts: Timeouts
 ) -> str:
-    eventually(
-        lambda: cert_manager.certificate_resources(api, scratch.namespace),
-        lambda found: any(one.ready for one in found),
-        expected=f"a certificate for {wildcard} is issued",
-        timeouts=timeouts,
-    )
-    stored = record("the certificate", cert_manager.stored(api, scratch.namespace, WILDCARD))
-    assert stored is not None and stored.sans == (wildcard,), str(stored)  # noqa: PT018 - one claim
+    with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", scratch.namespace, WILDCARD)):
+        eventually(
+            lambda: cert_manager.certificate_resources(api, scratch.namespace),
+            lambda found: any(one.ready for one in found),
+            expected=f"a certificate for {wildcard} is issued",
+            timeouts=timeouts,
+        )
+        stored = record("the certificate", cert_manager.stored(api, scratch.namespace, WILDCARD))
+        assert stored is not None and stored.sans == (wildcard,), str(stored)  # noqa: PT018 - one claim
     return wildcard
 
 
@@ -204,12 +265,13 @@ def website_below(make_website: MakeWebsites, wildcard: str) -> Website:
 def wildcard_is_served(
     eventually: Wait, workstation: Vantage, inventory: Planned, website: Website, wildcard: str, acme: Acme
 ) -> None:
-    eventually(
-        lambda: tls.handshake(
-            workstation, str(inventory.vips.ingress), PORT, website.host, acme.chosen.roots
-        ),
-        lambda shown: verified(shown) and getattr(shown, "sans", ()) == (wildcard,),
-        expected=f"{website.host} has the certificate for {wildcard}",
-        timeouts="website_answers",
-        vantage=workstation.name,
-    )
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.host(website.host)):
+        eventually(
+            lambda: tls.handshake(
+                workstation, str(inventory.vips.ingress), PORT, website.host, acme.chosen.roots
+            ),
+            lambda shown: verified(shown) and getattr(shown, "sans", ()) == (wildcard,),
+            expected=f"{website.host} has the certificate for {wildcard}",
+            timeouts="website_answers",
+            vantage=workstation.name,
+        )

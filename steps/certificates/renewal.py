@@ -7,6 +7,9 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.health.operators.reconciliation import RENEWAL_OVERDUE
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.kubernetes import Api
@@ -17,8 +20,13 @@ from clusterspec.probes.pki.certificates import Certificate
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.certificates.rules import RENEWAL_NOT_SCHEDULED
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import PORT, verified
+from clusterspec.steps.vocabulary.name_rules import CERTIFICATE_NOT_ISSUED
 from clusterspec.steps.vocabulary.record import Some, existing
+from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
+from clusterspec.steps.vocabulary.subjects import blaming_last
 from clusterspec.steps.vocabulary.websites import MakeWebsites, Website
 from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 
@@ -34,15 +42,21 @@ HOURS = 2160
 @then("every Certificate has a renewal time before its expiry", target_fixture="resources")
 def renewal_is_before_expiry(api: Api, eventually: Wait, some: Some) -> tuple[CertificateResource, ...]:
     some("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS))
-    return eventually(
-        lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
-        lambda found: not _without_renewal(found),
-        expected="every Certificate is due before its expiry",
-        timeouts="certificate_issued",
-        abort_if=lambda found: (
-            "; ".join(_without_renewal([one for one in found if not _awaited(api, one)])) or None
+    with blaming_last(
+        RENEWAL_NOT_SCHEDULED,
+        lambda found: subjects.first(
+            "Certificate", (resource for resource in found if _without_renewal([resource]))
         ),
-    )
+    ):
+        return eventually(
+            lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
+            lambda found: not _without_renewal(found),
+            expected="every Certificate is due before its expiry",
+            timeouts="certificate_issued",
+            abort_if=lambda found: (
+                "; ".join(_without_renewal([one for one in found if not _awaited(api, one)])) or None
+            ),
+        )
 
 
 def _awaited(api: Api, resource: CertificateResource) -> bool:
@@ -62,7 +76,11 @@ def _without_renewal(resources: Sequence[CertificateResource]) -> list[str]:
 @then("no renewal is overdue")
 def no_renewal_is_overdue(resources: tuple[CertificateResource, ...]) -> None:
     now = datetime.now(UTC)
-    assert [str(one) for one in resources if one.renewal is None or one.renewal + GRACE < now] == []
+    overdue = [
+        resource for resource in resources if resource.renewal is None or resource.renewal + GRACE < now
+    ]
+    with blaming(RENEWAL_OVERDUE, subjects.first("Certificate", overdue)):
+        assert [str(resource) for resource in overdue] == []
 
 
 @given("an ACME environment without rate limits")
@@ -99,14 +117,15 @@ def first_is_served(
     acme: Acme,
     within_issuance: Timeouts,
 ) -> Handshake:
-    found = eventually(
-        lambda: _handshake(workstation, inventory, website, acme),
-        verified,
-        expected=f"{website.host} has a certificate",
-        timeouts=within_issuance,
-        vantage=workstation.name,
-    )
-    assert isinstance(found, Handshake)
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.host(website.host)):
+        found = eventually(
+            lambda: _handshake(workstation, inventory, website, acme),
+            verified,
+            expected=f"{website.host} has a certificate",
+            timeouts=within_issuance,
+            vantage=workstation.name,
+        )
+        assert isinstance(found, Handshake)
     return found
 
 
@@ -119,25 +138,27 @@ def _handshake(
 @then("cert-manager issues a new certificate for the same names")
 def certificate_is_renewed(eventually: Wait, api: Api, website: Website, first: Handshake) -> None:
     renewed = _renewed(eventually, api, website, first)
-    assert (renewed.serial != first.serial, renewed.sans) == (True, first.sans)
-    assert renewed.not_before > first.not_before
+    with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", website.namespace, website.secret)):
+        assert (renewed.serial != first.serial, renewed.sans) == (True, first.sans)
+        assert renewed.not_before > first.not_before
 
 
 def _renewed(eventually: Wait, api: Api, website: Website, first: Handshake) -> Certificate:
-    eventually(
-        lambda: cert_manager.certificate_resources(api, website.namespace),
-        lambda found: any(one.ready and one.revision > 1 for one in found),
-        expected=f"the certificate of {website.host} is issued a second time",
-        timeouts="certificate_issued",
-    )
-    # A slow ingress controller may have served the second certificate first: this waits for the third then.
-    stored = eventually(
-        lambda: cert_manager.stored(api, website.namespace, website.secret),
-        lambda found: found is not None and found.serial != first.serial,
-        expected=f"the Secret of {website.host} has another certificate than the first",
-        timeouts="certificate_issued",
-    )
-    assert stored is not None
+    with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", website.namespace, website.secret)):
+        eventually(
+            lambda: cert_manager.certificate_resources(api, website.namespace),
+            lambda found: any(one.ready and one.revision > 1 for one in found),
+            expected=f"the certificate of {website.host} is issued a second time",
+            timeouts="certificate_issued",
+        )
+        # A slow ingress controller may have served the second certificate first: this waits for the third then.
+        stored = eventually(
+            lambda: cert_manager.stored(api, website.namespace, website.secret),
+            lambda found: found is not None and found.serial != first.serial,
+            expected=f"the Secret of {website.host} has another certificate than the first",
+            timeouts="certificate_issued",
+        )
+        assert stored is not None
     return stored
 
 
@@ -150,10 +171,11 @@ def renewed_is_served(
     acme: Acme,
     first: Handshake,
 ) -> None:
-    eventually(
-        lambda: _handshake(workstation, inventory, website, acme),
-        lambda shown: isinstance(shown, Handshake) and shown.verified and shown.serial != first.serial,
-        expected=f"{website.host} has a newer certificate than {first.serial[:16]}…",
-        timeouts="website_answers",
-        vantage=workstation.name,
-    )
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.host(website.host)):
+        eventually(
+            lambda: _handshake(workstation, inventory, website, acme),
+            lambda shown: isinstance(shown, Handshake) and shown.verified and shown.serial != first.serial,
+            expected=f"{website.host} has a newer certificate than {first.serial[:16]}…",
+            timeouts="website_answers",
+            vantage=workstation.name,
+        )

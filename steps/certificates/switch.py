@@ -7,14 +7,20 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, AcmeEnvironment, Planned
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.pki import accounts, tls
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.certificates.rules import ISSUER_NOT_READY
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import PORT, roots_of, verified
+from clusterspec.steps.vocabulary.record import nothing_found
+from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
 from clusterspec.steps.vocabulary.websites import MakeWebsites
 from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 
@@ -42,7 +48,7 @@ class IssuerCopy:
 def _registered(copy: IssuerCopy, environment: AcmeEnvironment, eventually: Wait) -> tuple[Finding, ...]:
     return eventually(
         lambda: accounts.lacking(copy.api, copy.scratch.namespace, environment.directory, copy.planned),
-        lambda found: not found,
+        nothing_found,
         expected=f"a copy of {copy.planned} has an account at {environment.host}",
         timeouts="secret_synced",
     )
@@ -74,7 +80,8 @@ def copy_is_switched(issuer_copy: IssuerCopy, acme: Acme) -> None:
 
 @then("it is Ready with an account of that environment")
 def copy_has_account(issuer_copy: IssuerCopy, acme: Acme, eventually: Wait) -> None:
-    assert _registered(issuer_copy, acme.other, eventually) == ()
+    with blaming(ISSUER_NOT_READY, Ref("ClusterIssuer", "", issuer_copy.scratch.namespace)):
+        assert _registered(issuer_copy, acme.other, eventually) == ()
 
 
 @then("a website that names the copy serves a chain of that environment")
@@ -90,10 +97,11 @@ def website_has_other_chain(
     scratch.apply(
         "certificate.yaml", name=site.secret, host=site.host, issuer=scratch.namespace, renew_before=""
     )
-    eventually(
-        lambda: tls.handshake(workstation, str(inventory.vips.ingress), PORT, site.host, other.roots),
-        verified,
-        expected=f"{site.host} has a certificate of {other.host}",
-        timeouts=within_issuance,
-        vantage=workstation.name,
-    )
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.host(site.host)):
+        eventually(
+            lambda: tls.handshake(workstation, str(inventory.vips.ingress), PORT, site.host, other.roots),
+            verified,
+            expected=f"{site.host} has a certificate of {other.host}",
+            timeouts=within_issuance,
+            vantage=workstation.name,
+        )

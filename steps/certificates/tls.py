@@ -8,12 +8,15 @@ from pathlib import Path
 
 from pytest_bdd import parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import testssl, tls
 from clusterspec.probes.pki.testssl import Report
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.certificates.rules import TESTSSL_DISAGREES, TLS_WEAKNESS
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import PORT
 from clusterspec.steps.vocabulary.places import Having
 from clusterspec.steps.vocabulary.record import Recorder
@@ -33,6 +36,7 @@ class Scan:
 
     handshake: Handshake | NetworkFailure
     report: Report
+    host: str = ""
 
 
 @when("testssl.sh scans the website whose certificate expires first", target_fixture="scan")
@@ -44,6 +48,7 @@ def scan_with_testssl(
     return Scan(
         record(f"{host} in our own probe", handshake, internet),
         record(f"{host} in testssl.sh", report, internet),
+        host,
     )
 
 
@@ -62,7 +67,10 @@ def _vps(inventory: Planned) -> str:
 
 @then("it reports the same certificate as our own probe")
 def reports_agree(scan: Scan) -> None:
-    assert _as_testssl(scan.handshake) == {check: sorted(scan.report.of(check).split()) for check in _CHECKS}
+    with blaming(TESTSSL_DISAGREES, subjects.host(scan.host)):
+        assert _as_testssl(scan.handshake) == {
+            check: sorted(scan.report.of(check).split()) for check in _CHECKS
+        }
 
 
 def _as_testssl(shown: object) -> dict[str, list[str]]:
@@ -78,4 +86,5 @@ def _as_testssl(shown: object) -> dict[str, list[str]]:
 @then(parsers.parse("it reports no other findings of severity {severity:w} or above than these:"))
 def findings_are_known(scan: Scan, severity: str, datatable: list[list[str]]) -> None:
     known = _NOT_COVERED | {finding for finding, _why in datatable[1:]}
-    assert [str(one) for one in scan.report.of_severity(severity) if one.check not in known] == []
+    with blaming(TLS_WEAKNESS, subjects.host(scan.host)):
+        assert [str(one) for one in scan.report.of_severity(severity) if one.check not in known] == []

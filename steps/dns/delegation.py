@@ -8,15 +8,25 @@ from ipaddress import IPv4Address
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Planned
 from clusterspec.probes.nameservers import dns, zone, zonemaster
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.zonemaster import Message
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.dns.rules import (
+    DELEGATION_DIFFERS,
+    PRIVATE_ADDRESS_IN_ZONE,
+    SOA_DIFFERS,
+    ZONEMASTER_DIFFERS,
+)
+from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
 from clusterspec.steps.vocabulary.names import Names, Speaking, ZoneRecords, given_only
 from clusterspec.steps.vocabulary.places import Having
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
 from clusterspec.steps.wiring import SayUnsupported
 
 scenarios("dns/delegation.feature")
@@ -39,11 +49,12 @@ def parent_delegates(
     internet: Vantage, parent: str, website: str, inventory: Planned, names: Names, record: Recorder
 ) -> None:
     answer = record("the referral", dns.query(internet, parent, website, "A", recurse=False), internet)
-    assert isinstance(answer, Answer), str(answer)
-    assert _delegation(answer, names.domain, inventory) == (
-        tuple(sorted(inventory.dns.nameservers)),
-        dict.fromkeys(inventory.dns.nameservers, (names.vps,)),
-    )
+    with blaming(DELEGATION_DIFFERS, names.zone):
+        assert isinstance(answer, Answer), str(answer)
+        assert _delegation(answer, names.domain, inventory) == (
+            tuple(sorted(inventory.dns.nameservers)),
+            dict.fromkeys(inventory.dns.nameservers, (names.vps,)),
+        )
 
 
 def _delegation(
@@ -59,9 +70,10 @@ def ns_records_agree(
 ) -> None:
     at_parent = dns.query(internet, parent, names.domain, "NS", recurse=False)
     answers = (at_parent, names.at_primary(names.domain, "NS"), names.at_vps(names.domain, "NS"))
-    assert record(
-        "the name servers at the parent, the primary and the VPS", [_named(one, names) for one in answers]
-    ) == [tuple(sorted(inventory.dns.nameservers))] * len(answers)
+    with blaming(DELEGATION_DIFFERS, names.zone):
+        assert record(
+            "the name servers at the parent, the primary and the VPS", [_named(one, names) for one in answers]
+        ) == [tuple(sorted(inventory.dns.nameservers))] * len(answers)
 
 
 def _named(answer: Answer | NetworkFailure, names: Names) -> tuple[str, ...] | str:
@@ -76,7 +88,8 @@ def _named(answer: Answer | NetworkFailure, names: Names) -> tuple[str, ...] | s
 def name_servers_have_addresses(names: Names, inventory: Planned, record: Recorder) -> None:
     at_primary = record("addresses at the primary", _addresses(names.at_primary, inventory))
     at_vps = record("addresses at the VPS", _addresses(names.at_vps, inventory), names.internet)
-    assert at_primary == at_vps == dict.fromkeys(inventory.dns.nameservers, (names.vps,))
+    with blaming(DELEGATION_DIFFERS, names.zone):
+        assert at_primary == at_vps == dict.fromkeys(inventory.dns.nameservers, (names.vps,))
 
 
 def _addresses(
@@ -101,14 +114,15 @@ def name_servers_are_authoritative(
 ) -> None:
     referral = dns.query(speaking(internet, protocol), parent, names.domain, "NS", recurse=False)
     servers = {name: _glue(referral, name) for name in inventory.dns.nameservers}
-    assert (
-        record(
-            f"name servers without an authoritative SOA over {protocol}",
-            _not_authoritative(names, servers, tcp=protocol == "TCP"),
-            internet,
+    with blaming(ZONE_NOT_SERVED, names.zone):
+        assert (
+            record(
+                f"name servers without an authoritative SOA over {protocol}",
+                _not_authoritative(names, servers, tcp=protocol == "TCP"),
+                internet,
+            )
+            == {}
         )
-        == {}
-    )
 
 
 def _glue(referral: Answer | NetworkFailure, name: str) -> tuple[str, ...]:
@@ -139,8 +153,9 @@ def _is_authoritative(answer: Answer | NetworkFailure) -> bool:
 @then("the SOA has a planned name server, and a mailbox in the parent's domain")
 def soa_is_valid(names: Names, inventory: Planned, record: Recorder) -> None:
     soa = record("the SOA", names.soa(names.at_primary))
-    assert soa.mname.rstrip(".").lower() in inventory.dns.nameservers
-    assert f".{soa.rname}".endswith(f".{inventory.dns.parent}.")
+    with blaming(SOA_DIFFERS, names.zone):
+        assert soa.mname.rstrip(".").lower() in inventory.dns.nameservers
+        assert f".{soa.rname}".endswith(f".{inventory.dns.parent}.")
 
 
 @then(parsers.parse("the VPS returns all NS records in at most {size:d} bytes"))
@@ -148,8 +163,12 @@ def ns_answer_fits(
     internet: Vantage, speaking: Speaking, inventory: Planned, names: Names, record: Recorder, size: int
 ) -> None:
     answer = record("the NS records", _ns_records(speaking(internet, "UDP"), names, size), internet)
-    assert isinstance(answer, Answer), str(answer)
-    assert (_named(answer, names), answer.size <= size) == (tuple(sorted(inventory.dns.nameservers)), True)
+    with blaming(ZONE_NOT_SERVED, subjects.host(names.vps)):
+        assert isinstance(answer, Answer), str(answer)
+        assert (_named(answer, names), answer.size <= size) == (
+            tuple(sorted(inventory.dns.nameservers)),
+            True,
+        )
 
 
 def _ns_records(vantage: Vantage, names: Names, size: int) -> Answer | NetworkFailure:
@@ -158,9 +177,11 @@ def _ns_records(vantage: Vantage, names: Names, size: int) -> Answer | NetworkFa
 
 @then("no record of the zone has a private address")
 def no_private_address(zone_records: ZoneRecords, record: Recorder) -> None:
-    records = zone_records()
-    assert records
-    assert [str(one) for one in record("private addresses", zone.private(records))] == []
+    private = record("private addresses", zone.private(existing("record of the zone", zone_records())))
+    with blaming(
+        PRIVATE_ADDRESS_IN_ZONE, subjects.first_named("Host", (found.name.rstrip(".") for found in private))
+    ):
+        assert [str(found) for found in private] == []
 
 
 @then("a public resolver returns the VPS' address for it")
@@ -169,7 +190,8 @@ def public_resolver_finds_website(
 ) -> None:
     resolver = inventory.resolver
     answer = record(f"{website} at a resolver", dns.query(internet, resolver, website, "A"), internet)
-    assert given_only(answer, names.vps), str(answer)
+    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(website)):
+        assert given_only(answer, names.vps), str(answer)
 
 
 @then("Zonemaster's findings of level WARNING or above are exactly:")
@@ -185,10 +207,11 @@ def findings_are_known(
         having(internet, "zonemaster-cli"), names.domain, root=_root(internet, parent)
     )
     found, known = record("Zonemaster's findings", report, internet).findings, _known(names, datatable)
-    assert (
-        [str(one) for one in found if not any(_is(one, *row) for row in known)],
-        [row for row in known if not any(_is(one, *row) for one in found)],
-    ) == ([], [])
+    with blaming(ZONEMASTER_DIFFERS, names.zone):
+        assert (
+            [str(one) for one in found if not any(_is(one, *row) for row in known)],
+            [row for row in known if not any(_is(one, *row) for one in found)],
+        ) == ([], [])
 
 
 def _root(internet: Vantage, parent: str) -> str | None:

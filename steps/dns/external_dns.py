@@ -7,12 +7,15 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Planned
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import published, zone
 from clusterspec.probes.nameservers.published import Host, OwnershipRecord
 from clusterspec.probes.nameservers.transfer import Record
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.name_rules import OTHER_RECORD_CHANGED, RECORD_LEFT_BEHIND
 from clusterspec.steps.vocabulary.names import (
     Names,
     PublishedIngress,
@@ -25,6 +28,7 @@ from clusterspec.steps.vocabulary.names import (
     is_nxdomain,
 )
 from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.rules import RECORD_NOT_WRITTEN, ZONE_NOT_TRANSFERRED
 from clusterspec.steps.wiring import Scratch, Wait
 from clusterspec.websites import routes
 
@@ -67,12 +71,13 @@ def primary_has_records(
     (host,), within = ingress.hosts, Timeouts(within=timeouts["record_written"].within)
     await_at_primary(eventually, names, ingress.hosts, within)
     # A wildcard answers before external-dns has written anything.
-    eventually(
-        lambda: ingress.ownership_records(zone_records(), host),
-        bool,
-        expected=f"the primary has an ownership TXT record for {host}",
-        timeouts=within,
-    )
+    with blaming(RECORD_NOT_WRITTEN, subjects.host(host)):
+        eventually(
+            lambda: ingress.ownership_records(zone_records(), host),
+            bool,
+            expected=f"the primary has an ownership TXT record for {host}",
+            timeouts=within,
+        )
 
 
 @given("two Ingresses with A records at the primary and the VPS", target_fixture="pair")
@@ -98,12 +103,13 @@ def delete_first(scratch: Scratch, pair: Pair) -> None:
 
 @then("the primary deletes its records in time")
 def records_are_deleted(eventually: Wait, zone_records: ZoneRecords, pair: Pair, timeouts: Table) -> None:
-    eventually(
-        lambda: sorted(str(one) for host in pair[0].hosts for one in _of(zone_records(), host)),
-        lambda left: not left,
-        expected=f"the primary has no record of {', '.join(pair[0].hosts)}",
-        timeouts=Timeouts(within=timeouts["record_written"].within, every=1.0),
-    )
+    with blaming(RECORD_LEFT_BEHIND, subjects.host(pair[0].hosts[0])):
+        eventually(
+            lambda: sorted(str(one) for host in pair[0].hosts for one in _of(zone_records(), host)),
+            lambda left: not left,
+            expected=f"the primary has no record of {', '.join(pair[0].hosts)}",
+            timeouts=Timeouts(within=timeouts["record_written"].within, every=1.0),
+        )
 
 
 def _of(records: frozenset[Record], host: str) -> frozenset[Record]:
@@ -114,38 +120,41 @@ def _of(records: frozenset[Record], host: str) -> frozenset[Record]:
 
 @then("within the refresh interval the VPS answers NXDOMAIN")
 def vps_answers_nxdomain(eventually: Wait, names: Names, pair: Pair, within_refresh: Timeouts) -> None:
-    eventually(
-        lambda: {host: names.at_vps(host) for host in pair[0].hosts},
-        lambda answers: all(map(is_nxdomain, answers.values())),
-        expected=f"the VPS answers NXDOMAIN for {', '.join(pair[0].hosts)}",
-        timeouts=within_refresh,
-        vantage=names.internet.name,
-    )
+    with blaming(ZONE_NOT_TRANSFERRED, names.zone):
+        eventually(
+            lambda: {host: names.at_vps(host) for host in pair[0].hosts},
+            lambda answers: all(map(is_nxdomain, answers.values())),
+            expected=f"the VPS answers NXDOMAIN for {', '.join(pair[0].hosts)}",
+            timeouts=within_refresh,
+            vantage=names.internet.name,
+        )
 
 
 @then("the second keeps its A record at both")
 def second_keeps_record(names: Names, pair: Pair, record: Recorder) -> None:
     (host,) = pair[1].hosts
     found = record(f"{host} at the primary and at the VPS", [names.at_primary(host), names.at_vps(host)])
-    assert [str(one) for one in found if not given_only(one, names.vps)] == []
+    with blaming(OTHER_RECORD_CHANGED, subjects.host(host)):
+        assert [str(one) for one in found if not given_only(one, names.vps)] == []
 
 
 @then("the primary has an A record and an ownership TXT record for every Ingress host")
 def every_host_has_records(
     eventually: Wait, api: Api, zone_records: ZoneRecords, names: Names, inventory: Planned
 ) -> None:
-    assert published.hosts_of(routes.every(api), names.domain), "no Ingress has a host of the domain"
-    eventually(
-        lambda: _unpublished(
-            published.hosts_of(routes.every(api), names.domain),
-            zone_records(),
-            names.vps,
-            inventory.dns.owner_id,
-        ),
-        lambda found: not found,
-        expected="every Ingress host has the VPS' address and an ownership TXT record",
-        timeouts="record_written",
-    )
+    existing("Ingress with a host of the domain", published.hosts_of(routes.every(api), names.domain))
+    with blaming(RECORD_NOT_WRITTEN, names.zone):
+        eventually(
+            lambda: _unpublished(
+                published.hosts_of(routes.every(api), names.domain),
+                zone_records(),
+                names.vps,
+                inventory.dns.owner_id,
+            ),
+            lambda found: not found,
+            expected="every Ingress host has the VPS' address and an ownership TXT record",
+            timeouts="record_written",
+        )
 
 
 def _unpublished(
@@ -171,26 +180,29 @@ def _apex(records: frozenset[Record]) -> str:
 @then("within the refresh interval the VPS serves every Ingress host")
 def vps_serves_every_host(eventually: Wait, api: Api, names: Names, within_refresh: Timeouts) -> None:
     hosts = sorted({one.name for one in published.hosts_of(routes.every(api), names.domain)})
-    assert hosts, "no Ingress has a host of the domain"
-    assert await_at_vps(eventually, names, hosts, within_refresh) == {}
+    existing("Ingress with a host of the domain", hosts)
+    with blaming(ZONE_NOT_TRANSFERRED, names.zone):
+        assert await_at_vps(eventually, names, hosts, within_refresh) == {}
 
 
 @then("every ownership TXT record has the planned owner id and an existing Ingress host")
 def no_orphans(
     eventually: Wait, api: Api, zone_records: ZoneRecords, names: Names, inventory: Planned
 ) -> None:
-    assert published.ownership_records(zone_records()), "the zone has no ownership TXT record"
-    eventually(
-        # The zone first: an Ingress deleted in between still existed when the zone was read.
-        lambda: _orphans(
-            published.ownership_records(zone_records()),
-            published.hosts_of(routes.every(api, selector=""), names.domain),
-            inventory.dns.owner_id,
-        ),
-        lambda found: not found,
-        expected="every ownership TXT record has the planned owner id and an existing Ingress host",
-        timeouts="record_written",
-    )
+    with blaming(RECORD_NOT_WRITTEN, names.zone):
+        assert published.ownership_records(zone_records()), "the zone has no ownership TXT record"
+    with blaming(RECORD_LEFT_BEHIND, names.zone):
+        eventually(
+            # The zone first: an Ingress deleted in between still existed when the zone was read.
+            lambda: _orphans(
+                published.ownership_records(zone_records()),
+                published.hosts_of(routes.every(api, selector=""), names.domain),
+                inventory.dns.owner_id,
+            ),
+            lambda found: not found,
+            expected="every ownership TXT record has the planned owner id and an existing Ingress host",
+            timeouts="record_written",
+        )
 
 
 def _orphans(records: tuple[OwnershipRecord, ...], hosts: tuple[Host, ...], owner: str) -> list[str]:
@@ -217,16 +229,18 @@ def primary_has_own(eventually: Wait, names: Names, contested: Contested) -> Non
 @then("external-dns has neither changed nor claimed the name server's records")
 def contested_is_unchanged(contested: Contested, zone_records: ZoneRecords, record: Recorder) -> None:
     now = record(f"the records of {contested.requested}", _of(zone_records(), contested.requested))
-    assert str(zone.compare(contested.before, now)) == str(zone.Difference())
-    assert published.ownership_records(now) == ()
+    with blaming(OTHER_RECORD_CHANGED, subjects.host(contested.requested)):
+        assert str(zone.compare(contested.before, now)) == str(zone.Difference())
+        assert published.ownership_records(now) == ()
 
 
 @when("the Ingress and its own A record are deleted")
 def delete_contested(eventually: Wait, scratch: Scratch, names: Names, contested: Contested) -> None:
     scratch.delete("Ingress", contested.ingress.name)
-    eventually(
-        lambda: {host: names.at_primary(host) for host in contested.own},
-        lambda answers: all(map(is_nxdomain, answers.values())),
-        expected=f"the primary answers NXDOMAIN for {', '.join(contested.own)}",
-        timeouts="record_written",
-    )
+    with blaming(RECORD_LEFT_BEHIND, subjects.host(contested.own[0])):
+        eventually(
+            lambda: {host: names.at_primary(host) for host in contested.own},
+            lambda answers: all(map(is_nxdomain, answers.values())),
+            expected=f"the primary answers NXDOMAIN for {', '.join(contested.own)}",
+            timeouts="record_written",
+        )

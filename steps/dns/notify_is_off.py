@@ -6,12 +6,16 @@ from collections.abc import Callable, Mapping
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.nameservers import notify, powerdns
 from clusterspec.probes.nameservers.notify import Capture
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.dns.rules import NOTIFY_NOT_OFF
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.names import (
     Names,
     PublishedIngress,
@@ -21,6 +25,7 @@ from clusterspec.steps.vocabulary.names import (
     new_ingress_at_primary,
 )
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
 from clusterspec.steps.wiring import SayUnsupported, Wait
 
 scenarios("dns/notify_is_off.feature")
@@ -30,6 +35,7 @@ OFF = {"primary": "no", "master": "no", "also-notify": ""}
 """The settings by which PowerDNS sends NOTIFY, each with the value that turns it off."""
 SENT, LONGEST = 3.0, 300.0
 """Seconds that PowerDNS needs to send NOTIFY after its interval, and after which a capture ends by itself."""
+_RECORD_LOST = "Read the logs of PowerDNS and of external-dns from the time when the record was lost."
 
 
 @then(parsers.parse('PowerDNS has no NOTIFY settings, and the zone\'s kind is "{kind}"'))
@@ -39,7 +45,8 @@ def notify_is_off(in_powerdns: Callable[[], Vantage], names: Names, record: Reco
         "PowerDNS' settings and the zone's kind",
         (powerdns.settings(inside), powerdns.zone_kind(inside, names.domain)),
     )
-    assert ({name: settings.get(name, off) for name, off in OFF.items()}, found) == (OFF, kind)
+    with blaming(NOTIFY_NOT_OFF, names.zone):
+        assert ({name: settings.get(name, off) for name, off in OFF.items()}, found) == (OFF, kind)
 
 
 @given("a capture of the VPS' DNS packets", target_fixture="capture")
@@ -52,19 +59,21 @@ def notify_interval_passes(
     in_powerdns: Callable[[], Vantage], eventually: Wait, names: Names, ingress: PublishedIngress
 ) -> None:
     seconds = powerdns.notify_interval(in_powerdns()) + SENT
-    eventually(
-        lambda: lacking(names.workstation, names.primary, ingress.hosts, names.vps),
-        lambda found: not found,
-        expected="the primary keeps the A record",
-        timeouts=Timeouts(within=seconds, every=1.0, hold=seconds),
-    )
+    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(names.primary), _RECORD_LOST):
+        eventually(
+            lambda: lacking(names.workstation, names.primary, ingress.hosts, names.vps),
+            lambda found: not found,
+            expected="the primary keeps the A record",
+            timeouts=Timeouts(within=seconds, every=1.0, hold=seconds),
+        )
 
 
 @then("the capture has DNS packets but no NOTIFY")
 def no_notify_captured(capture: Capture, names: Names, vps: Vantage, record: Recorder) -> None:
     _must_still_run(capture, vps)
     answered, traffic = names.at_vps(names.domain, "SOA"), record("DNS packets", capture.traffic(), vps)
-    assert (traffic.notifications, traffic.others > 0) == ((), True), str(answered)
+    with blaming(NOTIFY_NOT_OFF, names.zone):
+        assert (traffic.notifications, traffic.others > 0) == ((), True), str(answered)
 
 
 def _must_still_run(capture: Capture, vps: Vantage) -> None:
@@ -92,4 +101,7 @@ def new_ingress_at_vps(
 def no_notify_counted(vps: Vantage, inventory: Planned, before: Mapping[str, int], record: Recorder) -> None:
     now = powerdns.counters(vps, inventory.vps.metrics_port or 0)
     since = {name: now.get(name, 0) - before.get(name, 0) for name in (UDP, TCP, NOTIFICATIONS)}
-    assert record("counted since", since, vps) == {**since, NOTIFICATIONS: 0} and since[UDP] + since[TCP] > 0  # noqa: PT018
+    with blaming(NOTIFY_NOT_OFF, Ref("Zone", "", inventory.cluster.domain)):
+        assert (  # noqa: PT018
+            record("counted since", since, vps) == {**since, NOTIFICATIONS: 0} and since[UDP] + since[TCP] > 0
+        ), f"the VPS has counted {since[UDP] + since[TCP]} queries and {since[NOTIFICATIONS]} NOTIFY"

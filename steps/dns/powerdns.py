@@ -6,6 +6,8 @@ from collections.abc import Callable
 
 from pytest_bdd import given, parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
@@ -16,8 +18,12 @@ from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import NetworkFailure, Refused, TimedOut, Unreachable
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, POWERDNS_SETTING_DIFFERS
+from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.name_rules import CLUSTER_DNS_FAILS, ZONE_NOT_SERVED
 from clusterspec.steps.vocabulary.names import NXDOMAIN, Names, Speaking, VantageOf, given_only
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.wiring import At, Scratch, Wait
 
 scenarios("dns/powerdns.feature")
@@ -25,6 +31,7 @@ scenarios("dns/powerdns.feature")
 CLUSTER_DNS = "kube-dns"
 """The name of the cluster DNS' Service, whatever program it has."""
 DNS_PORT, DNS_PORTS = 53, {"53/TCP", "53/UDP"}
+_POWERDNS = Ref("PowerDNS", "", "")
 
 
 @then(parsers.parse("the DNS VIP returns an authoritative SOA to {client} over {protocol}"))
@@ -33,11 +40,12 @@ def vip_is_authoritative(
 ) -> None:
     vantage, over_tcp = speaking(vantage_of(client), protocol), protocol == "TCP"
     answer = dns.query(vantage, names.primary, names.domain, "SOA", tcp=over_tcp, recurse=False)
-    assert _summary(record("the SOA at the DNS VIP", answer, vantage)) == (
-        "NOERROR",
-        True,
-        [f"{names.domain}. SOA"],
-    )
+    with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
+        assert _summary(record("the SOA at the DNS VIP", answer, vantage)) == (
+            "NOERROR",
+            True,
+            [f"{names.domain}. SOA"],
+        )
 
 
 def _summary(answer: Answer | NetworkFailure) -> tuple[str, bool, list[str]] | str:
@@ -54,26 +62,29 @@ def _owners(records: tuple[str, ...]) -> list[str]:
 @then("the DNS VIP answers an unknown name with an authoritative NXDOMAIN and the SOA")
 def unknown_name_is_nxdomain(names: Names, record: Recorder) -> None:
     answer = record("an unknown name", names.at_primary(f"unknown-name.{names.domain}"))
-    assert isinstance(answer, Answer), str(answer)
-    assert (answer.rcode, answer.authoritative, _owners(answer.authority)) == (
-        NXDOMAIN,
-        True,
-        [f"{names.domain}. SOA"],
-    )
+    with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
+        assert isinstance(answer, Answer), str(answer)
+        assert (answer.rcode, answer.authoritative, _owners(answer.authority)) == (
+            NXDOMAIN,
+            True,
+            [f"{names.domain}. SOA"],
+        )
 
 
 @then("it answers REFUSED for the parent zone")
 def other_zone_is_refused(names: Names, inventory: Planned, record: Recorder) -> None:
     answer = record("the parent zone", names.at_primary(inventory.dns.parent, "SOA"))
-    assert isinstance(answer, Answer), str(answer)
-    assert (answer.rcode, answer.records) == ("REFUSED", ())
+    with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
+        assert isinstance(answer, Answer), str(answer)
+        assert (answer.rcode, answer.records) == ("REFUSED", ())
 
 
 @then("a pod on the second worker resolves the test website as the primary does")
 def pod_resolves_website(api: Api, inventory: Planned, names: Names, pod_on: At, record: Recorder) -> None:
     pod, website = pod_on(inventory.workers[1].name), inventory.host_of("test-app")
     answer = record("its addresses", dns.query(pod, _cluster_dns(api, inventory), website, "A"), pod)
-    assert _addresses(answer) == _at_primary(names, website, record)
+    with blaming(CLUSTER_DNS_FAILS, subjects.host(website)):
+        assert _addresses(answer) == _at_primary(names, website, record)
 
 
 @given("a copy of the cluster DNS that reaches no public resolver", target_fixture="copy")
@@ -85,12 +96,13 @@ def isolated_cluster_dns(api: Api, scratch: Scratch, eventually: Wait, inventory
 
 
 def _address(eventually: Wait, api: Api, scratch: Scratch) -> str:
-    (pod,) = eventually(
-        lambda: kubernetes.pods(api, scratch.namespace, f"app={CLUSTER_DNS}"),
-        lambda pods: any(pod.ready for pod in pods),
-        expected="the copy of the cluster DNS runs",
-        timeouts="pod_ready",
-    )
+    with blaming(TEST_POD_NOT_READY, Ref("Namespace", "", scratch.namespace)):
+        (pod,) = eventually(
+            lambda: kubernetes.pods(api, scratch.namespace, f"app={CLUSTER_DNS}"),
+            lambda pods: any(pod.ready for pod in pods),
+            expected="the copy of the cluster DNS runs",
+            timeouts="pod_ready",
+        )
     return pod.ip
 
 
@@ -100,18 +112,20 @@ def copy_queries_primary(
 ) -> None:
     pod = pod_on(inventory.workers[0].name)
     _await_answer(eventually, pod, copy, inventory.host_of("test-app"), names)
-    assert record("the servers that answered it", corefile.answered_by(pod, copy), pod) == {names.primary}
+    with blaming(CLUSTER_DNS_FAILS, names.zone):
+        assert record("the servers that answered it", corefile.answered_by(pod, copy), pod) == {names.primary}
 
 
 def _await_answer(eventually: Wait, pod: Vantage, server: str, website: str, names: Names) -> None:
-    eventually(
-        lambda: dns.query(pod, server, website, "A"),
-        lambda answer: given_only(answer, names.vps),
-        expected=f"the copy of the cluster DNS resolves {website}",
-        # It first waits for the Kubernetes API, for some seconds.
-        timeouts="pod_ready",
-        vantage=pod.name,
-    )
+    with blaming(CLUSTER_DNS_FAILS, subjects.host(website)):
+        eventually(
+            lambda: dns.query(pod, server, website, "A"),
+            lambda answer: given_only(answer, names.vps),
+            expected=f"the copy of the cluster DNS resolves {website}",
+            # It first waits for the Kubernetes API, for some seconds.
+            timeouts="pod_ready",
+            vantage=pod.name,
+        )
 
 
 def _cluster_dns(api: Api, inventory: Planned) -> str:
@@ -126,7 +140,8 @@ def _addresses(answer: Answer | NetworkFailure) -> tuple[str, ...] | str:
 
 def _at_primary(names: Names, host: str, record: Recorder) -> tuple[str, ...]:
     answer = record("its addresses at the primary", names.at_primary(host))
-    assert isinstance(answer, Answer), str(answer)
+    with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
+        assert isinstance(answer, Answer), str(answer)
     return answer.data("A")
 
 
@@ -134,30 +149,34 @@ def _at_primary(names: Names, host: str, record: Recorder) -> tuple[str, ...]:
 def services_have_policy(api: Api, inventory: Planned, names: Names, record: Recorder, policy: str) -> None:
     found = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
     own = [one for one in found if names.primary in one.external_addresses]
-    assert ({one.traffic_policy for one in own}, {port for one in own for port in one.ports}) == (
-        {policy},
-        DNS_PORTS,
-    )
+    with blaming(POWERDNS_SETTING_DIFFERS, _POWERDNS):
+        assert ({one.traffic_policy for one in own}, {port for one in own for port in one.ports}) == (
+            {policy},
+            DNS_PORTS,
+        )
 
 
 @then(parsers.parse('PowerDNS\' pod has the sysctl "{name}={value}"'))
 def pod_has_sysctl(in_powerdns: Callable[[], Vantage], record: Recorder, name: str, value: str) -> None:
     inside = in_powerdns()
-    assert record(name, powerdns.sysctl(inside, name), inside) == value
+    with blaming(POWERDNS_SETTING_DIFFERS, _POWERDNS):
+        assert record(name, powerdns.sysctl(inside, name), inside) == value
 
 
 @then("its namespace admits privileged pods")
 def namespace_admits_privileged(api: Api, inventory: Planned, record: Recorder) -> None:
     namespace = inventory.services["powerdns"].namespace
     level = record(f"the pod security level of {namespace}", powerdns.pod_security_level(api, namespace))
-    assert level == "privileged"
+    with blaming(POWERDNS_SETTING_DIFFERS, Ref("Namespace", "", namespace)):
+        assert level == "privileged"
 
 
 @then(parsers.parse("PowerDNS' pod excludes \"{ports}\" from Cilium's proxy"))
 def pod_excludes_ports(powerdns_pod: Callable[[], Pod], record: Recorder, ports: str) -> None:
     pod = powerdns_pod()
     excluded = record(f"{powerdns.DENYLIST} of {pod}", pod.annotations.get(powerdns.DENYLIST, ""))
-    assert excluded.split(",") == ports.split(",")
+    with blaming(POWERDNS_SETTING_DIFFERS, Ref("Pod", pod.namespace, pod.name)):
+        assert excluded.split(",") == ports.split(",")
 
 
 @then("PowerDNS allows an AXFR to exactly the planned networks")
@@ -165,27 +184,36 @@ def axfr_is_for_planned_networks(
     in_powerdns: Callable[[], Vantage], inventory: Planned, record: Recorder
 ) -> None:
     settings = record("PowerDNS' settings", powerdns.settings(in_powerdns()))
-    assert settings["disable-axfr"] == "no"
-    assert powerdns.networks(settings["allow-axfr-ips"]) == set(map(str, inventory.dns.transfer_clients))
+    with blaming(NAME_SERVER_ACCESS_DIFFERS, _POWERDNS):
+        assert settings["disable-axfr"] == "no"
+        assert powerdns.networks(settings["allow-axfr-ips"]) == set(map(str, inventory.dns.transfer_clients))
 
 
 @then(parsers.parse("PowerDNS refuses {client} an update without a TSIG key"))
 def unsigned_update_is_refused(vantage_of: VantageOf, names: Names, record: Recorder, client: str) -> None:
     vantage = vantage_of(client)
     answer = record("an unsigned update", dns.unsigned_update(vantage, names.primary, names.domain), vantage)
-    assert isinstance(answer, Answer) and answer.rcode in {"REFUSED", "NOTAUTH"}, str(answer)  # noqa: PT018
+    with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.primary)):
+        assert isinstance(answer, Answer) and answer.rcode in {"REFUSED", "NOTAUTH"}, str(answer)  # noqa: PT018
 
 
 @then("the API's only Service has type ClusterIP")
 def api_is_internal(api: Api, inventory: Planned, record: Recorder) -> None:
     found = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
     own = [(one.kind, one.external_addresses) for one in found if f"{powerdns.API_PORT}/TCP" in one.ports]
-    assert own == [("ClusterIP", ())]
+    with blaming(NAME_SERVER_ACCESS_DIFFERS, _POWERDNS):
+        assert own == [("ClusterIP", ())]
 
 
 @then("the DNS VIP accepts connections from the VPS on port 53, but not on the API's port")
 def api_is_not_at_vip(vps: Vantage, names: Names, record: Recorder) -> None:
     found = {port: tcp.connect(vps, names.primary, port) for port in (DNS_PORT, powerdns.API_PORT)}
-    assert isinstance(record("connections to the DNS VIP", found, vps)[DNS_PORT], Connected), found
+    with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
+        assert isinstance(record("connections to the DNS VIP", found, vps)[DNS_PORT], Connected), (
+            f"port {DNS_PORT}: {found[DNS_PORT]}"
+        )
     # A node has no Service for the port: it refuses, drops the packet, or finds no host with the VIP's address.
-    assert isinstance(found[powerdns.API_PORT], Refused | TimedOut | Unreachable), found
+    with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.primary)):
+        assert isinstance(found[powerdns.API_PORT], Refused | TimedOut | Unreachable), (
+            f"the API's port: {found[powerdns.API_PORT]}"
+        )

@@ -6,6 +6,8 @@ from collections.abc import Callable, Iterable
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.nameservers import dns, powerdns, zone
 from clusterspec.probes.nameservers.dns import Answer
@@ -17,6 +19,9 @@ from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import Refused, TimedOut, Unreachable
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, SOA_DIFFERS, TRANSFER_INCOMPLETE
+from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
 from clusterspec.steps.vocabulary.names import (
     Axfr,
     Names,
@@ -31,6 +36,7 @@ from clusterspec.steps.vocabulary.names import (
     request_axfr,
 )
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import ZONE_NOT_TRANSFERRED
 from clusterspec.steps.wiring import ScratchZone, Wait
 
 scenarios("dns/zone_replication.feature")
@@ -47,15 +53,16 @@ def axfr_from_primary(vantage_of: VantageOf, names: Names, record: Recorder, cli
 
 @then("it receives exactly the records in PowerDNS")
 def axfr_is_the_zone(eventually: Wait, axfr: Axfr, in_powerdns: Callable[[], Vantage], names: Names) -> None:
-    assert isinstance(axfr.outcome, Transferred), str(axfr.outcome)
-    # Others may change the zone between the AXFR and the query of the database: both are repeated then.
-    eventually(
-        lambda: _difference(request_axfr(axfr.vantage, axfr.server, axfr.zone), in_powerdns()),
-        lambda found: isinstance(found, Difference) and not found,
-        expected=f"an AXFR of {names.domain} returns the records in PowerDNS",
-        timeouts="record_written",
-        vantage=axfr.vantage.name,
-    )
+    with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
+        assert isinstance(axfr.outcome, Transferred), str(axfr.outcome)
+        # Others may change the zone between the AXFR and the query of the database: both are repeated then.
+        eventually(
+            lambda: _difference(request_axfr(axfr.vantage, axfr.server, axfr.zone), in_powerdns()),
+            lambda found: isinstance(found, Difference) and not found,
+            expected=f"an AXFR of {names.domain} returns the records in PowerDNS",
+            timeouts="record_written",
+            vantage=axfr.vantage.name,
+        )
 
 
 def _difference(axfr: Axfr, inside: Vantage) -> Difference | str:
@@ -68,7 +75,8 @@ def _difference(axfr: Axfr, inside: Vantage) -> Difference | str:
 @then("within the refresh interval the VPS has the primary's serial")
 @when("the VPS has the primary's serial")
 def vps_has_serial(eventually: Wait, names: Names, inventory: Planned, within_refresh: Timeouts) -> None:
-    assert isinstance(await_in_step(eventually, names, inventory, within_refresh), InStep)
+    with blaming(ZONE_NOT_TRANSFERRED, names.zone):
+        assert isinstance(await_in_step(eventually, names, inventory, within_refresh), InStep)
 
 
 @then("it serves every record in PowerDNS")
@@ -76,13 +84,14 @@ def vps_serves_every_record(
     eventually: Wait, names: Names, zone_records: ZoneRecords, within_refresh: Timeouts, timeouts: Table
 ) -> None:
     # Others may change the zone meanwhile: the VPS gets the time to catch up.
-    eventually(
-        lambda: _difference_at_vps(zone_records(), names),
-        lambda found: not found,
-        expected="the VPS serves every record in PowerDNS",
-        timeouts=Timeouts(within=within_refresh.within + timeouts["record_written"].within),
-        vantage=names.internet.name,
-    )
+    with blaming(ZONE_NOT_TRANSFERRED, names.zone):
+        eventually(
+            lambda: _difference_at_vps(zone_records(), names),
+            lambda found: not found,
+            expected="the VPS serves every record in PowerDNS",
+            timeouts=Timeouts(within=within_refresh.within + timeouts["record_written"].within),
+            vantage=names.internet.name,
+        )
 
 
 def _difference_at_vps(records: frozenset[Record], names: Names) -> Difference:
@@ -102,14 +111,16 @@ def _records(name: str, rdtype: str, answer: object) -> Iterable[Record]:
 def soa_is_planned(names: Names, inventory: Planned, record: Recorder) -> None:
     soas = {"the primary": names.soa(names.at_primary), "the VPS": names.soa(names.at_vps)}
     found = {name: (one.refresh, one.retry) for name, one in record("the SOAs", soas).items()}
-    assert found == dict.fromkeys(soas, (inventory.dns.refresh, inventory.dns.retry))
+    with blaming(SOA_DIFFERS, names.zone):
+        assert found == dict.fromkeys(soas, (inventory.dns.refresh, inventory.dns.retry))
 
 
 @then(parsers.parse("the VPS refuses an AXFR to {client}"))
 def vps_refuses_axfr(vantage_of: VantageOf, names: Names, record: Recorder, client: str) -> None:
     axfr = request_axfr(vantage_of(client), names.vps, names.domain)
     outcome = record(f"an AXFR of {names.domain} from the VPS", axfr.outcome, axfr.vantage)
-    assert isinstance(outcome, RefusedTransfer), str(outcome)
+    with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.vps)):
+        assert isinstance(outcome, RefusedTransfer), str(outcome)
 
 
 @then("the public internet reaches the VPS, but not the DNS VIP")
@@ -120,10 +131,14 @@ def primary_is_unreachable(internet: Vantage, names: Names, record: Recorder) ->
     }
     # A refused connection proves the same: only the VPS can have sent the RST.
     vps, primary = record("the name servers", found, internet).values()
-    assert (isinstance(vps, Connected | Refused), isinstance(primary, TimedOut | Unreachable)) == (
-        True,
-        True,
-    ), found
+    with blaming(
+        NAME_SERVER_ACCESS_DIFFERS,
+        subjects.host(names.primary) if isinstance(vps, Connected | Refused) else subjects.host(names.vps),
+    ):
+        assert (isinstance(vps, Connected | Refused), isinstance(primary, TimedOut | Unreachable)) == (
+            True,
+            True,
+        ), f"a connection to the VPS: {vps}; an AXFR from the DNS VIP: {primary}"
 
 
 @when(parsers.parse("{count:d} new names have A records at the primary"), target_fixture="ingress")
@@ -140,7 +155,8 @@ def new_names_at_primary(
 def vps_serves_hosts(
     eventually: Wait, names: Names, ingress: PublishedIngress, within_refresh: Timeouts
 ) -> None:
-    assert await_at_vps(eventually, names, ingress.hosts, within_refresh) == {}
+    with blaming(ZONE_NOT_TRANSFERRED, names.zone):
+        assert await_at_vps(eventually, names, ingress.hosts, within_refresh) == {}
 
 
 @given(
@@ -150,7 +166,10 @@ def vps_serves_hosts(
 def zone_with_records(scratch_zone: ScratchZone, count: str) -> frozenset[Record]:
     """Return its records without the SOA and NS."""
     records = scratch_zone.fill(int(count.replace(",", "")))
-    assert f"{len(records):,}" == count
+    with blaming(
+        ZONE_NOT_SERVED, Ref("Zone", "", scratch_zone.name), "Read PowerDNS' log of the requests to its API."
+    ):
+        assert f"{len(records):,}" == count
     return records
 
 
@@ -159,8 +178,9 @@ def axfr_has_test_records(
     vps: Vantage, names: Names, scratch_zone: ScratchZone, test_records: frozenset[Record], record: Recorder
 ) -> None:
     outcome = request_axfr(vps, names.primary, scratch_zone.name).outcome
-    assert isinstance(record(f"an AXFR of {scratch_zone.name}", outcome, vps), Transferred), str(outcome)
-    assert str(zone.compare(test_records, _without_apex(outcome))) == str(Difference())
+    with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
+        assert isinstance(record(f"an AXFR of {scratch_zone.name}", outcome, vps), Transferred), str(outcome)
+        assert str(zone.compare(test_records, _without_apex(outcome))) == str(Difference())
 
 
 def _without_apex(outcome: object) -> Iterable[Record]:
@@ -172,4 +192,8 @@ def _without_apex(outcome: object) -> Iterable[Record]:
 def soa_is_within_limits(names: Names, inventory: Planned, record: Recorder) -> None:
     found = record("the SOA at the primary", names.soa(names.at_primary))
     limits = inventory.dns.expire, inventory.dns.minimum
-    assert found.expire >= limits[0] and found.minimum <= limits[1], f"{found}; {limits}"  # noqa: PT018
+    with blaming(SOA_DIFFERS, names.zone):
+        assert found.expire >= limits[0] and found.minimum <= limits[1], (  # noqa: PT018
+            f"expire is {found.expire} s (planned: at least {limits[0]} s), "
+            f"minimum {found.minimum} s (planned: at most {limits[1]} s)"
+        )

@@ -8,10 +8,14 @@ from dataclasses import replace
 import yaml
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.gitops.applied import Applied
+from clusterspec.steps.gitops.rules import COMMIT_NOT_APPLIED, DEPENDENCY_NOT_AWAITED, PUSH_NOT_REPORTED
 from clusterspec.steps.vocabulary.flux import INTERVAL, Flux, OwnFlux, pod_manifest, within
 from clusterspec.steps.vocabulary.names import Table
+from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.wiring import GitBranch, SayUnsupported, Wait
 
 scenarios("gitops/commits.feature")
@@ -38,16 +42,21 @@ def _slow_pod(image: str) -> str:
     )
 
 
+def _kustomization(own_flux: OwnFlux, name: str) -> Ref:
+    return Ref("Kustomization", own_flux.scratch.namespace, name)
+
+
 @given("a branch with a ConfigMap that Flux has applied")
 def applied_branch(own_flux: OwnFlux, git_branch: GitBranch, eventually: Wait) -> None:
     _fetch(own_flux, git_branch, {"map.yaml": _config_map(OLD), "kept.yaml": KEPT})
     own_flux.kustomization(NAME, NAME)
-    eventually(
-        own_flux.objects,
-        lambda found: NAME in found,
-        expected="Flux has applied the ConfigMap",
-        timeouts=within(INTERVAL),
-    )
+    with blaming(COMMIT_NOT_APPLIED, _kustomization(own_flux, NAME)):
+        eventually(
+            own_flux.objects,
+            lambda found: NAME in found,
+            expected="Flux has applied the ConfigMap",
+            timeouts=within(INTERVAL),
+        )
 
 
 def _fetch(own_flux: OwnFlux, git_branch: GitBranch, files: Mapping[str, str]) -> None:
@@ -68,22 +77,24 @@ def remove(git_branch: GitBranch) -> None:
 
 @then("Flux applies it within its interval")
 def is_applied(own_flux: OwnFlux, eventually: Wait) -> None:
-    eventually(
-        own_flux.objects,
-        lambda found: NAME in found and found[NAME].text == NEW,
-        expected="the ConfigMap has the text of the commit",
-        timeouts=within(INTERVAL),
-    )
+    with blaming(COMMIT_NOT_APPLIED, _kustomization(own_flux, NAME)):
+        eventually(
+            own_flux.objects,
+            lambda found: NAME in found and found[NAME].text == NEW,
+            expected="the ConfigMap has the text of the commit",
+            timeouts=within(INTERVAL),
+        )
 
 
 @then("Flux deletes it within its interval")
 def is_deleted(own_flux: OwnFlux, eventually: Wait) -> None:
-    eventually(
-        own_flux.objects,
-        lambda found: found.keys() == {"kept"},
-        expected="the ConfigMap does not exist, and the other one does",
-        timeouts=within(INTERVAL),
-    )
+    with blaming(COMMIT_NOT_APPLIED, _kustomization(own_flux, NAME)):
+        eventually(
+            own_flux.objects,
+            lambda found: found.keys() == {"kept"},
+            expected="the ConfigMap does not exist, and the other one does",
+            timeouts=within(INTERVAL),
+        )
 
 
 @given("a Kustomization with a ConfigMap, which depends on one with a slow pod")
@@ -95,31 +106,37 @@ def dependent(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str) -> None:
 
 @when("that pod becomes ready")
 def pod_becomes_ready(own_flux: OwnFlux, eventually: Wait, timeouts: Table) -> None:
-    eventually(
-        own_flux.objects,
-        lambda found: POD in found,
-        expected="Flux has applied the pod",
-        timeouts=within(INTERVAL),
-    )
+    with blaming(COMMIT_NOT_APPLIED, _kustomization(own_flux, POD)):
+        eventually(
+            own_flux.objects,
+            lambda found: POD in found,
+            expected="Flux has applied the pod",
+            timeouts=within(INTERVAL),
+        )
     usual = timeouts["pod_ready"]
-    eventually(
-        own_flux.objects,
-        lambda found: POD in found and found[POD].since is not None,
-        expected="the pod is ready",
-        timeouts=replace(usual, within=usual.within + SLOW_SECONDS),
-    )
+    with blaming(TEST_POD_NOT_READY, Ref("Pod", own_flux.scratch.namespace, POD)):
+        eventually(
+            own_flux.objects,
+            lambda found: POD in found and found[POD].since is not None,
+            expected="the pod is ready",
+            timeouts=replace(usual, within=usual.within + SLOW_SECONDS),
+        )
 
 
 @then("the ConfigMap is created afterwards")
 def waits(own_flux: OwnFlux, eventually: Wait) -> None:
     # Flux notices the ready pod at its next health check, and retries the Kustomization after --requeue-dependency.
-    found = eventually(
-        own_flux.objects,
-        lambda found: found.keys() == {NAME, POD},
-        expected="the ConfigMap and the pod exist",
-        timeouts="pod_ready",
-    )
-    assert _since(found, POD) <= _since(found, NAME)
+    with blaming(COMMIT_NOT_APPLIED, _kustomization(own_flux, NAME)):
+        found = eventually(
+            own_flux.objects,
+            lambda found: found.keys() == {NAME, POD},
+            expected="the ConfigMap and the pod exist",
+            timeouts="pod_ready",
+        )
+    with blaming(DEPENDENCY_NOT_AWAITED, _kustomization(own_flux, NAME)):
+        assert _since(found, POD) <= _since(found, NAME), (
+            f"the ConfigMap exists since {found[NAME].since}, and the pod is ready since {found[POD].since}"
+        )
 
 
 def _since(found: Mapping[str, Applied], name: str) -> float:
@@ -137,9 +154,10 @@ def push(flux: Flux, inventory: Planned, unsupported: SayUnsupported, git_branch
 
 @then("Flux fetches the platform's source at once")
 def is_asked(flux: Flux, eventually: Wait, asked: str) -> None:
-    eventually(
-        lambda: flux.source().asked,
-        lambda now: now != asked,
-        expected="the source has served a new request to reconcile",
-        timeouts="record_written",
-    )
+    with blaming(PUSH_NOT_REPORTED, Ref("GitRepository", flux.planned.namespace, flux.planned.source)):
+        eventually(
+            lambda: flux.source().asked,
+            lambda now: now != asked,
+            expected="the source has served a new request to reconcile",
+            timeouts="record_written",
+        )

@@ -7,7 +7,10 @@ from datetime import timedelta
 
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.probes.gitops import ownership
+from clusterspec.steps.gitops.rules import COMMIT_NOT_APPLIED
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.flux import Flux, within
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.wiring import EditOwner, Wait
@@ -45,9 +48,10 @@ def edit(edit_owner: EditOwner, owned: Owned) -> None:
 
 @then("Flux restores the label within the interval")
 def is_restored(flux: Flux, owned: Owned, eventually: Wait) -> None:
-    eventually(
-        lambda: ownership.owner(flux.api, owned.key),
-        lambda owner: owner == owned.owner,
-        expected=f"the label names {owned.owner}",
-        timeouts=within(owned.interval),
-    )
+    with blaming(COMMIT_NOT_APPLIED, subjects.first_named("Kustomization", [owned.owner])):
+        eventually(
+            lambda: ownership.owner(flux.api, owned.key),
+            lambda owner: owner == owned.owner,
+            expected=f"the label names {owned.owner}",
+            timeouts=within(owned.interval),
+        )

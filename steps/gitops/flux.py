@@ -8,17 +8,32 @@ from functools import partial
 
 from pytest_bdd import given, parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.health.operators import suspensions
+from clusterspec.health.operators.status_conditions import CONDITION_FAILED
+from clusterspec.health.pods.containers import NOT_READY
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.probes.gitops import custom_resources, flux_history, git
 from clusterspec.probes.gitops import flux as probe
 from clusterspec.probes.gitops.flux import Kustomization, Reconciled, Source
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.gitops.rules import (
+    APPLIED_COMMIT_GONE,
+    ARTIFACT_NOT_SERVED,
+    COMMIT_NOT_APPLIED,
+    COMMIT_NOT_FETCHED,
+    FLUX_ALERT_NOT_SENT,
+    UPGRADED_WITHOUT_COMMIT,
+)
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.accepted import Unaccepted
 from clusterspec.steps.vocabulary.flux import KINDS, Flux, called, within
-from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings, nothing_found
+from clusterspec.steps.vocabulary.rules import CONDITION_NOT_MET
+from clusterspec.steps.vocabulary.subjects import blaming_last
 from clusterspec.steps.wiring import JudgedObjects, SayUnsupported, Unhealthy, Wait
 
 scenarios("gitops/flux.feature")
@@ -33,25 +48,27 @@ def all_are_ready(
 ) -> None:
     suspended = [f"{item.kind} {item.key}" for item in existing(kind, flux.every(kind)) if item.suspended]
     no_findings(_by_hand(judged_objects, suspended))
-    eventually(
-        lambda: [item for item in flux.every(kind) if _holds_up(item, unaccepted)],
-        lambda unready: not unready,
-        expected=f"every {kind} that is not suspended is Ready",
-        timeouts="workload",
-    )
+    with blaming_last(CONDITION_NOT_MET, lambda unready: subjects.first(kind, unready)):
+        eventually(
+            lambda: [item for item in flux.every(kind) if _holds_up(item, unaccepted)],
+            lambda unready: not unready,
+            expected=f"every {kind} that is not suspended is Ready",
+            timeouts="workload",
+        )
 
 
 def _by_hand(judged_objects: JudgedObjects, suspended: Collection[str]) -> list[Finding]:
     """Return those of these suspensions that no manifest has. None of them ends by waiting."""
     every = suspensions.analyze(judged_objects()) if suspended else ()
-    return [defect for defect in every if str(defect.object) in suspended]
+    return [finding for finding in every if str(finding.object) in suspended]
 
 
 def _holds_up(item: Reconciled, unaccepted: Unaccepted) -> bool:
     """The status of a suspended object says nothing of the present."""
     if item.ready or item.suspended:
         return False
-    return bool(unaccepted([Finding(f"{item.kind} {item.key}", item.reason or "NotReady", item.said)]))
+    rule, subject = CONDITION_FAILED if item.reason else NOT_READY, Ref(item.kind, item.namespace, item.name)
+    return bool(unaccepted([Finding.of(rule, subject, item.said, reason=item.reason)]))
 
 
 @then("every custom resource that Flux applies is ready by its own condition")
@@ -62,7 +79,7 @@ def custom_resources_are_ready(
     no_findings(_by_hand(judged_objects, (look() or unsupported(_NO_CUSTOM_RESOURCE)).suspended))
     eventually(
         lambda: list(look().unready),
-        lambda unready: not unready,
+        nothing_found,
         expected="every custom resource of Flux that is not suspended is ready",
         timeouts="workload",
     )
@@ -77,22 +94,35 @@ def latest_commit(workstation: Vantage, git_remote: Remote, flux: Flux, record: 
 
 @then("the platform's source has fetched it", target_fixture="source")
 def source_is_current(flux: Flux, eventually: Wait, commit: str) -> Source:
-    return eventually(
-        flux.source,
-        lambda found: (found.branch, found.commit) == (flux.branch, commit),
-        expected=f"the source has the commit {commit} of {flux.branch}",
-        timeouts=within(flux.source().interval),
-    )
+    with blaming(COMMIT_NOT_FETCHED, _platform_source(flux)):
+        return eventually(
+            flux.source,
+            lambda found: (found.branch, found.commit) == (flux.branch, commit),
+            expected=f"the source has the commit {commit} of {flux.branch}",
+            timeouts=within(flux.source().interval),
+        )
+
+
+def _platform_source(flux: Flux) -> Ref:
+    return Ref("GitRepository", flux.planned.namespace, flux.planned.source)
 
 
 @then("every Kustomization of this source has applied it")
 def kustomizations_are_current(flux: Flux, source: Source, eventually: Wait) -> None:
-    eventually(
-        lambda: _of(source, flux.kustomizations()),
-        lambda found: _has(found, flux) and {one.revision for one in found} == {source.revision},
-        expected=f"{flux.planned.kustomization} and all others have applied {source.revision}",
-        timeouts="workload",
-    )
+    with blaming_last(COMMIT_NOT_APPLIED, lambda found: _first_behind(found, source, flux)):
+        eventually(
+            lambda: _of(source, flux.kustomizations()),
+            lambda found: _has(found, flux) and {one.revision for one in found} == {source.revision},
+            expected=f"{flux.planned.kustomization} and all others have applied {source.revision}",
+            timeouts="workload",
+        )
+
+
+def _first_behind(found: tuple[Kustomization, ...], source: Source, flux: Flux) -> Ref:
+    """If none is behind, the root Kustomization is missing."""
+    if behind := [kustomization for kustomization in found if kustomization.revision != source.revision]:
+        return subjects.first("Kustomization", behind)
+    return Ref("Kustomization", flux.planned.namespace, flux.planned.kustomization)
 
 
 def _has(found: tuple[Kustomization, ...], flux: Flux) -> bool:
@@ -111,14 +141,16 @@ def history_is_kept(
 ) -> None:
     applied = flux_history.revisions(flux.api, flux.source().url, datetime.now(UTC) - timedelta(days=days))
     found = record("the applied commits", flux_history.on_server(workstation, git_remote, applied))
-    assert [str(one) for one in found if not one.kept] == []
+    with blaming(APPLIED_COMMIT_GONE, _platform_source(flux)):
+        assert [str(one) for one in found if not one.kept] == []
 
 
 @then("what every source has fetched can be downloaded")
 def artifacts_are_there(flux: Flux, record: Recorder, some: Some) -> None:
     fetched = some("fetched source", [one for one in probe.sources(flux.api) if one.artifact])
     found = record("the downloads", flux.downloads(fetched))
-    assert [str(one) for one in found if one.failure] == []
+    with blaming(ARTIFACT_NOT_SERVED, Ref("source-controller", "", "")):
+        assert [str(one) for one in found if one.failure] == []
 
 
 @then("every Deployment of Flux is ready")
@@ -133,11 +165,16 @@ def deployments_are_ready(unhealthy: Unhealthy, judged_objects: JudgedObjects) -
 def alerts_are_delivered(flux: Flux, record: Recorder, some: Some, unsupported: SayUnsupported) -> None:
     some("notification-controller", probe.serves_alerts(flux.api))
     found = record("the Alerts", probe.alerts(flux.api)) or unsupported("the cluster has no Alert")
-    assert [str(one) for one in found if one.failed] == []
+    with blaming(FLUX_ALERT_NOT_SENT, subjects.first("Alert", (alert for alert in found if alert.failed))):
+        assert [str(one) for one in found if one.failed] == []
 
 
 @then(parsers.parse("no HelmRelease was upgraded without a commit within {days:d} days"))
 def upgrades_have_commits(flux: Flux, record: Recorder, days: int) -> None:
     commit, since = flux.source().fetched or _LONG_AGO, datetime.now(UTC) - timedelta(days=days)
     found = existing("HelmRelease", record("the HelmReleases", probe.helm_releases(flux.api)))
-    assert [str(one) for one in found if one.restless(commit, since)] == []
+    with blaming(
+        UPGRADED_WITHOUT_COMMIT,
+        subjects.first("HelmRelease", (release for release in found if release.restless(commit, since))),
+    ):
+        assert [str(one) for one in found if one.restless(commit, since)] == []

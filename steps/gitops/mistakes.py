@@ -7,8 +7,12 @@ from datetime import timedelta
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.gitops import applied, flux
+from clusterspec.steps.gitops.rules import FLUX_ALERT_NOT_SENT, MISTAKE_NOT_REPORTED
 from clusterspec.steps.vocabulary.flux import INTERVAL, UNKNOWN_LOGIN, OwnFlux, pod_manifest, within
+from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.wiring import GitBranch, Scratch, Wait
 
 scenarios("gitops/mistakes.feature")
@@ -55,23 +59,25 @@ def failing_pod(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str) -> str
 
 @then(parsers.parse("it is not Ready, because {reason}"))
 def is_reported(own_flux: OwnFlux, eventually: Wait, kind: str, reason: str) -> None:
-    eventually(
-        lambda: own_flux.troubles(kind, NAME),
-        lambda troubles: troubles == (reason,),
-        expected=f"the {kind} is not Ready, because {reason}",
-        timeouts=within(INTERVAL),
-    )
+    with blaming(MISTAKE_NOT_REPORTED, Ref("Flux", "", "")):
+        eventually(
+            lambda: own_flux.troubles(kind, NAME),
+            lambda troubles: troubles == (reason,),
+            expected=f"the {kind} is not Ready, because {reason}",
+            timeouts=within(INTERVAL),
+        )
 
 
 @given("an Alert to a new website")
 def alert(own_flux: OwnFlux, pod_image: str, eventually: Wait) -> None:
     _start_website(own_flux, pod_image)
-    eventually(
-        own_flux.objects,
-        lambda found: WEBSITE in found and found[WEBSITE].since is not None,
-        expected="the website is ready",
-        timeouts="pod_ready",
-    )
+    with blaming(TEST_POD_NOT_READY, Ref("Pod", own_flux.scratch.namespace, WEBSITE)):
+        eventually(
+            own_flux.objects,
+            lambda found: WEBSITE in found and found[WEBSITE].since is not None,
+            expected="the website is ready",
+            timeouts="pod_ready",
+        )
 
 
 def _start_website(own: OwnFlux, image: str) -> None:
@@ -87,9 +93,10 @@ def fail(own_flux: OwnFlux) -> None:
 
 @then("the website receives its reason")
 def is_received(own_flux: OwnFlux, scratch: Scratch, eventually: Wait) -> None:
-    eventually(
-        lambda: applied.messages(own_flux.platform.api, scratch.namespace, WEBSITE),
-        lambda found: any(one.reason == "ArtifactFailed" for one in found),
-        expected="the website has a message with the reason ArtifactFailed",
-        timeouts=within(INTERVAL),
-    )
+    with blaming(FLUX_ALERT_NOT_SENT, Ref("Alert", scratch.namespace, WEBSITE)):
+        eventually(
+            lambda: applied.messages(own_flux.platform.api, scratch.namespace, WEBSITE),
+            lambda found: any(one.reason == "ArtifactFailed" for one in found),
+            expected="the website has a message with the reason ArtifactFailed",
+            timeouts=within(INTERVAL),
+        )

@@ -2,9 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from pytest_bdd import scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.health.gitops.ownership_conflicts import APPLIED_TWICE
 from clusterspec.probes.gitops import ownership
+from clusterspec.steps.gitops.rules import EDITED_BY_HAND, NOT_IN_GIT
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.flux import Flux
 from clusterspec.steps.vocabulary.record import Recorder
 
@@ -13,14 +20,26 @@ scenarios("gitops/ownership.feature")
 
 @then("no two Kustomizations have applied the same object")
 def owners_are_unique(flux: Flux, record: Recorder) -> None:
-    assert record("objects with several owners", ownership.twice(flux.kustomizations())) == ()
+    shared = record("objects with several owners", ownership.twice(flux.kustomizations()))
+    with blaming(APPLIED_TWICE, _first(shared)):
+        assert shared == ()
 
 
 @then("every object that a person created or Flux labelled belongs to a Kustomization")
 def nothing_is_unowned(flux: Flux, record: Recorder) -> None:
-    assert [str(one) for one in record("the cluster beside Git", flux.beside_git()).unowned] == []
+    unowned = record("the cluster beside Git", flux.beside_git()).unowned
+    with blaming(NOT_IN_GIT, _first(unowned)):
+        assert [str(held) for held in unowned] == []
 
 
 @then("no object of a Kustomization was edited by a person")
 def nothing_is_edited(flux: Flux, record: Recorder) -> None:
-    assert [str(one) for one in record("the cluster beside Git", flux.beside_git()).edited] == []
+    edited = record("the cluster beside Git", flux.beside_git()).edited
+    with blaming(EDITED_BY_HAND, _first(edited)):
+        assert [str(held) for held in edited] == []
+
+
+def _first(objects: Sequence[ownership.Held | ownership.Shared]) -> Ref:
+    """Return the first, without the API group that Flux writes after a kind."""
+    found = Ref.read(objects[0].key) if objects else subjects.CLUSTER
+    return Ref(found.kind.partition(".")[0], found.namespace, found.name)

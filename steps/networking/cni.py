@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from operator import not_
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod, Service
@@ -17,11 +18,15 @@ from clusterspec.probes.network import greeting
 from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary import places
+from clusterspec.steps.networking.rules import POD_NOT_REACHED, SERVICE_NOT_REACHED
+from clusterspec.steps.vocabulary import places, subjects
 from clusterspec.steps.vocabulary.load_balancers import CALLS, REPEATED, Balanced, balanced
+from clusterspec.steps.vocabulary.name_rules import CLUSTER_DNS_FAILS
 from clusterspec.steps.vocabulary.outside import Clients
 from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.record import Recorder, nothing_found
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS
+from clusterspec.steps.vocabulary.subjects import blaming_last
 from clusterspec.steps.wiring import At, InPod, Wait
 
 scenarios("networking/cni.feature")
@@ -103,12 +108,13 @@ def api_server_sends_request(greeters: Greeters, api: Api) -> Call:
 @then("that pod answers")
 def that_pod_answers(eventually: Wait, call: Call, greeters: Greeters) -> None:
     # Each node programs the route to a new pod by itself, a busy one later than the pod is ready.
-    eventually(
-        call,
-        lambda answer: answer in greeters.greetings(),
-        expected=f"the pod {', '.join(map(str, greeters.greetings()))} answers",
-        timeouts="service_answers",
-    )
+    with blaming(POD_NOT_REACHED, subjects.first_named("Node", greeters.pods)):
+        eventually(
+            call,
+            lambda answer: answer in greeters.greetings(),
+            expected=f"the pod {', '.join(map(str, greeters.greetings()))} answers",
+            timeouts="service_answers",
+        )
 
 
 @given("echo pods run on all workers", target_fixture="greeters")
@@ -134,13 +140,19 @@ def _service(api: Api, greeters: Greeters) -> Service:
 @then("all echo pods answer, and no call fails")
 def echo_pods_answer(eventually: Wait, calls: ServiceCalls, greeters: Greeters) -> None:
     # Each node programs a new Service by itself, a busy one later than the pods are ready.
-    eventually(
-        lambda: calls.answers(CALLS * len(greeters.pods)),
-        lambda found: {*found.values()} == {Balanced(greeters.greetings())},
-        expected=f"each node's calls to {calls.host} reach every echo pod, and none fails",
-        timeouts="service_answers",
-        vantage="a pod on every node",
-    )
+    with blaming_last(
+        SERVICE_NOT_REACHED,
+        lambda found: subjects.first_differing(
+            "Node", found, dict.fromkeys(found, Balanced(greeters.greetings()))
+        ),
+    ):
+        eventually(
+            lambda: calls.answers(CALLS * len(greeters.pods)),
+            lambda found: {*found.values()} == {Balanced(greeters.greetings())},
+            expected=f"each node's calls to {calls.host} reach every echo pod, and none fails",
+            timeouts="service_answers",
+            vantage="a pod on every node",
+        )
 
 
 @when("a pod on the last worker queries cluster DNS", target_fixture="resolver")
@@ -154,7 +166,8 @@ def _dns_server(api: Api, inventory: Planned) -> str:
     service = kubernetes.service(api, namespace, DNS_SERVICE)
     others = () if service or inventory.conventions else kubernetes.services(api, namespace)
     service = service or next((other for other in others if _serves_dns(other)), None)
-    assert service is not None, f"there is no Service {DNS_SERVICE}"
+    with blaming(NONE_EXISTS, Ref("Service", namespace, DNS_SERVICE)):
+        assert service is not None, f"there is no Service {DNS_SERVICE}"
     return service.cluster_ip
 
 
@@ -166,13 +179,14 @@ def _serves_dns(service: Service) -> bool:
 def service_resolves(eventually: Wait, resolver: Resolver, api: Api, greeters: Greeters) -> None:
     address = _service(api, greeters).cluster_ip
     # CoreDNS watches Services: a new one is in its answers a moment later.
-    eventually(
-        lambda: resolver.resolve(greeters.service, greeters.namespace),
-        lambda answer: isinstance(answer, Answer) and answer.data("A") == (address,),
-        expected=f"{greeters.service}.{greeters.namespace} resolves to {address}",
-        timeouts="service_answers",
-        vantage=resolver.vantage.name,
-    )
+    with blaming(CLUSTER_DNS_FAILS, subjects.host(resolver.server)):
+        eventually(
+            lambda: resolver.resolve(greeters.service, greeters.namespace),
+            lambda answer: isinstance(answer, Answer) and answer.data("A") == (address,),
+            expected=f"{greeters.service}.{greeters.namespace} resolves to {address}",
+            timeouts="service_answers",
+            vantage=resolver.vantage.name,
+        )
 
 
 @then(parsers.parse("an unknown Service is answered {rcode}"))
@@ -180,8 +194,9 @@ def unknown_service(resolver: Resolver, greeters: Greeters, record: Recorder, rc
     answer = record(
         "the answer for an unknown Service", resolver.resolve("absent", greeters.namespace), resolver.vantage
     )
-    assert isinstance(answer, Answer), str(answer)
-    assert (answer.rcode, answer.records) == (rcode, ())
+    with blaming(CLUSTER_DNS_FAILS, subjects.host(resolver.server)):
+        assert isinstance(answer, Answer), str(answer)
+        assert (answer.rcode, answer.records) == (rcode, ())
 
 
 @then("cluster DNS resolves the ACME directory's host on every node")
@@ -192,18 +207,19 @@ def public_names_are_resolved(
     answers = {
         one.name: dns.query(at_node(one.name), server, acme.chosen.host, "A") for one in inventory.nodes
     }
-    assert {
-        name: str(one)
-        for name, one in record(f"the answers for {acme.chosen.host}", answers, "every node").items()
-        if not isinstance(one, Answer) or not one.data("A")
-    } == {}
+    with blaming(CLUSTER_DNS_FAILS, subjects.host(server)):
+        assert {
+            name: str(one)
+            for name, one in record(f"the answers for {acme.chosen.host}", answers, "every node").items()
+            if not isinstance(one, Answer) or not one.data("A")
+        } == {}
 
 
 @then("each pod resolves that host by its search list, and no wildcard answers for it")
 def pods_resolve(eventually: Wait, outside_clients: Clients, acme: Acme) -> None:
     eventually(
         lambda: outside_clients.resolving(acme.chosen.host),
-        not_,
+        nothing_found,
         expected=f"every pod gets the address of {acme.chosen.host}",
         timeouts="service_answers",
     )

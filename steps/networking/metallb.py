@@ -8,16 +8,21 @@ from ipaddress import IPv4Address, IPv6Address
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Node, Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import AddressPool, Api
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.networking.rules import ADDRESS_NOT_AS_PLANNED, POOL_DIFFERS
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.load_balancers import AUTO_ASSIGNED, INGRESS, LoadBalancers
 from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
 from clusterspec.steps.vocabulary.power import switch
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import POWER_NOT_SWITCHED, SERVICE_NOT_ANSWERING
 from clusterspec.steps.wiring import Power, Scratch, Wait
 
 scenarios("networking/metallb.feature")
@@ -25,6 +30,7 @@ scenarios("networking/metallb.feature")
 Ranges = frozenset[tuple[IPv4Address | IPv6Address, IPv4Address | IPv6Address]]
 AUTO_ASSIGN = {"only on request": False, "automatically": True}
 FIRST, SECOND, NEXT = "first", "second", "next"
+_METALLB = Ref("MetalLB", "", "")
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,9 +44,14 @@ class Announced:
 
 @then("MetalLB has exactly the planned pools and ranges")
 def pools_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
-    found = record("MetalLB's pools", {pool.name: pool.ranges for pool in kubernetes.address_pools(api)})
-    planned = (AddressPool(pool.name, tuple(map(str, pool.addresses))) for pool in inventory.pools)
-    assert _of_ipv4(found) == {pool.name: pool.ranges for pool in planned}
+    found = _of_ipv4(
+        record("MetalLB's pools", {pool.name: pool.ranges for pool in kubernetes.address_pools(api)})
+    )
+    planned = {
+        pool.name: AddressPool(pool.name, tuple(map(str, pool.addresses))).ranges for pool in inventory.pools
+    }
+    with blaming(POOL_DIFFERS, subjects.first_differing("IPAddressPool", found, planned)):
+        assert found == planned
 
 
 def _of_ipv4(pools: Mapping[str, Ranges]) -> Mapping[str, Ranges]:
@@ -55,8 +66,9 @@ def _of_ipv4(pools: Mapping[str, Ranges]) -> Mapping[str, Ranges]:
 @then(parsers.re(rf"(?P<pool>\S+) assigns addresses (?P<how>{'|'.join(AUTO_ASSIGN)})"))
 def pool_assigns(api: Api, record: Recorder, pool: str, how: str) -> None:
     pools = record("MetalLB's pools", {one.name: one for one in kubernetes.address_pools(api)})
-    assert pool in pools
-    assert pools[pool].auto_assign is AUTO_ASSIGN[how]
+    with blaming(POOL_DIFFERS, Ref("IPAddressPool", "", pool)):
+        assert pool in pools
+        assert pools[pool].auto_assign is AUTO_ASSIGN[how]
 
 
 @when("a LoadBalancer Service is created", target_fixture="greeters")
@@ -76,7 +88,8 @@ def create_second(load_balancers: LoadBalancers, greeters: Greeters) -> None:
 @then("it has an address of the auto-assigned pool", target_fixture="address")
 def has_auto_assigned_address(load_balancers: LoadBalancers) -> str:
     address = load_balancers.address(FIRST)
-    assert load_balancers.contains(AUTO_ASSIGNED, address), f"{address} is not in {AUTO_ASSIGNED}"
+    with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
+        assert load_balancers.contains(AUTO_ASSIGNED, address), f"{address} is not in {AUTO_ASSIGNED}"
     return address
 
 
@@ -85,18 +98,20 @@ def answers_inside_and_outside(
     load_balancers: LoadBalancers, workstation: Vantage, vps: Vantage, address: str, greeters: Greeters
 ) -> None:
     for vantage in (workstation, vps):
-        assert load_balancers.balances(vantage, address, greeters).failure is None
+        with blaming(SERVICE_NOT_ANSWERING, subjects.host(address)):
+            assert load_balancers.balances(vantage, address, greeters).failure is None
 
 
 @then("only Services that requested the ingress pool have its addresses")
 def addresses_were_requested(eventually: Wait, load_balancers: LoadBalancers) -> None:
-    eventually(
-        lambda: load_balancers.holders(INGRESS),
-        lambda found: bool(found) and all(holder.requested for holder in found.values()),
-        expected=f"the addresses of {INGRESS} are assigned to Services that requested them",
-        timeouts="address_assigned",
-    )
-    assert load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(FIRST))
+    with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
+        eventually(
+            lambda: load_balancers.holders(INGRESS),
+            lambda found: bool(found) and all(holder.requested for holder in found.values()),
+            expected=f"the addresses of {INGRESS} are assigned to Services that requested them",
+            timeouts="address_assigned",
+        )
+        assert load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(FIRST))
 
 
 @when("the auto-assigned pool is exhausted", target_fixture="taken")
@@ -109,15 +124,16 @@ def next_has_none(
     eventually: Wait, load_balancers: LoadBalancers, api: Api, scratch: Scratch, reason: str
 ) -> None:
     load_balancers.create(NEXT, pods="none")
-    eventually(
-        lambda: [
-            event.reason for event in kubernetes.events(api, scratch.namespace) if NEXT in event.subject
-        ],
-        lambda reasons: reason in reasons,
-        expected=f"the Service {NEXT} has an event {reason}",
-        timeouts="address_assigned",
-    )
-    assert load_balancers.addresses(NEXT) == ()
+    with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
+        eventually(
+            lambda: [
+                event.reason for event in kubernetes.events(api, scratch.namespace) if NEXT in event.subject
+            ],
+            lambda reasons: reason in reasons,
+            expected=f"the Service {NEXT} has an event {reason}",
+            timeouts="address_assigned",
+        )
+        assert load_balancers.addresses(NEXT) == ()
 
 
 @when("another Service is deleted")
@@ -127,7 +143,8 @@ def delete_one(scratch: Scratch, taken: tuple[str, ...]) -> None:
 
 @then("the next Service gets an address")
 def next_has_an_address(load_balancers: LoadBalancers) -> None:
-    assert load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(NEXT))
+    with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
+        assert load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(NEXT))
 
 
 @given("a LoadBalancer Service answers the operator's workstation", target_fixture="announced")
@@ -150,10 +167,12 @@ def answers_again(
 ) -> None:
     bound = Timeouts(within=timeouts["balancer_recovers"].within, every=0.25)
     answer = load_balancers.answered(workstation, announced.address, announced.greeters, bound)
-    assert getattr(answer, "node", None) != announced.announcer.name, "a pod of the failed node answers"
+    with blaming(POWER_NOT_SWITCHED, Ref("Node", "", announced.announcer.name)):
+        assert getattr(answer, "node", None) != announced.announcer.name, "a pod of the failed node answers"
 
 
 @then("another node announces its address")
 def another_announces(load_balancers: LoadBalancers, announced: Announced) -> None:
     load_balancers.announcer(FIRST, other_than=[announced.announcer])
-    assert load_balancers.address(FIRST) == announced.address
+    with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
+        assert load_balancers.address(FIRST) == announced.address

@@ -4,18 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
-from operator import not_
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.kubernetes import Pod
 from clusterspec.probes.network import greeting
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.networking.rules import ALLOWED_CLIENT_BLOCKED, POLICY_NOT_ENFORCED, POLICY_UNSTEADY
 from clusterspec.steps.vocabulary.load_balancers import REPEATED, Balanced, balanced
 from clusterspec.steps.vocabulary.pods import StartGreeters
+from clusterspec.steps.vocabulary.record import nothing_found
 from clusterspec.steps.wiring import InPod, Scratch, Wait
 
 scenarios("networking/policies.feature")
@@ -39,22 +42,15 @@ class Guarded:
 
     def unexpected(self, answered: Collection[str]) -> Iterator[Finding]:
         """Call from every pod; yield the server's node for each that is answered and should not be, or the reverse."""
-        node, pod = f"Node {self.server.node}", f"{self.server.namespace}/{self.server.name}"
+        node, pod = Ref("Node", "", self.server.node), f"{self.server.namespace}/{self.server.name}"
         for name, found in at_once(self._call, self.callers).items():
             if found.pods and name not in answered:
-                advice = (
-                    "Let the CNI enforce policies there, and look for a cluster-wide one that allows all."
-                )
-                yield Finding(
-                    node,
-                    "PolicyNotEnforced",
-                    f"{pod} answers the {name}, whom its NetworkPolicy denies",
-                    advice,
+                yield Finding.of(
+                    POLICY_NOT_ENFORCED, node, f"{pod} answers the {name}, whom its NetworkPolicy denies"
                 )
             elif not found.pods and name in answered:
-                advice = "Look for a cluster-wide policy that denies, and for drops in the CNI's log."
-                yield Finding(
-                    node, "AllowedClientBlocked", f"{pod} does not answer the {name}: {found.failure}", advice
+                yield Finding.of(
+                    ALLOWED_CLIENT_BLOCKED, node, f"{pod} does not answer the {name}: {found.failure}"
                 )
 
     def _call(self, name: str) -> Balanced:
@@ -78,7 +74,7 @@ def server_answers_everybody(
     guarded = _started(start_greeters, inventory, in_pod)
     eventually(
         lambda: tuple(guarded.unexpected(guarded.callers)),
-        not_,
+        nothing_found,
         expected="the server answers both",
         timeouts="service_answers",
     )
@@ -103,9 +99,10 @@ def policy_is_deleted(scratch: Scratch) -> None:
 @then(parsers.re(f"the server answers (?P<whom>{'|'.join(ANSWERED)})"))
 def server_answers(eventually: Wait, inventory: Planned, guarded: Guarded, whom: str) -> None:
     usual = inventory.timeouts["service_answers"]
-    eventually(
-        lambda: tuple(guarded.unexpected(ANSWERED[whom])),
-        not_,
-        expected=f"the server answers {whom}",
-        timeouts=replace(usual, within=usual.within + HELD, hold=HELD),
-    )
+    with blaming(POLICY_UNSTEADY, Ref("Node", "", guarded.server.node)):
+        eventually(
+            lambda: tuple(guarded.unexpected(ANSWERED[whom])),
+            nothing_found,
+            expected=f"the server answers {whom}",
+            timeouts=replace(usual, within=usual.within + HELD, hold=HELD),
+        )

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes.cluster.kubeapi import OURS
 from clusterspec.probes.kubernetes import Api
@@ -23,9 +24,24 @@ from clusterspec.probes.web import anonymous, ingresses, pages, sessions
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.probes.web.sessions import Announced
+from clusterspec.steps.networking.rules import PLANNED_LOGIN_MISSING, UNPLANNED_HOST_PUBLIC, UPLOAD_NOT_ACCEPTED
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.logins import Visits, answers_of, is_answer, unprotected, visits_of
+from clusterspec.steps.vocabulary.name_rules import (
+    CERTIFICATE_NOT_ISSUED,
+    OTHER_RECORD_CHANGED,
+    RECORD_LEFT_BEHIND,
+    ZONE_NOT_SERVED,
+)
 from clusterspec.steps.vocabulary.names import Table, ZoneRecords
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import (
+    RECORD_NOT_WRITTEN,
+    UNEXPECTED_ANSWER,
+    UNEXPECTED_DNS_ANSWER,
+    ZONE_NOT_TRANSFERRED,
+)
+from clusterspec.steps.vocabulary.subjects import blaming_last
 from clusterspec.steps.vocabulary.websites import (
     MakeWebsites,
     OwnAnswers,
@@ -91,13 +107,14 @@ def create_ingress(make_website: MakeWebsites) -> Publication:
 def primary_resolves(
     eventually: Wait, workstation: Vantage, inventory: Planned, publication: Publication, timeouts: Table
 ) -> None:
-    eventually(
-        lambda: resolve(workstation, _primary(inventory), publication.website.host),
-        lambda answer: resolves_to(answer, _vps(inventory)),
-        expected=f"the primary resolves {publication.website.host} to the VPS",
-        timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
-        vantage=workstation.name,
-    )
+    with blaming(RECORD_NOT_WRITTEN, subjects.host(publication.website.host)):
+        eventually(
+            lambda: resolve(workstation, _primary(inventory), publication.website.host),
+            lambda answer: resolves_to(answer, _vps(inventory)),
+            expected=f"the primary resolves {publication.website.host} to the VPS",
+            timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
+            vantage=workstation.name,
+        )
     publication.passes(HOPS[0])
 
 
@@ -109,48 +126,54 @@ def vps_resolves(
     publication: Publication,
     within_refresh: Timeouts,
 ) -> None:
-    eventually(
-        lambda: resolve(internet, _vps(inventory), publication.website.host),
-        lambda answer: resolves_to(answer, _vps(inventory)),
-        expected=f"the VPS resolves {publication.website.host} to itself",
-        timeouts=within_refresh,
-        vantage=internet.name,
-    )
+    with blaming(ZONE_NOT_TRANSFERRED, subjects.host(_vps(inventory))):
+        eventually(
+            lambda: resolve(internet, _vps(inventory), publication.website.host),
+            lambda answer: resolves_to(answer, _vps(inventory)),
+            expected=f"the VPS resolves {publication.website.host} to itself",
+            timeouts=within_refresh,
+            vantage=internet.name,
+        )
     publication.passes(HOPS[1])
 
 
 @then("cert-manager issues its certificate")
 def certificate_is_issued(eventually: Wait, api: Api, publication: Publication) -> None:
     namespace = publication.website.namespace
-    eventually(
-        # Requests, orders and challenges are observed for the report: they show where an issuance is stuck.
-        lambda: (
-            *cert_manager.certificate_resources(api, namespace),
-            *cert_manager.issuance_steps(api, namespace),
-        ),
-        lambda found: any(isinstance(one, cert_manager.CertificateResource) and one.ready for one in found),
-        expected=f"the certificate of {publication.website.host} is issued",
-        timeouts="certificate_issued",
-    )
+    with blaming(CERTIFICATE_NOT_ISSUED, subjects.host(publication.website.host)):
+        eventually(
+            # Requests, orders and challenges are observed for the report: they show where an issuance is stuck.
+            lambda: (
+                *cert_manager.certificate_resources(api, namespace),
+                *cert_manager.issuance_steps(api, namespace),
+            ),
+            lambda found: any(
+                isinstance(one, cert_manager.CertificateResource) and one.ready for one in found
+            ),
+            expected=f"the certificate of {publication.website.host} is issued",
+            timeouts="certificate_issued",
+        )
     publication.passes(HOPS[2])
 
 
 @then("it answers the public internet with a trusted certificate")
 def website_is_public(eventually: Wait, internet: Vantage, publication: Publication, acme: Acme) -> None:
-    eventually(
-        lambda: greeted(request_https(internet, publication.website.host, acme.chosen.roots)),
-        publication.website.served_by,
-        expected=f"https://{publication.website.host} answers with a trusted certificate",
-        timeouts="website_answers",
-        vantage=internet.name,
-    )
+    with blaming(UNEXPECTED_ANSWER, subjects.host(publication.website.host)):
+        eventually(
+            lambda: greeted(request_https(internet, publication.website.host, acme.chosen.roots)),
+            publication.website.served_by,
+            expected=f"https://{publication.website.host} answers with a trusted certificate",
+            timeouts="website_answers",
+            vantage=internet.name,
+        )
     publication.passes(HOPS[3])
 
 
 @then("the report has the seconds of each hop")
 def hops_are_reported(publication: Publication, record: Recorder, internet: Vantage) -> None:
     record("the hops of a new website", publication, internet)
-    assert tuple(publication.passed) == HOPS
+    with blaming(UNEXPECTED_ANSWER, subjects.host(publication.website.host)):
+        assert tuple(publication.passed) == HOPS
 
 
 @given("the VPS resolves the hosts of two new Ingresses", target_fixture="neighbours")
@@ -181,13 +204,14 @@ def two_ingresses(
 def _await_both(
     eventually: Wait, internet: Vantage, inventory: Planned, sites: tuple[Website, ...], within: float
 ) -> None:
-    eventually(
-        lambda: {one.host: resolve(internet, _vps(inventory), one.host) for one in sites},
-        lambda found: all(resolves_to(answer, _vps(inventory)) for answer in found.values()),
-        expected="the VPS resolves the hosts of both Ingresses",
-        timeouts=Timeouts(within),
-        vantage=internet.name,
-    )
+    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(_vps(inventory))):
+        eventually(
+            lambda: {one.host: resolve(internet, _vps(inventory), one.host) for one in sites},
+            lambda found: all(resolves_to(answer, _vps(inventory)) for answer in found.values()),
+            expected="the VPS resolves the hosts of both Ingresses",
+            timeouts=Timeouts(within),
+            vantage=internet.name,
+        )
 
 
 def _records(
@@ -196,17 +220,18 @@ def _records(
     """Return the A and TXT records of these hosts at the primary and at the VPS."""
     servers = ((workstation, _primary(inventory)), (internet, _vps(inventory)))
     return {
-        (server, f"{host} {kind}"): _answered(dns.query(vantage, server, host, kind, recurse=False)).data(
-            kind
-        )
+        (server, f"{host} {kind}"): _answered(vantage, server, host, kind).data(kind)
         for vantage, server in servers
         for host in hosts
         for kind in ("A", "TXT")
     }
 
 
-def _answered(answer: Answer | NetworkFailure) -> Answer:
-    assert isinstance(answer, Answer), str(answer)  # two equal failures are no unchanged records
+def _answered(vantage: Vantage, server: str, host: str, kind: str) -> Answer:
+    """Fail without an answer: two equal failures would count as unchanged records."""
+    answer = dns.query(vantage, server, host, kind, recurse=False)
+    with blaming(ZONE_NOT_SERVED, subjects.host(server)):
+        assert isinstance(answer, Answer), str(answer)
     return answer
 
 
@@ -223,13 +248,14 @@ def delete_first(scratch: Scratch, neighbours: Neighbours) -> None:
 def host_is_gone_at_primary(
     eventually: Wait, workstation: Vantage, inventory: Planned, neighbours: Neighbours, timeouts: Table
 ) -> None:
-    eventually(
-        lambda: resolve(workstation, _primary(inventory), neighbours.first.host),
-        _gone,
-        expected=f"the primary answers {GONE} for {neighbours.first.host}",
-        timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
-        vantage=workstation.name,
-    )
+    with blaming(RECORD_LEFT_BEHIND, subjects.host(neighbours.first.host)):
+        eventually(
+            lambda: resolve(workstation, _primary(inventory), neighbours.first.host),
+            _gone,
+            expected=f"the primary answers {GONE} for {neighbours.first.host}",
+            timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
+            vantage=workstation.name,
+        )
 
 
 def _gone(answer: Answer | NetworkFailure) -> bool:
@@ -240,13 +266,14 @@ def _gone(answer: Answer | NetworkFailure) -> bool:
 def host_is_gone_at_vps(
     eventually: Wait, internet: Vantage, inventory: Planned, neighbours: Neighbours, within_refresh: Timeouts
 ) -> None:
-    eventually(
-        lambda: resolve(internet, _vps(inventory), neighbours.first.host),
-        _gone,
-        expected=f"the VPS answers {GONE} for {neighbours.first.host}",
-        timeouts=within_refresh,
-        vantage=internet.name,
-    )
+    with blaming(ZONE_NOT_TRANSFERRED, subjects.host(_vps(inventory))):
+        eventually(
+            lambda: resolve(internet, _vps(inventory), neighbours.first.host),
+            _gone,
+            expected=f"the VPS answers {GONE} for {neighbours.first.host}",
+            timeouts=within_refresh,
+            vantage=internet.name,
+        )
 
 
 @then("both servers keep all other records")
@@ -255,10 +282,16 @@ def other_records_are_unchanged(
 ) -> None:
     hosts = tuple(dict.fromkeys(line.partition(" ")[0] for _server, line in neighbours.before))
     now = record("the records of all other hosts", _records(workstation, internet, inventory, hosts))
-    assert now == neighbours.before
+    with blaming(
+        OTHER_RECORD_CHANGED,
+        subjects.first_named(
+            "Host", (key[1].partition(" ")[0] for key in now if now[key] != neighbours.before.get(key))
+        ),
+    ):
+        assert now == neighbours.before
 
 
-@then("each answers the public internet itself, with a trusted certificate")
+@then("each website serves its own page to the public internet, with a trusted certificate")
 def websites_are_public(
     internet: Vantage, websites: Websites, own_answers: OwnAnswers, acme: Acme, record: Recorder
 ) -> None:
@@ -266,8 +299,9 @@ def websites_are_public(
         host: request_https(internet, host, acme.chosen.roots, path=websites.path(host))
         for host in websites.hosts
     }
-    record("the websites", found, internet)
-    assert dict(_not_served(found, own_answers, internet, acme)) == {}
+    wrong = dict(_not_served(record("the websites", found, internet), own_answers, internet, acme))
+    with blaming(UNEXPECTED_ANSWER, subjects.first_named("Host", wrong)):
+        assert wrong == {}
 
 
 def _not_served(
@@ -287,8 +321,9 @@ def hosts_resolve_to_vps(internet: Vantage, inventory: Planned, websites: Websit
     resolved = {
         host: _data(dns.query(internet, inventory.resolver, host, "A"), "A") for host in websites.hosts
     }
-    record("the addresses of the hosts", resolved, internet)
-    assert resolved == {host: (_vps(inventory),) for host in websites.hosts}
+    planned = {host: (_vps(inventory),) for host in websites.hosts}
+    with blaming(UNEXPECTED_DNS_ANSWER, subjects.first_differing("Host", resolved, planned)):
+        assert record("the addresses of the hosts", resolved, internet) == planned
 
 
 @then("every host with a planned upload size accepts such a request from the public internet")
@@ -297,11 +332,13 @@ def uploads_are_accepted(internet: Vantage, inventory: Planned, acme: Acme, reco
         host: sessions.announce(internet, host, size * MEGABYTE, acme.chosen.roots)
         for host, size in inventory.uploads.items()
     }
-    assert {
-        host: str(one)
-        for host, one in record("the answers to the announced sizes", answers, internet).items()
-        if not isinstance(one, Announced) or not one.accepted
-    } == {}
+    refused = {
+        host: str(answer)
+        for host, answer in record("the answers to the announced sizes", answers, internet).items()
+        if not isinstance(answer, Announced) or not answer.accepted
+    }
+    with blaming(UPLOAD_NOT_ACCEPTED, subjects.first_named("Host", refused)):
+        assert refused == {}
 
 
 @then("of all Ingress hosts and all names of the zone, only the planned ones answer the public internet")
@@ -315,17 +352,27 @@ def only_planned_hosts_are_public(
     eventually: Wait,
 ) -> None:
     vps = Pinned(internet, _vps(inventory))
-    eventually(
-        lambda: _by_sni(
-            vps, websites, _unplanned(websites, zone_records(), ingresses.ingresses(api, selector=OURS))
-        ),
-        lambda answers: all(
-            alike(one, own_answers.unknown) for one in answers.values() if isinstance(one, Response)
-        ),
-        expected="no unplanned host answers the public internet",
-        timeouts=WITHDRAWN,
-        vantage=internet.name,
-    )
+    with blaming_last(
+        UNPLANNED_HOST_PUBLIC, lambda answers: subjects.first_named("Host", _served(answers, own_answers))
+    ):
+        eventually(
+            lambda: _by_sni(
+                vps, websites, _unplanned(websites, zone_records(), ingresses.ingresses(api, selector=OURS))
+            ),
+            lambda answers: not _served(answers, own_answers),
+            expected="no unplanned host answers the public internet",
+            timeouts=WITHDRAWN,
+            vantage=internet.name,
+        )
+
+
+def _served(answers: Mapping[str, Response | NetworkFailure], own: OwnAnswers) -> list[str]:
+    """Return the hosts that answer otherwise than an unknown one."""
+    return [
+        host
+        for host, answer in answers.items()
+        if isinstance(answer, Response) and not alike(answer, own.unknown)
+    ]
 
 
 def _by_sni(vps: Pinned, websites: Websites, hosts: Iterable[str]) -> Mapping[str, Response | NetworkFailure]:
@@ -351,13 +398,13 @@ def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites,
 
 @then("each of them answers")
 def websites_answer(visits: Visits) -> None:
-    assert [host for host, found in visits.items() if not any(map(is_answer, found.values()))] == []
+    silent = [host for host, found in visits.items() if not any(map(is_answer, found.values()))]
+    with blaming(UNEXPECTED_ANSWER, subjects.first_named("Host", silent)):
+        assert silent == []
 
 
 @then("it serves only its public paths without a login")
 def login_is_required(inventory: Planned, visits: Visits, record: Recorder) -> None:
-    assert record("the paths that lack a login", unprotected(inventory.logins, visits)) == []
-
-
-# Former names.
-WRITTEN = 60.0
+    found = record("the paths that lack a login", unprotected(inventory.logins, visits))
+    with blaming(PLANNED_LOGIN_MISSING, subjects.first_named("Host", (visit.host for visit in found))):
+        assert found == []

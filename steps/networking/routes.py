@@ -6,6 +6,8 @@ from collections.abc import Mapping, Sequence
 
 from pytest_bdd import parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
@@ -14,12 +16,20 @@ from clusterspec.probes.network.routes import NetworkPath
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import Refused, TimedOut, Unreachable
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.networking.rules import (
+    API_VIP_PUBLIC,
+    VIP_NOT_REACHED,
+    VPS_NOT_REACHED,
+    VPS_ROUTE_DIFFERS,
+)
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.places import AddressOf
 from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("networking/routes.feature")
 
 API_PORT, SSH_PORT = 6443, 22
+_VPS = Ref("VPS", "", "")
 
 
 @then("the VPS's routes to all MetalLB pools use the tailnet")
@@ -28,7 +38,10 @@ def pool_routes_use_tailnet(api: Api, vps: Vantage, inventory: Planned, record: 
     sources = _sources(
         vps, sorted({str(end) for pool in pools for each in pool.ranges for end in each}), record
     )
-    assert {*sources.values()} == {inventory.address_of("vps", "tailnet_address")}, sources
+    with blaming(VPS_ROUTE_DIFFERS, _VPS):
+        assert {*sources.values()} == {inventory.address_of("vps", "tailnet_address")}, "; ".join(
+            f"to {address}: from {source}" for address, source in sources.items()
+        )
 
 
 def _sources(vps: Vantage, addresses: Sequence[str], record: Recorder) -> Mapping[str, str]:
@@ -40,27 +53,33 @@ def _sources(vps: Vantage, addresses: Sequence[str], record: Recorder) -> Mappin
 @then("the VPS's routes to all VIPs use the tailnet")
 def vip_routes_use_tailnet(vps: Vantage, inventory: Planned, record: Recorder) -> None:
     vips = [str(vip) for vip in (inventory.vips.api, inventory.vips.ingress, inventory.vips.dns)]
-    assert _sources(vps, vips, record) == dict.fromkeys(vips, inventory.address_of("vps", "tailnet_address"))
+    with blaming(VPS_ROUTE_DIFFERS, _VPS):
+        assert _sources(vps, vips, record) == dict.fromkeys(
+            vips, inventory.address_of("vps", "tailnet_address")
+        )
 
 
 @then("its route to the public internet does not")
 def internet_route_is_direct(vps: Vantage, address_of: AddressOf, record: Recorder) -> None:
     route = record("the route to the public internet", routes.path_to(vps, address_of("internet")), vps)
-    assert isinstance(route, NetworkPath), str(route)
-    assert route.source == address_of("vps")
+    with blaming(VPS_ROUTE_DIFFERS, _VPS):
+        assert isinstance(route, NetworkPath), str(route)
+        assert route.source == address_of("vps")
 
 
 @then("the API VIP accepts its connection")
 def vps_reaches_vip(vps: Vantage, inventory: Planned, record: Recorder) -> None:
     outcome = record("a connection to the API VIP", tcp.connect(vps, str(inventory.vips.api), API_PORT), vps)
-    assert isinstance(outcome, Connected), str(outcome)
+    with blaming(VIP_NOT_REACHED, subjects.host(inventory.vips.api)):
+        assert isinstance(outcome, Connected), str(outcome)
 
 
 @then("the public internet reaches the VPS")
 def internet_reaches_vps(internet: Vantage, address_of: AddressOf, record: Recorder) -> None:
     outcome = record("a connection to the VPS", tcp.connect(internet, address_of("vps"), SSH_PORT), internet)
     # A refused connection proves the same: only the VPS can have sent the RST.
-    assert isinstance(outcome, Connected | Refused), str(outcome)
+    with blaming(VPS_NOT_REACHED, subjects.host(address_of("vps"))):
+        assert isinstance(outcome, Connected | Refused), str(outcome)
 
 
 @then("it does not reach the API VIP")
@@ -68,11 +87,13 @@ def internet_does_not_reach_vip(internet: Vantage, inventory: Planned, record: R
     outcome = record(
         "a connection to the API VIP", tcp.connect(internet, str(inventory.vips.api), API_PORT), internet
     )
-    assert isinstance(outcome, TimedOut | Unreachable), str(outcome)
+    with blaming(API_VIP_PUBLIC, subjects.host(inventory.vips.api)):
+        assert isinstance(outcome, TimedOut | Unreachable), str(outcome)
 
 
 @then(parsers.parse("the VPS's route to the API VIP has MTU {size:d}"))
 def route_has_mtu(vps: Vantage, inventory: Planned, record: Recorder, size: int) -> None:
     route = record("the route to the API VIP", routes.path_to(vps, str(inventory.vips.api)), vps)
-    assert isinstance(route, NetworkPath), str(route)
-    assert route.mtu == size
+    with blaming(VPS_ROUTE_DIFFERS, _VPS):
+        assert isinstance(route, NetworkPath), str(route)
+        assert route.mtu == size

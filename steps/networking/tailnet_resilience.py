@@ -4,17 +4,19 @@ from __future__ import annotations
 
 import time
 from dataclasses import dataclass
-from operator import not_
 
 import pytest
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Node, Planned
 from clusterspec.probes.tailnet.survey import Place, Survey
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.networking.rules import VIP_NOT_REACHED
 from clusterspec.steps.vocabulary.change import Breaking
 from clusterspec.steps.vocabulary.power import switch
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.record import Recorder, nothing_found
 from clusterspec.steps.wiring import Power, Wait
 
 scenarios("networking/tailnet_resilience.feature")
@@ -38,20 +40,22 @@ def serving_router(tailnet: Survey, inventory: Planned, record: Recorder) -> Nod
     """The node to which the VPS sends."""
     peer = record("the serving router", tailnet.vps.status().router(tailnet.plan.route), tailnet.vps.vantage)
     found = [node for node in inventory.controlplanes if peer and node.name == peer.name]
-    assert found, f"no control-plane node serves the route, but {peer}"
+    with blaming(VIP_NOT_REACHED, Ref("TailnetRoute", "", str(tailnet.plan.route))):
+        assert found, f"no control-plane node serves the route, but {peer}"
     return found[0]
 
 
 @given("every machine is in the tailnet, and the VPS reaches all VIPs")
 @then("every machine is in the tailnet again, and the VPS reaches all VIPs")
 def tailnet_works(eventually: Wait, tailnet: Survey, vip_ports: tuple[Place, ...]) -> None:
-    eventually(
-        lambda: tailnet.connections() or tailnet.holder() or tailnet.forwarding(vip_ports),
-        not_,
-        expected="every machine is in the tailnet, and the VPS reaches all VIPs",
-        timeouts=SETTLES,
-        vantage=tailnet.vps.vantage.name,
-    )
+    with blaming(VIP_NOT_REACHED, Ref("TailnetRoute", "", str(tailnet.plan.route))):
+        eventually(
+            lambda: tailnet.connections() or tailnet.holder() or tailnet.forwarding(vip_ports),
+            nothing_found,
+            expected="every machine is in the tailnet, and the VPS reaches all VIPs",
+            timeouts=SETTLES,
+            vantage=tailnet.vps.vantage.name,
+        )
 
 
 @when("the approval of the serving router is withdrawn", target_fixture="loss")
@@ -82,7 +86,7 @@ def route_fails_over(
 ) -> None:
     eventually(
         lambda: tailnet.failover(loss.router.name, vip_ports),
-        not_,
+        nothing_found,
         expected=f"the VPS reaches a VIP through another router than {loss.router.name}",
         timeouts=Timeouts(within=inventory.tailnet.failover, every=0.5),
         vantage=tailnet.vps.vantage.name,
@@ -99,7 +103,7 @@ def stop_control(breaking: Breaking) -> None:
 def traffic_goes_on(holds: Wait, tailnet: Survey, vip_ports: tuple[Place, ...], seconds: int) -> None:
     holds(
         lambda: tailnet.without_control(vip_ports),
-        not_,
+        nothing_found,
         expected="the VPS reaches all VIPs",
         timeouts=Timeouts(within=2 * seconds, every=1.0, hold=seconds),
         vantage=tailnet.vps.vantage.name,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from operator import not_
 from urllib.parse import urlsplit
 
 import pytest
@@ -13,6 +12,7 @@ from clusterspec.probes.network import traffic
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.outside import Clients
 from clusterspec.steps.vocabulary.pods import Greeters
+from clusterspec.steps.vocabulary.record import nothing_found
 from clusterspec.steps.wiring import InPod, Wait
 
 scenarios("networking/traffic.feature")
@@ -32,7 +32,7 @@ def pods_download(eventually: Wait, greeters: Greeters, senders: dict[str, Vanta
     traffic.offer(senders, size)
     eventually(
         lambda: tuple(traffic.stalled(senders, addresses, size)),
-        not_,
+        nothing_found,
         expected=f"every pod gets {size} bytes",
         timeouts="service_answers",
     )
@@ -43,7 +43,7 @@ def pods_connect(eventually: Wait, outside_clients: Clients, acme: Acme) -> None
     server = urlsplit(acme.chosen.directory)
     eventually(
         lambda: outside_clients.connecting(server.hostname or "", server.port or HTTPS_PORT),
-        not_,
+        nothing_found,
         expected=f"every pod connects to {server.netloc}",
         timeouts="service_answers",
     )

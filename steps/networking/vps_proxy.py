@@ -8,6 +8,8 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes.outcomes import NetworkFailure, Reset, TlsFailed, Truncated
 from clusterspec.probes.pki import tls
@@ -17,8 +19,16 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import sessions
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.sessions import Session
+from clusterspec.steps.networking.rules import (
+    IDLE_CONNECTION_LOST,
+    VPS_CERTIFICATE_NOT_VALID,
+    VPS_CHAIN_DIFFERS,
+    VPS_DOES_NOT_ANSWER_ITSELF,
+)
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import PORT, Shown, shown_at
 from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
 from clusterspec.steps.vocabulary.websites import (
     MakeWebsites,
     Website,
@@ -78,20 +88,23 @@ def chains_are_the_same(
     acme: Acme,
     record: Recorder,
 ) -> None:
-    places = {
-        "the ingress VIP": (workstation, str(inventory.vips.ingress)),
-        "the VPS": (internet, _vps(inventory)),
-    }
     inside, outside = (
         record(
             f"the chains at {name}",
-            _chains(shown_at(vantage, at, websites.hosts, acme.chosen.roots)),
+            _chains(shown_at(vantage, address, websites.hosts, acme.chosen.roots)),
             vantage,
         )
-        for name, (vantage, at) in places.items()
+        for name, vantage, address in (
+            ("the ingress VIP", workstation, str(inventory.vips.ingress)),
+            ("the VPS", internet, _vps(inventory)),
+        )
     )
     # Two equal failures are no identical chains.
-    assert {host: one for host, one in outside.items() if isinstance(one, str) or one != inside[host]} == {}
+    wrong = {
+        host: chain for host, chain in outside.items() if isinstance(chain, str) or chain != inside[host]
+    }
+    with blaming(VPS_CHAIN_DIFFERS, subjects.first_named("Host", wrong)):
+        assert wrong == {}
 
 
 @when(parsers.parse("a public client connects to the VPS with {sni}"), target_fixture="handshakes")
@@ -114,9 +127,10 @@ def _handshakes(internet: Vantage, workstation: Vantage, inventory: Planned, sni
 @then("the answer is not the cluster's")
 def not_forwarded(handshakes: Handshakes) -> None:
     # A refused handshake is an answer of the VPS; a time-out is none.
-    assert isinstance(handshakes.vps, Handshake | TlsFailed | Reset | Truncated), str(handshakes)
-    assert isinstance(handshakes.ingress, Handshake), str(handshakes)
-    assert not handshakes.forwarded, str(handshakes)
+    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, Ref("VPS", "", "")):
+        assert isinstance(handshakes.vps, Handshake | TlsFailed | Reset | Truncated), str(handshakes)
+        assert isinstance(handshakes.ingress, Handshake), str(handshakes)
+        assert not handshakes.forwarded, str(handshakes)
 
 
 @then("only the VPS presents certificates for its websites")
@@ -130,7 +144,8 @@ def own_sites_are_served(
     shown = {
         name: _own_sites_at(vantage, at, name, inventory, record) for name, (vantage, at) in places.items()
     }
-    assert shown == {"the VPS": inventory.vps.own_sites, "the ingress VIP": ()}
+    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_vps(inventory))):
+        assert shown == {"the VPS": inventory.vps.own_sites, "the ingress VIP": ()}
 
 
 def _own_sites_at(
@@ -145,12 +160,19 @@ def _own_sites_at(
 @then("the certificates of the VPS' own websites are valid for the planned days")
 def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
     shown = shown_at(internet, _vps(inventory), existing("own website", inventory.vps.own_sites), None)
-    until = datetime.now(UTC) + timedelta(days=acme.days_left)
-    assert {
-        host: str(one)
-        for host, one in record("the VPS' own certificates", shown, internet).items()
-        if not isinstance(one, Handshake) or one.not_after < until
-    } == {}
+    ending = _ending(record("the VPS' own certificates", shown, internet), acme.days_left)
+    with blaming(VPS_CERTIFICATE_NOT_VALID, subjects.first_named("Host", ending)):
+        assert ending == {}
+
+
+def _ending(shown: Shown, days: int) -> dict[str, str]:
+    """Return the hosts without a certificate that is valid for so many days, each with what it presents."""
+    until = datetime.now(UTC) + timedelta(days=days)
+    return {
+        host: str(handshake)
+        for host, handshake in shown.items()
+        if not isinstance(handshake, Handshake) or handshake.not_after < until
+    }
 
 
 @when(
@@ -161,21 +183,24 @@ def connection_is_idle(
     holds: Wait, internet: Vantage, inventory: Planned, acme: Acme, seconds: int
 ) -> Iterator[Session]:
     with sessions.session(internet, inventory.host_of("test-app"), acme.chosen.roots) as opened:
-        assert isinstance(opened, Session), str(opened)
-        holds(
-            opened.idle,
-            lambda connection: not connection.closed,
-            expected=f"the connection stays open for {seconds} s",
-            timeouts=Timeouts(within=seconds + HANDSHAKE, every=1.0, hold=seconds),
-            vantage=internet.name,
-        )
+        with blaming(UNEXPECTED_ANSWER, subjects.host(inventory.host_of("test-app"))):
+            assert isinstance(opened, Session), str(opened)
+        with blaming(IDLE_CONNECTION_LOST, subjects.host(inventory.host_of("test-app"))):
+            holds(
+                opened.idle,
+                lambda connection: not connection.closed,
+                expected=f"the connection stays open for {seconds} s",
+                timeouts=Timeouts(within=seconds + HANDSHAKE, every=1.0, hold=seconds),
+                vantage=internet.name,
+            )
         yield opened
 
 
 @then("the test website answers on the same connection")
 def website_answers_again(session: Session, internet: Vantage, record: Recorder) -> None:
     status = record("the status of the answer", session.status(), internet)
-    assert isinstance(status, int), str(status)
+    with blaming(IDLE_CONNECTION_LOST, subjects.host(session.host)):
+        assert isinstance(status, int), str(status)
 
 
 @given("a new website answers plain HTTP at the ingress VIP", target_fixture="website")
@@ -183,13 +208,14 @@ def website_at_the_ingress(
     make_website: MakeWebsites, eventually: Wait, workstation: Vantage, inventory: Planned
 ) -> Website:
     site = make_website("plain")
-    eventually(
-        lambda: greeted(request_at(workstation, str(inventory.vips.ingress), site.host)),
-        site.served_by,
-        expected=f"http://{site.host} answers at the ingress VIP",
-        timeouts="website_answers",
-        vantage=workstation.name,
-    )
+    with blaming(UNEXPECTED_ANSWER, subjects.host(site.host)):
+        eventually(
+            lambda: greeted(request_at(workstation, str(inventory.vips.ingress), site.host)),
+            site.served_by,
+            expected=f"http://{site.host} answers at the ingress VIP",
+            timeouts="website_answers",
+            vantage=workstation.name,
+        )
     return site
 
 
@@ -209,16 +235,17 @@ def vps_answers_itself(
     unknown_host: str,
     record: Recorder,
 ) -> None:
-    assert isinstance(answer, Response), str(answer)
-    # A proxy may replace the Host header: the ingress controller then answers as for an unknown host.
-    cluster = record(
-        "the ingress VIP's answers",
-        {
-            host: request_at(workstation, str(inventory.vips.ingress), host)
-            for host in (website.host, unknown_host)
-        },
-        workstation,
-    )
-    assert [
-        host for host, one in cluster.items() if not isinstance(one, Response) or alike(answer, one)
-    ] == []
+    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_vps(inventory))):
+        assert isinstance(answer, Response), str(answer)
+        # A proxy may replace the Host header: the ingress controller then answers as for an unknown host.
+        cluster = record(
+            "the ingress VIP's answers",
+            {
+                host: request_at(workstation, str(inventory.vips.ingress), host)
+                for host in (website.host, unknown_host)
+            },
+            workstation,
+        )
+        assert [
+            host for host, one in cluster.items() if not isinstance(one, Response) or alike(answer, one)
+        ] == []

@@ -2,18 +2,30 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Node, Planned
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.networking.rules import (
+    INGRESS_PODS_NOT_SPREAD,
+    TAILNET_BYPASSED,
+    WEBSITES_NOT_RECOVERED,
+)
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.change import Breaking
 from clusterspec.steps.vocabulary.ingress import controller_pods, ingress_service, spread_as_planned
 from clusterspec.steps.vocabulary.load_balancers import announcer
 from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.power import switch
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import ADDRESS_NOT_ANNOUNCED, UNEXPECTED_ANSWER
+from clusterspec.steps.vocabulary.subjects import blaming_last
 from clusterspec.steps.vocabulary.websites import UP, Monitor, OwnAnswers, Websites, all_up
 from clusterspec.steps.wiring import KillPod, Power, Wait
 
@@ -32,14 +44,19 @@ def websites_are_up(
     internet: Vantage, websites: Websites, own_answers: OwnAnswers, acme: Acme, eventually: Wait
 ) -> Monitor:
     monitor = Monitor(internet, websites.hosts, acme.chosen.roots, own_answers)
-    eventually(
-        monitor.check,
-        all_up,
-        expected="every website answers",
-        timeouts="website_answers",
-        vantage=internet.name,
-    )
+    with blaming_last(UNEXPECTED_ANSWER, _first_down):
+        eventually(
+            monitor.check,
+            all_up,
+            expected="every website answers",
+            timeouts="website_answers",
+            vantage=internet.name,
+        )
     return monitor
+
+
+def _first_down(found: Mapping[str, object]) -> Ref:
+    return subjects.first_named("Host", (host for host, state in found.items() if state != UP))
 
 
 @when("an ingress pod is killed")
@@ -58,24 +75,26 @@ def websites_are_up_again(
         "node": timeouts["ingress_node_lost"],
         "route": timeouts["route_returns"],
     }
-    eventually(
-        monitor.check,
-        all_up,
-        expected="every website answers again",
-        timeouts=Timeouts(within=bounds[part].within, every=0.5, hold=HOLD),
-        vantage=monitor.internet.name,
-    )
+    with blaming_last(WEBSITES_NOT_RECOVERED, _first_down):
+        eventually(
+            monitor.check,
+            all_up,
+            expected="every website answers again",
+            timeouts=Timeouts(within=bounds[part].within, every=0.5, hold=HOLD),
+            vantage=monitor.internet.name,
+        )
     record("the downtime", monitor.downtime, monitor.internet)
 
 
 @then("all ingress pods run again, each on another node")
 def ingress_pods_run_again(eventually: Wait, api: Api, inventory: Planned) -> None:
-    eventually(
-        lambda: controller_pods(api, inventory),
-        lambda pods: spread_as_planned(pods, inventory),
-        expected=f"{inventory.ingress.replicas} ready pods of the ingress controller, each on another node",
-        timeouts="workload",
-    )
+    with blaming(INGRESS_PODS_NOT_SPREAD, Ref("Namespace", "", inventory.services["ingress"].namespace)):
+        eventually(
+            lambda: controller_pods(api, inventory),
+            lambda pods: spread_as_planned(pods, inventory),
+            expected=f"{inventory.ingress.replicas} ready pods of the ingress controller, each on another node",
+            timeouts="workload",
+        )
 
 
 @when("the node that announces the ingress VIP is powered off", target_fixture="switched")
@@ -90,7 +109,8 @@ def announcer_off(
 @then("another node announces the ingress VIP")
 def another_announces(eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...]) -> None:
     moved = announcer(api, inventory, eventually, ingress_service(api, inventory), other_than=switched)
-    assert moved not in switched
+    with blaming(ADDRESS_NOT_ANNOUNCED, subjects.host(inventory.vips.ingress)):
+        assert moved not in switched
 
 
 @when("the node is powered on again")
@@ -106,13 +126,17 @@ def lose_route(breaking: Breaking, monitor: Monitor, inventory: Planned) -> None
 
 @then("no website answers")
 def websites_are_down(eventually: Wait, monitor: Monitor) -> None:
-    eventually(
-        monitor.check,
-        lambda found: UP not in found.values(),
-        expected="no website answers",
-        timeouts="website_answers",
-        vantage=monitor.internet.name,
-    )
+    with blaming_last(
+        TAILNET_BYPASSED,
+        lambda found: subjects.first_named("Host", (host for host, state in found.items() if state == UP)),
+    ):
+        eventually(
+            monitor.check,
+            lambda found: UP not in found.values(),
+            expected="no website answers",
+            timeouts="website_answers",
+            vantage=monitor.internet.name,
+        )
 
 
 @when("the tailnet route is restored")

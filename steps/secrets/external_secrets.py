@@ -8,6 +8,8 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import given, parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
@@ -17,8 +19,18 @@ from clusterspec.probes.secret_stores import external_secrets, secrets, vault
 from clusterspec.probes.secret_stores.external_secrets import ExternalSecret, Source
 from clusterspec.probes.secret_stores.secrets import SecretDigests, SecretUse
 from clusterspec.probes.secret_stores.vault import KvSecret, VaultClient
+from clusterspec.steps.secrets.rules import (
+    EXTERNAL_SECRET_NOT_SYNCED,
+    MISSING_PATH_NOT_REPORTED,
+    POD_OLDER_THAN_SECRET,
+    REFRESH_INTERVAL_WRONG,
+    SECRET_NOT_COMPARED,
+    SECRET_VALUE_EMPTY,
+)
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
 from clusterspec.steps.vocabulary.stores import FromVault
+from clusterspec.steps.vocabulary.subjects import blaming_last
 from clusterspec.steps.vocabulary.vault import VaultServers
 from clusterspec.steps.wiring import Scratch, Unhealthy, Wait
 
@@ -27,6 +39,7 @@ scenarios("secrets/external_secrets.feature")
 Targets = Mapping[str, "SecretDigests | None"]
 """The Secret of each ExternalSecret, by its namespace and name."""
 NAME = "absent"
+_EXTERNAL_SECRETS = Ref("external-secrets", "", "")
 LATE = timedelta(minutes=2)
 """The operator works on one ExternalSecret after another and retries: a refresh this late is overdue."""
 
@@ -43,12 +56,15 @@ def stores_are_ready(unhealthy: Unhealthy) -> None:
 @then("every ExternalSecret is Ready and refreshed on schedule")
 def external_secrets_are_synced(api: Api, eventually: Wait, some: Some) -> None:
     some("ExternalSecret", _of_the_platform(api))
-    eventually(
-        lambda: _of_the_platform(api),
-        lambda found: bool(found) and not any(map(_is_behind, found)),
-        expected="at least one ExternalSecret exists, all are Ready, and none is overdue",
-        timeouts="secret_synced",
-    )
+    with blaming_last(
+        EXTERNAL_SECRET_NOT_SYNCED, lambda found: subjects.first("ExternalSecret", filter(_is_behind, found))
+    ):
+        eventually(
+            lambda: _of_the_platform(api),
+            lambda found: bool(found) and not any(map(_is_behind, found)),
+            expected="at least one ExternalSecret exists, all are Ready, and none is overdue",
+            timeouts="secret_synced",
+        )
 
 
 def _is_behind(one: ExternalSecret) -> bool:
@@ -59,14 +75,20 @@ def _is_behind(one: ExternalSecret) -> bool:
 @then("each of their Secrets exists", target_fixture="targets")
 def targets_exist(api: Api, record: Recorder) -> Targets:
     targets = {_name(one): _target(api, one) for one in existing("ExternalSecret", _of_the_platform(api))}
-    assert [name for name, target in record("the Secrets", targets).items() if target is None] == []
+    with blaming(
+        EXTERNAL_SECRET_NOT_SYNCED,
+        subjects.first_named("Secret", (name for name in targets if targets[name] is None)),
+    ):
+        assert [name for name, target in record("the Secrets", targets).items() if target is None] == []
     return targets
 
 
 @then("on the roadmap's platform, none of these has an empty value")
 def targets_are_complete(targets: Targets, inventory: Planned) -> None:
     if inventory.conventions:
-        assert {name: str(target) for name, target in targets.items() if not _is_complete(target)} == {}
+        incomplete = {name: str(target) for name, target in targets.items() if not _is_complete(target)}
+        with blaming(SECRET_VALUE_EMPTY, subjects.first_named("Secret", incomplete)):
+            assert incomplete == {}
 
 
 def _name(one: ExternalSecret) -> str:
@@ -106,18 +128,21 @@ class Comparison:
 )
 def secrets_match_vault(api: Api, administered_vault: VaultServers, eventually: Wait) -> Comparison:
     # Values may change between the requests of one comparison: only a lasting difference counts.
-    return eventually(
-        lambda: _compare(api, administered_vault.client()),
-        lambda found: bool(found.compared) and not found.differing,
-        expected="at least one Secret was compared, and none differs from Vault",
-        timeouts="secret_synced",
-    )
+    with blaming(EXTERNAL_SECRET_NOT_SYNCED, _EXTERNAL_SECRETS):
+        return eventually(
+            lambda: _compare(api, administered_vault.client()),
+            lambda found: bool(found.compared) and not found.differing,
+            expected="at least one Secret was compared, and none differs from Vault",
+            timeouts="secret_synced",
+        )
 
 
 @then("the comparison includes every relying party with a Secret from Vault")
 def relying_parties_are_compared(comparison: Comparison, inventory: Planned) -> None:
     parties = inventory.relying_parties.keys() & inventory.services.keys()
-    assert comparison.skipped({inventory.services[name].namespace for name in parties}) == []
+    skipped = comparison.skipped({inventory.services[name].namespace for name in parties})
+    with blaming(SECRET_NOT_COMPARED, subjects.first_named("Secret", skipped)):
+        assert skipped == []
 
 
 def _compare(api: Api, client: VaultClient) -> Comparison:
@@ -178,12 +203,13 @@ def missing_path(from_vault: FromVault) -> None:
 
 @then(parsers.parse('it is not Ready, with the reason "{reason}"'))
 def is_not_ready(api: Api, scratch: Scratch, eventually: Wait, reason: str) -> None:
-    eventually(
-        lambda: _reasons(api, scratch.namespace),
-        lambda reasons: any(reason in one.lower() for one in reasons),
-        expected=f"it is not Ready: {reason}",
-        timeouts="secret_synced",
-    )
+    with blaming(MISSING_PATH_NOT_REPORTED, _EXTERNAL_SECRETS):
+        eventually(
+            lambda: _reasons(api, scratch.namespace),
+            lambda reasons: any(reason in one.lower() for one in reasons),
+            expected=f"it is not Ready: {reason}",
+            timeouts="secret_synced",
+        )
 
 
 def _reasons(api: Api, namespace: str) -> list[str]:
@@ -196,25 +222,39 @@ def _reasons(api: Api, namespace: str) -> list[str]:
 
 @then("it creates no Secret")
 def no_secret_is_created(api: Api, scratch: Scratch) -> None:
-    assert secrets.read(api, scratch.namespace, NAME) is None
+    with blaming(MISSING_PATH_NOT_REPORTED, _EXTERNAL_SECRETS):
+        assert secrets.read(api, scratch.namespace, NAME) is None
 
 
 @then(
     parsers.parse("every ExternalSecret with a generator has a refresh interval of at least {hours:d} hours")
 )
 def generated_once(api: Api, record: Recorder, hours: int) -> None:
-    generated = record(
-        "the ExternalSecrets with a generator", [one for one in _of_the_platform(api) if one.generators]
+    found = record(
+        "the ExternalSecrets with a generator",
+        [secret for secret in _of_the_platform(api) if secret.generators],
     )
-    assert generated, "no ExternalSecret has a generator"
-    assert [str(one) for one in generated if one.refresh and one.refresh < timedelta(hours=hours)] == []
+    regenerated = [
+        secret
+        for secret in existing("ExternalSecret with a generator", found)
+        if secret.refresh and secret.refresh < timedelta(hours=hours)
+    ]
+    with blaming(REFRESH_INTERVAL_WRONG, subjects.first("ExternalSecret", regenerated)):
+        assert [str(secret) for secret in regenerated] == []
 
 
 @then("no pod is older than a generated Secret that it uses")
 def pods_are_younger(api: Api, record: Recorder) -> None:
     found = record("the pods with a generated Secret, and when it was generated", _with_generated(api))
-    assert found, "no pod uses a generated Secret"
-    assert [str(use) for use, generated in found if use.started and use.started < generated] == []
+    older = [
+        use
+        for use, generated in existing("pod with a generated Secret", found)
+        if use.started and use.started < generated
+    ]
+    with blaming(
+        POD_OLDER_THAN_SECRET, subjects.first_named("Pod", (f"{use.namespace}/{use.pod}" for use in older))
+    ):
+        assert [str(use) for use in older] == []
 
 
 def _with_generated(api: Api) -> list[tuple[SecretUse, datetime]]:
@@ -229,5 +269,7 @@ def _with_generated(api: Api) -> list[tuple[SecretUse, datetime]]:
 
 @then("every ExternalSecret with values from a store has a refresh interval")
 def values_are_refreshed(api: Api, record: Recorder) -> None:
-    found = [one for one in record("the ExternalSecrets", _of_the_platform(api)) if one.reads_store]
-    assert [str(one) for one in existing("ExternalSecret from a store", found) if one.refresh is None] == []
+    found = [secret for secret in record("the ExternalSecrets", _of_the_platform(api)) if secret.reads_store]
+    never = [secret for secret in existing("ExternalSecret from a store", found) if secret.refresh is None]
+    with blaming(REFRESH_INTERVAL_WRONG, subjects.first("ExternalSecret", never)):
+        assert [str(secret) for secret in never] == []

@@ -4,9 +4,13 @@ from __future__ import annotations
 
 from pytest_bdd import scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores import literals
+from clusterspec.steps.secrets.rules import SECRET_IN_PLAIN_TEXT
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.record import Recorder, Some
 
 scenarios("secrets/no_literals.feature")
@@ -15,16 +19,22 @@ scenarios("secrets/no_literals.feature")
 @then("no object contains the value of a Secret in plain text or base64")
 def no_secret_value_elsewhere(api: Api, record: Recorder) -> None:
     search = record("values of Secrets in other objects", literals.of_secrets(api))
-    assert [str(one) for one in search.found] == []
+    with blaming(SECRET_IN_PLAIN_TEXT, _first_holder(search)):
+        assert [str(literal) for literal in search.found] == []
 
 
 @then("no environment variable contains a password, token or key as a literal")
 def no_literal_variable(api: Api, listing: Listing, record: Recorder, some: Some) -> None:
     search = record("environment variables with the name of a secret", _searched(api, listing, some))
-    assert [str(one) for one in search.found] == []
+    with blaming(SECRET_IN_PLAIN_TEXT, _first_holder(search)):
+        assert [str(literal) for literal in search.found] == []
     some("environment variable with the name of a secret", search.values)
 
 
 def _searched(api: Api, listing: Listing, some: Some) -> literals.Search:
     some("pod", listing.all("Pod"))
     return literals.of_environments(api)
+
+
+def _first_holder(search: literals.Search) -> Ref:
+    return Ref.read(search.found[0].where.partition(": ")[0]) if search.found else subjects.CLUSTER

@@ -6,7 +6,10 @@ from pytest_bdd import given, scenarios, then
 
 from clusterspec.applications.session import Login, Session
 from clusterspec.applications.vault import api
+from clusterspec.findings.blame import blaming
 from clusterspec.probes.jsonobjects import part
+from clusterspec.steps.secrets.rules import ADMINISTRATOR_CANNOT_READ, VAULT_LOGIN_FAILS, VAULT_WRITE_FAILS
+from clusterspec.steps.vocabulary import subjects, vault
 from clusterspec.steps.vocabulary.people import People, Person
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
@@ -20,7 +23,8 @@ VAULT, NAME, VALUES = "Vault", "note", {"text": "for administrators"}
 def _session(party: Party, person: Person, sign_in: SignIn) -> Session:
     attempt = sign_in(party, person)
     login = api.login(attempt.visitor, attempt.callback.url)
-    assert isinstance(login, Login), f"{party.name} does not sign the user in: {login}"
+    with blaming(VAULT_LOGIN_FAILS, subjects.host(party.host)):
+        assert isinstance(login, Login), f"{party.name} does not sign the user in: {login}"
     return Session("vault", party.host, party.internet, party.roots, login.headers)
 
 
@@ -31,7 +35,8 @@ def _values(session: Session, path: str, record: Recorder) -> object:
 
 @given("a new secret in the store", target_fixture="secret_path")
 def new_secret(scratch_kv: ScratchKv) -> str:
-    assert scratch_kv.write(NAME, **VALUES) == 1
+    with blaming(VAULT_WRITE_FAILS, vault.VAULT):
+        assert scratch_kv.write(NAME, **VALUES) == 1
     return f"/v1/{scratch_kv.mount}/data/{scratch_kv.path(NAME)}"
 
 
@@ -41,7 +46,8 @@ def administrator_reads(
 ) -> None:
     party = relying_party(VAULT)
     session = _session(party, people.make(str(party.planned.admin_group)), sign_in)
-    assert _values(session, secret_path, record) == VALUES
+    with blaming(ADMINISTRATOR_CANNOT_READ, subjects.host(party.host)):
+        assert _values(session, secret_path, record) == VALUES
 
 
 @then("a user outside that group signs in, and is refused it")

@@ -8,6 +8,8 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.digests import digest
@@ -15,15 +17,24 @@ from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.secret_stores import external_secrets, secrets
 from clusterspec.probes.secret_stores.secrets import Consumer
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.secrets.rules import (
+    EXTERNAL_SECRET_NOT_SYNCED,
+    NOT_ANNOTATED_FOR_RELOADER,
+    POD_NOT_RELOADED,
+    VAULT_WRITE_FAILS,
+)
+from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.vocabulary.stores import FromVault
-from clusterspec.steps.vocabulary.vault import ScratchKv
+from clusterspec.steps.vocabulary.vault import VAULT, ScratchKv
 from clusterspec.steps.wiring import InPod, Scratch, Wait
 
 scenarios("secrets/rotation.feature")
 
 NAME, OTHER, KEY = "consumer", "bystander", "value"
 OLD, NEW = "old", "new"
+_RELOADER = Ref("Reloader", "", "")
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,12 +53,13 @@ class Deployments:
     def start(self, name: str = NAME) -> tuple[Pod, ...]:
         """Create the Deployment, and return its only pod once it is ready."""
         self.scratch.apply("reloaded.yaml", name=name, image=self.image)
-        return self.eventually(
-            lambda: self.ready(name),
-            lambda pods: len(pods) == 1,
-            expected=f"one pod of {name} is ready",
-            timeouts="pod_ready",
-        )
+        with blaming(TEST_POD_NOT_READY, Ref("Deployment", self.scratch.namespace, name)):
+            return self.eventually(
+                lambda: self.ready(name),
+                lambda pods: len(pods) == 1,
+                expected=f"one pod of {name} is ready",
+                timeouts="pod_ready",
+            )
 
     def ready(self, name: str = NAME) -> tuple[Pod, ...]:
         """Return its ready pods, without terminating ones."""
@@ -95,17 +107,19 @@ def change_in_vault(scratch_kv: ScratchKv) -> None:
 
 def _write_to_vault(scratch_kv: ScratchKv, value: str) -> None:
     version = scratch_kv.write(NAME, **{KEY: value})
-    assert not isinstance(version, NetworkFailure), version
+    with blaming(VAULT_WRITE_FAILS, VAULT):
+        assert not isinstance(version, NetworkFailure), version
 
 
 @then("the Secret has the new value")
 def secret_follows(api: Api, scratch: Scratch, eventually: Wait) -> None:
-    eventually(
-        lambda: secrets.read(api, scratch.namespace, NAME),
-        lambda found: found is not None and found.digests == {KEY: digest(NEW)},
-        expected="the Secret has the new value",
-        timeouts="secret_synced",
-    )
+    with blaming(EXTERNAL_SECRET_NOT_SYNCED, Ref("ExternalSecret", scratch.namespace, NAME)):
+        eventually(
+            lambda: secrets.read(api, scratch.namespace, NAME),
+            lambda found: found is not None and found.digests == {KEY: digest(NEW)},
+            expected="the Secret has the new value",
+            timeouts="secret_synced",
+        )
 
 
 @then("its pods are replaced and have the new value")
@@ -113,12 +127,13 @@ def pods_are_replaced(
     eventually: Wait, deployments: Deployments, old_pods: tuple[Pod, ...], in_pod: InPod
 ) -> None:
     # One observation has the ready pods and their values: a pod may be replaced between two.
-    eventually(
-        lambda: _values(deployments.ready(), in_pod),
-        lambda values: set(values.values()) == {NEW} and not values.keys() & _names(old_pods),
-        expected="new pods are ready, and each has the new value",
-        timeouts="reload",
-    )
+    with blaming(POD_NOT_RELOADED, _RELOADER):
+        eventually(
+            lambda: _values(deployments.ready(), in_pod),
+            lambda values: set(values.values()) == {NEW} and not values.keys() & _names(old_pods),
+            expected="new pods are ready, and each has the new value",
+            timeouts="reload",
+        )
 
 
 def _values(pods: tuple[Pod, ...], in_pod: InPod) -> Mapping[str, str]:
@@ -136,8 +151,11 @@ def _names(pods: tuple[Pod, ...]) -> set[str]:
 @then("every workload with a Secret from Vault is annotated for Reloader")
 def workloads_are_annotated(api: Api, record: Recorder) -> None:
     found = record("the workloads with a Secret from Vault", _with_a_secret_from_vault(api))
-    assert found, "no workload has a Secret from Vault"
-    assert [str(one) for one in found if one.not_reloaded] == []
+    lacking = [
+        workload for workload in existing("workload with a Secret from Vault", found) if workload.not_reloaded
+    ]
+    with blaming(NOT_ANNOTATED_FOR_RELOADER, subjects.first("Deployment", lacking)):
+        assert [str(workload) for workload in lacking] == []
 
 
 def _with_a_secret_from_vault(api: Api) -> tuple[Consumer, ...]:
@@ -153,9 +171,10 @@ def _with_a_secret_from_vault(api: Api) -> tuple[Consumer, ...]:
 
 @then("the other Deployment keeps its pods")
 def other_pods_stay(deployments: Deployments, other_pods: tuple[Pod, ...], holds: Wait) -> None:
-    holds(
-        lambda: _names(deployments.ready(OTHER)),
-        lambda names: names == _names(other_pods),
-        expected="the other Deployment has the same pods as before",
-        timeouts="stays_ready",
-    )
+    with blaming(POD_NOT_RELOADED, _RELOADER):
+        holds(
+            lambda: _names(deployments.ready(OTHER)),
+            lambda names: names == _names(other_pods),
+            expected="the other Deployment has the same pods as before",
+            timeouts="stays_ready",
+        )

@@ -7,6 +7,8 @@ from collections.abc import Callable, Mapping
 import pytest
 from pytest_bdd import parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.digests import digest
@@ -15,8 +17,15 @@ from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.secret_stores import sealed_secrets, secrets
 from clusterspec.probes.secret_stores.sealed_secrets import SealedSecret
 from clusterspec.probes.secret_stores.secrets import SecretDigests
-from clusterspec.steps.vocabulary import sealed
+from clusterspec.steps.secrets.rules import (
+    SEALED_SECRET_NOT_SYNCED,
+    SEALING_KEY_DIFFERS,
+    WRONG_SEAL_NOT_REFUSED,
+)
+from clusterspec.steps.vocabulary import sealed, subjects
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS
+from clusterspec.steps.vocabulary.subjects import blaming_last
 from clusterspec.steps.wiring import CredentialFile, Scratch, Wait
 
 scenarios("secrets/sealed_secrets.feature")
@@ -55,7 +64,8 @@ def cluster_has_the_pair(
 ) -> None:
     found = record("the keys of the controller", sealed_secrets.keys(api, controller_namespace))
     private = {key.certificate.serial: key.private for key in found}
-    assert private.get(sealing_pair_before.certificate.serial) == sealing_pair_before.private
+    with blaming(SEALING_KEY_DIFFERS, Ref("Namespace", "", controller_namespace)):
+        assert private.get(sealing_pair_before.certificate.serial) == sealing_pair_before.private
 
 
 @then("the sealed-secrets controller serves the certificate of layer 00")
@@ -63,25 +73,36 @@ def serves_the_certificate(
     api: Api, controller_namespace: str, sealing_pair_before: Pair, record: Recorder
 ) -> None:
     found = record("the served certificate", sealed_secrets.served(api, controller_namespace))
-    assert found.serial == sealing_pair_before.certificate.serial
+    with blaming(SEALING_KEY_DIFFERS, Ref("Namespace", "", controller_namespace)):
+        assert found.serial == sealing_pair_before.certificate.serial
 
 
 @then("every SealedSecret is Synced")
 def all_are_decrypted(api: Api, eventually: Wait, some: Some) -> None:
     some("SealedSecret", sealed.of_the_platform(api))
-    eventually(
-        lambda: sealed.of_the_platform(api),
-        lambda found: bool(found) and all(one.decrypted for one in found),
-        expected="at least one SealedSecret exists, and all are Synced",
-        timeouts="sealed_secret",
-    )
+    with blaming_last(
+        SEALED_SECRET_NOT_SYNCED,
+        lambda found: subjects.first("SealedSecret", (secret for secret in found if not secret.decrypted)),
+    ):
+        eventually(
+            lambda: sealed.of_the_platform(api),
+            lambda found: bool(found) and all(one.decrypted for one in found),
+            expected="at least one SealedSecret exists, and all are Synced",
+            timeouts="sealed_secret",
+        )
 
 
 @then("each of their Secrets has the sealed keys", target_fixture="further_keys")
 def secrets_have_the_keys(api: Api, record: Recorder) -> Mapping[str, frozenset[str]]:
     """Return the keys that a template or another writer has added, by Secret."""
     wanted, found = _keys(api, record)
-    assert {name: keys & wanted[name] for name, keys in found.items()} == existing("SealedSecret", wanted)
+    with blaming(
+        SEALED_SECRET_NOT_SYNCED,
+        subjects.first_named(
+            "SealedSecret", (name for name in wanted if name not in found or wanted[name] - found[name])
+        ),
+    ):
+        assert {name: keys & wanted[name] for name, keys in found.items()} == existing("SealedSecret", wanted)
     return {name: keys - wanted[name] for name, keys in found.items() if keys - wanted[name]}
 
 
@@ -95,7 +116,8 @@ def _keys(api: Api, record: Recorder) -> tuple[Mapping[str, frozenset[str]], Map
 @then("on the roadmap's platform, none has any other key")
 def secrets_have_no_other_key(further_keys: Mapping[str, frozenset[str]], inventory: Planned) -> None:
     if inventory.conventions:
-        assert further_keys == {}
+        with blaming(SEALED_SECRET_NOT_SYNCED, subjects.first_named("SealedSecret", further_keys)):
+            assert further_keys == {}
 
 
 @when("a value is sealed with the layer 00 certificate")
@@ -115,42 +137,59 @@ def seal_for_another_name(apply: Apply, layer_00: bytes) -> None:
 
 @then("its Secret contains that value")
 def is_decrypted(api: Api, scratch: Scratch, eventually: Wait) -> None:
-    eventually(
-        lambda: (_own(api, scratch), secrets.read(api, scratch.namespace, NAME)),
-        lambda now: now[0].decrypted and now[1] is not None and now[1].digests == {KEY: digest(VALUE)},
-        expected="it is Synced, and its Secret contains the sealed value",
-        timeouts="sealed_secret",
-    )
+    with blaming(SEALED_SECRET_NOT_SYNCED, Ref("SealedSecret", scratch.namespace, NAME)):
+        eventually(
+            lambda: (_own(api, scratch), secrets.read(api, scratch.namespace, NAME)),
+            lambda now: now[0].decrypted and now[1] is not None and now[1].digests == {KEY: digest(VALUE)},
+            expected="it is Synced, and its Secret contains the sealed value",
+            timeouts="sealed_secret",
+        )
 
 
 @then(parsers.parse('its status is "{reason}"'))
 def is_not_decrypted(api: Api, scratch: Scratch, eventually: Wait, reason: str) -> None:
-    eventually(
-        lambda: _own(api, scratch),
-        lambda found: not found.decrypted and found.undecryptable and reason in found.reason,
-        expected=f"it is not Synced: {reason}",
-        timeouts="sealed_secret",
-    )
+    with blaming(WRONG_SEAL_NOT_REFUSED, Ref("SealedSecret", scratch.namespace, NAME)):
+        eventually(
+            lambda: _own(api, scratch),
+            lambda found: not found.decrypted and found.undecryptable and reason in found.reason,
+            expected=f"it is not Synced: {reason}",
+            timeouts="sealed_secret",
+        )
 
 
 @then("its Secret does not exist")
 def no_secret(api: Api, scratch: Scratch) -> None:
-    assert secrets.read(api, scratch.namespace, NAME) is None
+    with blaming(WRONG_SEAL_NOT_REFUSED, Ref("SealedSecret", scratch.namespace, NAME)):
+        assert secrets.read(api, scratch.namespace, NAME) is None
 
 
 def _own(api: Api, scratch: Scratch) -> SealedSecret:
     found = sealed_secrets.sealed_secrets(api, scratch.namespace)
-    assert [one.name for one in found] == [NAME]
+    with blaming(
+        NONE_EXISTS,
+        Ref("SealedSecret", scratch.namespace, NAME),
+        "Find out what has deleted it, or has added another.",
+    ):
+        assert [one.name for one in found] == [NAME]
     return found[0]
 
 
 @then("every Secret of a SealedSecret has the values that the layer 00 key decrypts")
 def sealed_values_are_kept(api: Api, credential: CredentialFile, record: Recorder) -> None:
     wanted = sealed_secrets.unsealed(api, credential("sealing_key").read_bytes(), NOT_OURS)
-    found = record("the Secrets of all SealedSecrets", sealed.opened(api))
-    assert {
-        name: _changed(found.get(name), each) for name, each in existing("SealedSecret", wanted).items()
-    } == (dict.fromkeys(wanted, ()))
+    changed = _changed_by_secret(record("the Secrets of all SealedSecrets", sealed.opened(api)), wanted)
+    with blaming(
+        SEALED_SECRET_NOT_SYNCED, subjects.first_named("SealedSecret", filter(changed.get, changed))
+    ):
+        assert changed == dict.fromkeys(wanted, ())
+
+
+def _changed_by_secret(
+    found: Mapping[str, SecretDigests | None], wanted: Mapping[str, Mapping[str, str]]
+) -> dict[str, tuple[str, ...]]:
+    return {
+        name: _changed(found.get(name), digests) for name, digests in existing("SealedSecret", wanted).items()
+    }
 
 
 def _changed(found: SecretDigests | None, wanted: Mapping[str, str]) -> tuple[str, ...]:

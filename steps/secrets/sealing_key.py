@@ -6,20 +6,27 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import parsers, scenarios, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.pki.certificates import Pair
+from clusterspec.steps.secrets.rules import SEALING_KEY_UNFIT
 from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("secrets/sealing_key.feature")
+
+_CERTIFICATE = Ref("Credential", "", "sealing_certificate")
 
 
 @then(parsers.parse("the sealing certificate has a {bits:d}-bit RSA key that matches the private key"))
 def key_is_strong(sealing_pair_before: Pair, record: Recorder, bits: int) -> None:
     pair = record("the sealing key pair", sealing_pair_before)
-    assert (pair.certificate.key, pair.whole) == (f"RSA {bits}", True)
+    with blaming(SEALING_KEY_UNFIT, _CERTIFICATE):
+        assert (pair.certificate.key, pair.whole) == (f"RSA {bits}", True)
 
 
 @then(parsers.parse("the sealing certificate is valid for the next {days:d} days"))
 def certificate_is_valid(sealing_pair_before: Pair, record: Recorder, days: int) -> None:
     certificate = record("the sealing certificate", sealing_pair_before.certificate)
-    assert certificate.not_before <= datetime.now(UTC)
-    assert certificate.not_after >= datetime.now(UTC) + timedelta(days=days)
+    with blaming(SEALING_KEY_UNFIT, _CERTIFICATE):
+        assert certificate.not_before <= datetime.now(UTC)
+        assert certificate.not_after >= datetime.now(UTC) + timedelta(days=days)

@@ -6,6 +6,8 @@ from collections.abc import Mapping
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.storage import Claim
@@ -17,9 +19,17 @@ from clusterspec.probes.secret_stores.vault import KvSecret, VaultRefused
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
+from clusterspec.steps.secrets.rules import (
+    RAFT_DEGRADED,
+    VAULT_LOGIN_FAILS,
+    VAULT_READ_NOT_REFUSED,
+    VAULT_UI_NOT_SERVED,
+    VAULT_VOLUME_WRONG,
+    VAULT_WRITE_FAILS,
+)
 from clusterspec.steps.vocabulary.certificates import roots_of
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.vault import ScratchKv, VaultServers, cluster
+from clusterspec.steps.vocabulary.vault import VAULT, ScratchKv, VaultServers, cluster
 from clusterspec.steps.wiring import SayUnsupported, Wait
 
 scenarios("secrets/vault.feature")
@@ -36,30 +46,35 @@ RWO = {"ReadWriteOnce", "ReadWriteOncePod"}
 @then("each Vault server is a voter with its own address")
 def all_are_voters(administered_vault: VaultServers, inventory: Planned, eventually: Wait) -> None:
     count = inventory.vault.servers
-    eventually(
-        lambda: cluster(administered_vault),
-        lambda found: len(found.voters) == count == len({one.address for one in found.voters}),
-        expected=f"{count} voters with different addresses",
-        timeouts="vault",
-    )
+    with blaming(RAFT_DEGRADED, VAULT):
+        eventually(
+            lambda: cluster(administered_vault),
+            lambda found: len(found.voters) == count == len({one.address for one in found.voters}),
+            expected=f"{count} voters with different addresses",
+            timeouts="vault",
+        )
 
 
 @then("the voters follow the one active server")
 def one_leader(administered_vault: VaultServers, eventually: Wait) -> None:
     # The servers answer one after another: during an election their answers do not match.
-    eventually(
-        lambda: cluster(administered_vault),
-        lambda found: found.leader is not None,
-        expected="one server is active, and the voters follow it",
-        timeouts="vault",
-    )
+    with blaming(RAFT_DEGRADED, VAULT):
+        eventually(
+            lambda: cluster(administered_vault),
+            lambda found: found.leader is not None,
+            expected="one server is active, and the voters follow it",
+            timeouts="vault",
+        )
 
 
 @then("each server has its own volume with access mode RWO")
 def own_volumes(administered_vault: VaultServers, api: Api, record: Recorder) -> None:
     found = record("the volumes of the servers", _volumes(administered_vault, api))
-    assert {name: list(map(str, claims)) for name, claims in found.items() if not _is_one_rwo(claims)} == {}
-    assert len({claim.volume for claims in found.values() for claim in claims}) == len(found)
+    with blaming(VAULT_VOLUME_WRONG, Ref("Namespace", "", administered_vault.namespace)):
+        assert {
+            name: list(map(str, claims)) for name, claims in found.items() if not _is_one_rwo(claims)
+        } == {}
+        assert len({claim.volume for claims in found.values() for claim in claims}) == len(found)
 
 
 def _volumes(servers: VaultServers, api: Api) -> Mapping[str, list[Claim]]:
@@ -77,24 +92,27 @@ def _is_one_rwo(claims: list[Claim]) -> bool:
 
 @given("a secret in Vault")
 def secret_in_vault(scratch_kv: ScratchKv) -> None:
-    assert scratch_kv.write(NAME, **{KEY: OLD}) == 1
+    with blaming(VAULT_WRITE_FAILS, VAULT):
+        assert scratch_kv.write(NAME, **{KEY: OLD}) == 1
 
 
 @when("a new value is written")
 def write_new_value(scratch_kv: ScratchKv) -> None:
-    assert scratch_kv.write(NAME, **{KEY: NEW}) == 2  # noqa: PLR2004 - the second version
+    with blaming(VAULT_WRITE_FAILS, VAULT):
+        assert scratch_kv.write(NAME, **{KEY: NEW}) == 2  # noqa: PLR2004 - the second version
 
 
 @then("version 2 has the new value and version 1 the old value")
 def both_versions_exist(administered_vault: VaultServers, scratch_kv: ScratchKv, eventually: Wait) -> None:
     client, path = administered_vault.client(), scratch_kv.path(NAME)
     # A standby server may answer, some milliseconds behind the leader.
-    eventually(
-        lambda: [vault.read_secret(client, scratch_kv.mount, path, version) for version in (None, 1)],
-        lambda found: found == [KvSecret(2, {KEY: digest(NEW)}), KvSecret(1, {KEY: digest(OLD)})],
-        expected="the latest version, 2, has the new value, and version 1 the old value",
-        timeouts="vault",
-    )
+    with blaming(VAULT_WRITE_FAILS, VAULT):
+        eventually(
+            lambda: [vault.read_secret(client, scratch_kv.mount, path, version) for version in (None, 1)],
+            lambda found: found == [KvSecret(2, {KEY: digest(NEW)}), KvSecret(1, {KEY: digest(OLD)})],
+            expected="the latest version, 2, has the new value, and version 1 the old value",
+            timeouts="vault",
+        )
 
 
 @then(parsers.parse("every server answers a read without a token with {status:d}"))
@@ -104,7 +122,8 @@ def token_is_required(
     answers = record(
         "the answers to a read without a token", _read_anonymously(administered_vault, scratch_kv)
     )
-    assert answers == dict.fromkeys(answers, VaultRefused(status))
+    with blaming(VAULT_READ_NOT_REFUSED, VAULT):
+        assert answers == dict.fromkeys(answers, VaultRefused(status))
 
 
 def _read_anonymously(servers: VaultServers, scratch_kv: ScratchKv) -> Mapping[str, object]:
@@ -121,7 +140,8 @@ def auth_method_is_enabled(
 ) -> None:
     require_use(api, method, unsupported)
     enabled = record("the auth methods", vault.logins(administered_vault.client()))
-    assert not isinstance(enabled, NetworkFailure) and enabled.kinds.get(f"{method}/") == method, enabled  # noqa: PT018 - one claim
+    with blaming(VAULT_LOGIN_FAILS, VAULT):
+        assert not isinstance(enabled, NetworkFailure) and enabled.kinds.get(f"{method}/") == method, enabled  # noqa: PT018 - one claim
 
 
 def require_use(api: Api, method: str, unsupported: SayUnsupported) -> None:
@@ -143,12 +163,13 @@ def role_is_accepted(
 ) -> None:
     roles = _roles(api, inventory, method, unsupported)
     # For OIDC, Vault may first request the identity provider's configuration.
-    eventually(
-        lambda: _accepted(administered_vault, method, (*roles, UNKNOWN_ROLE)),
-        lambda accepted: accepted == {**dict.fromkeys(roles, True), UNKNOWN_ROLE: False},
-        expected=f"{method} accepts {', '.join(roles)} and rejects {UNKNOWN_ROLE}",
-        timeouts="vault",
-    )
+    with blaming(VAULT_LOGIN_FAILS, VAULT):
+        eventually(
+            lambda: _accepted(administered_vault, method, (*roles, UNKNOWN_ROLE)),
+            lambda accepted: accepted == {**dict.fromkeys(roles, True), UNKNOWN_ROLE: False},
+            expected=f"{method} accepts {', '.join(roles)} and rejects {UNKNOWN_ROLE}",
+            timeouts="vault",
+        )
 
 
 def _accepted(
@@ -164,7 +185,8 @@ def _roles(api: Api, inventory: Planned, method: str, unsupported: SayUnsupporte
         party = inventory.relying_parties["vault"]
         return [party.role or unsupported("[relying_parties.vault] has no role")]
     roles = sorted({one.role for one in external_secrets.stores(api) if one.login == method and one.role})
-    assert roles, f"no secret store signs in to Vault by {method}"
+    with blaming(VAULT_LOGIN_FAILS, VAULT):
+        assert roles, f"no secret store signs in to Vault by {method}"
     return roles
 
 
@@ -180,6 +202,7 @@ def open_page(
 @then("the page loads with a certificate of the chosen ACME environment")
 def page_loads(page: Response | NetworkFailure) -> None:
     # The client trusts only the chosen environment: another certificate is a failure, not a response.
-    assert isinstance(page, Response), page
-    assert page.status == OK, page
-    assert any(title in page.text for title in TITLES), page
+    with blaming(VAULT_UI_NOT_SERVED, VAULT):
+        assert isinstance(page, Response), page
+        assert page.status == OK, page
+        assert any(title in page.text for title in TITLES), page

@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.digests import digest
@@ -15,9 +17,12 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.secrets.rules import RAFT_DEGRADED, VAULT_SEAL_STATE_WRONG, VAULT_WRITE_FAILS
 from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import VAULT_NOT_UNSEALED
 from clusterspec.steps.vocabulary.vault import (
+    VAULT,
     Members,
     ScratchKv,
     SealVault,
@@ -88,13 +93,14 @@ class Pods:
 
     def choose(self, *, leads: bool) -> Disturbed:
         """Return the leader, or the first standby server; waits during an election."""
-        leader = self.eventually(
-            lambda: cluster(self.servers).leader,
-            lambda found: found is not None,
-            expected="a leader",
-            timeouts="vault",
-        )
-        assert leader is not None
+        with blaming(RAFT_DEGRADED, VAULT):
+            leader = self.eventually(
+                lambda: cluster(self.servers).leader,
+                lambda found: found is not None,
+                expected="a leader",
+                timeouts="vault",
+            )
+            assert leader is not None
         name = next(one for one in self.servers.names if (one == leader.name) is leads)
         return Disturbed(self.pod(name), leader)
 
@@ -114,23 +120,25 @@ def vault_pods(api: Api, administered_vault: VaultServers, eventually: Wait) -> 
 
 @given("the Vault leader accepts writes")
 def leader_accepts_writes(administered_vault: VaultServers, eventually: Wait, writer: Writer) -> None:
-    eventually(
-        lambda: (writer.write(), cluster(administered_vault)),
-        lambda seen: seen[0] and seen[1].leader is not None,
-        expected="there is a leader, and it accepts a write",
-        timeouts="vault",
-    )
+    with blaming(RAFT_DEGRADED, VAULT):
+        eventually(
+            lambda: (writer.write(), cluster(administered_vault)),
+            lambda seen: seen[0] and seen[1].leader is not None,
+            expected="there is a leader, and it accepts a write",
+            timeouts="vault",
+        )
 
 
 @given("several secrets are written to Vault")
 def write_some(eventually: Wait, writer: Writer) -> None:
     # A standby server forwards writes, and may learn of a new leader later than the others.
-    eventually(
-        writer.write,
-        lambda acknowledged: acknowledged and len(writer.acknowledged) >= BEFORE,
-        expected=f"{BEFORE} secrets are acknowledged",
-        timeouts="vault",
-    )
+    with blaming(VAULT_WRITE_FAILS, VAULT):
+        eventually(
+            writer.write,
+            lambda acknowledged: acknowledged and len(writer.acknowledged) >= BEFORE,
+            expected=f"{BEFORE} secrets are acknowledged",
+            timeouts="vault",
+        )
 
 
 @when("the leader's pod is killed between writes", target_fixture="disturbed")
@@ -161,62 +169,67 @@ def kill_it(kill_pod: KillPod, disturbed: Disturbed) -> None:
 def elected_anew(
     administered_vault: VaultServers, eventually: Wait, disturbed: Disturbed, writer: Writer, timeouts: Table
 ) -> None:
-    eventually(
-        lambda: (writer.write(), cluster(administered_vault)),
-        lambda seen: seen[0] and seen[1].leader not in (None, disturbed.leader),
-        expected=f"another leader than {disturbed.leader} accepts a write",
-        timeouts=Timeouts(within=timeouts["vault_leader_lost"].within, every=0.25),
-    )
+    with blaming(RAFT_DEGRADED, VAULT):
+        eventually(
+            lambda: (writer.write(), cluster(administered_vault)),
+            lambda seen: seen[0] and seen[1].leader not in (None, disturbed.leader),
+            expected=f"another leader than {disturbed.leader} accepts a write",
+            timeouts=Timeouts(within=timeouts["vault_leader_lost"].within, every=0.25),
+        )
 
 
 @then("every acknowledged secret still exists")
 def nothing_is_lost(eventually: Wait, writer: Writer, record: Recorder) -> None:
     record("the acknowledged secrets", f"{len(writer.acknowledged)} of {writer.written}")
     # A lost secret stays lost; a late answer does not.
-    eventually(
-        writer.missing,
-        lambda lost: lost == [],
-        expected="the leader has every acknowledged secret",
-        timeouts="vault",
-    )
+    with blaming(VAULT_WRITE_FAILS, VAULT):
+        eventually(
+            writer.missing,
+            lambda lost: lost == [],
+            expected="the leader has every acknowledged secret",
+            timeouts="vault",
+        )
 
 
 @then("all servers are unsealed voters again")
 def all_vote_again(administered_vault: VaultServers, inventory: Planned, eventually: Wait) -> None:
     count = inventory.vault.servers
-    eventually(
-        lambda: cluster(administered_vault),
-        lambda found: len(found.voters) == count and not_unsealed(found.members) == {},
-        expected=f"{count} voters, all unsealed",
-        timeouts="vault",
-    )
+    with blaming(RAFT_DEGRADED, VAULT):
+        eventually(
+            lambda: cluster(administered_vault),
+            lambda found: len(found.voters) == count and not_unsealed(found.members) == {},
+            expected=f"{count} voters, all unsealed",
+            timeouts="vault",
+        )
 
 
 @then("its replacement is Ready and unsealed")
 def unseals_itself(
     vault_pods: Pods, administered_vault: VaultServers, eventually: Wait, disturbed: Disturbed
 ) -> None:
-    eventually(
-        lambda: (vault_pods.pod(disturbed.pod.name), members(administered_vault)[disturbed.pod.name]),
-        lambda now: (
-            now[0].started not in (None, disturbed.pod.started)
-            and now[0].ready
-            and isinstance(now[1], Member)
-            and now[1].unsealed
-        ),
-        expected=f"a new pod {disturbed.pod.name}, Ready and unsealed",
-        timeouts="vault",
-    )
+    with blaming(VAULT_NOT_UNSEALED, Ref("Pod", disturbed.pod.namespace, disturbed.pod.name)):
+        eventually(
+            lambda: (vault_pods.pod(disturbed.pod.name), members(administered_vault)[disturbed.pod.name]),
+            lambda now: (
+                now[0].started not in (None, disturbed.pod.started)
+                and now[0].ready
+                and isinstance(now[1], Member)
+                and now[1].unsealed
+            ),
+            expected=f"a new pod {disturbed.pod.name}, Ready and unsealed",
+            timeouts="vault",
+        )
 
 
 @then("only that server is sealed, or has unsealed itself")
 def only_it_is_sealed(administered_vault: VaultServers, eventually: Wait, disturbed: Disturbed) -> None:
-    eventually(
-        lambda: members(administered_vault),
-        lambda found: sealed_alone(found, disturbed.leader),
-        expected=f"{disturbed.pod.name} is sealed or no longer the leader, and no other server is sealed",
-        timeouts="vault",
-    )
+    with blaming(VAULT_SEAL_STATE_WRONG, VAULT):
+        eventually(
+            lambda: members(administered_vault),
+            lambda found: sealed_alone(found, disturbed.leader),
+            expected=f"{disturbed.pod.name} is sealed or no longer the leader, and no other server is sealed",
+            timeouts="vault",
+        )
 
 
 def sealed_alone(found: Members, leader: Member) -> bool:

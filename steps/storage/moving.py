@@ -8,21 +8,27 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.record import no_findings
+from clusterspec.steps.storage.rules import (
+    DATA_LEFT_BEHIND,
+    DATA_NOT_KEPT,
+    VOLUME_NOT_MOVED,
+    VOLUME_NOT_PROVIDED,
+)
+from clusterspec.steps.vocabulary.record import no_findings, nothing_found
 from clusterspec.steps.wiring import InPod, SayUnsupported, Scratch, Wait
 
 scenarios("storage/moving.feature")
 
 CLAIM, FIRST, SECOND = "moved", "keeper", "next-keeper"
 FILE = "/kept/note"
-_CURE = "see the logs of the CSI driver, and compare the volume's node affinity with the topology labels of the workers"
-_SAME = "its volumes must be the same storage on every node"
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,7 +46,7 @@ class Keepers:
         self.scratch.apply("keeper.yaml", name=name, claim=CLAIM, image=self.image, avoids=avoids)
         self.eventually(
             lambda: self._unmounted(name, avoids),
-            lambda found: not found,
+            nothing_found,
             expected=f"the pod {name} is Ready with its volume",
             timeouts="volume_mounted",
         )
@@ -50,9 +56,10 @@ class Keepers:
         """Return the volume of the claim, if it has one."""
         return [one for one in storage.volumes(self.api) if one.claim == f"{self.scratch.namespace}/{CLAIM}"]
 
-    def finding(self, reason: str, message: str, remediation: str) -> Finding:
-        """Return a finding about the StorageClass."""
-        return Finding(f"StorageClass {self.class_name}", reason, message, remediation)
+    @property
+    def storage_class(self) -> Ref:
+        """The class of the volume."""
+        return Ref("StorageClass", "", self.class_name)
 
     def _pods(self, name: str) -> tuple[Pod, ...]:
         return kubernetes.pods(self.api, self.scratch.namespace, f"app={name}")
@@ -64,7 +71,7 @@ class Keepers:
         said = next(
             (each.message for each in reversed(events) if each.type == "Warning"), "the pod is not Ready"
         )
-        return (self.finding("VolumeNotMoved" if avoids else "VolumeNotMounted", said, _CURE),)
+        return (Finding.of(VOLUME_NOT_MOVED if avoids else VOLUME_NOT_PROVIDED, self.storage_class, said),)
 
 
 @pytest.fixture
@@ -91,7 +98,8 @@ def _write(keepers: Keepers, pod: Vantage, unsupported: SayUnsupported) -> None:
     if any(one.node for one in keepers.volumes()):
         unsupported(f"the volumes of {keepers.class_name} are disks of single nodes")
     done = pod.run(["sh", "-c", f"echo {keepers.scratch.namespace} > {FILE}"])
-    assert done.returncode == 0, done
+    with blaming(DATA_NOT_KEPT, keepers.storage_class):
+        assert done.returncode == 0, done
 
 
 @when("the pod is replaced by one on another worker", target_fixture="second")
@@ -105,5 +113,7 @@ def second_pod_reads(keepers: Keepers, scratch: Scratch, in_pod: InPod, first: P
     done = in_pod(scratch.namespace, SECOND).run(["cat", FILE])
     said = f"a pod on {second.node} does not read what one on {first.node} wrote: {done}"
     no_findings(
-        [] if done.stdout.strip() == scratch.namespace else [keepers.finding("DataLeftBehind", said, _SAME)]
+        []
+        if done.stdout.strip() == scratch.namespace
+        else [Finding.of(DATA_LEFT_BEHIND, keepers.storage_class, said)]
     )

@@ -8,14 +8,28 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.health.scenarios import facts
+from clusterspec.health.storage.claims import CLAIM_PENDING
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.cluster.storage import Claim, Deployment, Volume
 from clusterspec.probes.kubernetes import Api
+from clusterspec.steps.storage.rules import (
+    DATA_NOT_KEPT,
+    DEFAULT_CLASS_DIFFERS,
+    STRATEGY_NOT_RECREATE,
+    VOLUME_NOT_PROVIDED,
+    VOLUME_NOT_RETAINED,
+    VOLUME_NOT_RWO,
+)
+from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
+from clusterspec.steps.vocabulary.rules import TEST_OBJECTS_REMAIN
+from clusterspec.steps.vocabulary.subjects import blaming_last
 from clusterspec.steps.wiring import InPod, JudgedObjects, Scratch, Unhealthy, Wait
 
 scenarios("storage/volumes.feature")
@@ -47,12 +61,13 @@ class OwnClaim:
     def start_pod(self, name: str) -> None:
         """Start a pod with the volume, and wait until it is Ready."""
         self.scratch.apply("keeper.yaml", name=name, claim=CLAIM, image=self.image)
-        self.eventually(
-            lambda: kubernetes.pods(self.api, self.scratch.namespace, f"app={name}"),
-            lambda pods: any(pod.ready for pod in pods),
-            expected=f"the pod {name} is Ready with its volume",
-            timeouts="volume_mounted",
-        )
+        with blaming(VOLUME_NOT_PROVIDED, Ref("PersistentVolumeClaim", self.scratch.namespace, CLAIM)):
+            self.eventually(
+                lambda: kubernetes.pods(self.api, self.scratch.namespace, f"app={name}"),
+                lambda pods: any(pod.ready for pod in pods),
+                expected=f"the pod {name} is Ready with its volume",
+                timeouts="volume_mounted",
+            )
 
 
 @pytest.fixture
@@ -63,18 +78,20 @@ def own_claim(
     scratch.apply("kept_volume.yaml", name=CLAIM, class_name=inventory.storage.class_name)
     claim = OwnClaim(scratch, api, pod_image, eventually)
     yield claim
-    eventually(
-        claim.delete_volume_with_claim,
-        bool,
-        expected="the scenario's volume has the reclaim policy Delete",
-        timeouts="volume_mounted",
-    )
+    with blaming(TEST_OBJECTS_REMAIN, Ref("PersistentVolumeClaim", scratch.namespace, CLAIM)):
+        eventually(
+            claim.delete_volume_with_claim,
+            bool,
+            expected="the scenario's volume has the reclaim policy Delete",
+            timeouts="volume_mounted",
+        )
 
 
 @then("the planned StorageClass is the only default", target_fixture="default")
 def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> storage.StorageClass:
     found = [one for one in record("the StorageClasses", storage.classes(api)) if one.default]
-    assert [one.name for one in found] == [inventory.storage.class_name]
+    with blaming(DEFAULT_CLASS_DIFFERS, Ref("StorageClass", "", inventory.storage.class_name)):
+        assert [one.name for one in found] == [inventory.storage.class_name]
     return found[0]
 
 
@@ -83,34 +100,47 @@ def volumes_are_retained(
     api: Api, inventory: Planned, default: storage.StorageClass, record: Recorder
 ) -> None:
     if inventory.conventions:
-        assert default.reclaim_policy == "Retain", str(default)
-        assert _not_retained(api, default.name, record) == []
+        with blaming(VOLUME_NOT_RETAINED, Ref("StorageClass", "", default.name)):
+            assert default.reclaim_policy == "Retain", str(default)
+        deleted = _not_retained(api, default.name, record)
+        with blaming(VOLUME_NOT_RETAINED, _first(deleted)):
+            assert [str(volume) for volume in deleted] == []
 
 
-def _not_retained(api: Api, class_name: str, record: Recorder) -> list[str]:
+def _not_retained(api: Api, class_name: str, record: Recorder) -> list[Volume]:
     own = record(
         "the volumes", [one for one in storage.volumes(api, NOT_OURS) if one.class_name == class_name]
     )
-    return [str(one) for one in existing("volume of this class", own) if one.reclaim_policy != "Retain"]
+    return [volume for volume in existing("volume of this class", own) if volume.reclaim_policy != "Retain"]
+
+
+def _first(volumes: list[Volume]) -> Ref:
+    return subjects.first_named("PersistentVolume", (volume.name for volume in volumes))
 
 
 @then("every PersistentVolumeClaim is Bound, or waits for its first pod")
 def claims_are_bound(api: Api, eventually: Wait, record: Recorder, some: Some) -> None:
     some("PersistentVolumeClaim", record("the claims", storage.claims(api, selector=NOT_OURS)))
-    eventually(
-        lambda: storage.unbound(api, NOT_OURS),
-        lambda found: not found,
-        expected="every PersistentVolumeClaim that a pod mounts is Bound",
-        timeouts="volume_mounted",
-    )
+    with blaming_last(CLAIM_PENDING, lambda unbound: subjects.first("PersistentVolumeClaim", unbound)):
+        eventually(
+            lambda: storage.unbound(api, NOT_OURS),
+            lambda found: not found,
+            expected="every PersistentVolumeClaim that a pod mounts is Bound",
+            timeouts="volume_mounted",
+        )
 
 
 @then("on the roadmap's platform, every PersistentVolume of the planned StorageClass is RWO")
 def volumes_are_rwo(api: Api, inventory: Planned, record: Recorder) -> None:
     if inventory.conventions:
         found = record("the volumes", _of_class(api, inventory.storage.class_name))
-        assert found, "the planned StorageClass has no PersistentVolume"
-        assert [str(one) for one in found if not storage.is_rwo(one)] == []
+        shared = [
+            volume
+            for volume in existing("PersistentVolume of the planned StorageClass", found)
+            if not storage.is_rwo(volume)
+        ]
+        with blaming(VOLUME_NOT_RWO, _first(shared)):
+            assert [str(volume) for volume in shared] == []
 
 
 def _of_class(api: Api, name: str) -> list[Volume]:
@@ -131,7 +161,9 @@ def _single_replica(api: Api) -> tuple[Deployment, ...]:
 
 @then("each of them has the strategy Recreate")
 def deployments_are_recreated(deployments: tuple[Deployment, ...]) -> None:
-    assert [str(one) for one in deployments if one.strategy != "Recreate"] == []
+    rolling = [deployment for deployment in deployments if deployment.strategy != "Recreate"]
+    with blaming(STRATEGY_NOT_RECREATE, subjects.first("Deployment", rolling)):
+        assert [str(deployment) for deployment in rolling] == []
 
 
 @given("a pod with a PersistentVolumeClaim")
@@ -148,13 +180,15 @@ def write_and_replace(in_pod: InPod, scratch: Scratch, own_claim: OwnClaim) -> N
 
 def _write(in_pod: InPod, scratch: Scratch) -> None:
     done = in_pod(scratch.namespace, FIRST).run(["sh", "-c", f"echo {scratch.namespace} > {FILE}"])
-    assert done.returncode == 0, done
+    with blaming(DATA_NOT_KEPT, Ref("PersistentVolumeClaim", scratch.namespace, CLAIM)):
+        assert done.returncode == 0, done
 
 
 @then("the new pod reads the same file")
 def read_file(in_pod: InPod, scratch: Scratch, record: Recorder) -> None:
     done = record("the file", in_pod(scratch.namespace, SECOND).run(["cat", FILE]), "the new pod")
-    assert done.stdout.strip() == scratch.namespace, done
+    with blaming(DATA_NOT_KEPT, Ref("PersistentVolumeClaim", scratch.namespace, CLAIM)):
+        assert done.stdout.strip() == scratch.namespace, done
 
 
 @when("the pod and the claim are deleted", target_fixture="volume")
@@ -168,14 +202,15 @@ def delete_claim(scratch: Scratch, own_claim: OwnClaim) -> str:
 
 @then("the volume is Released and retained")
 def volume_is_retained(eventually: Wait, api: Api, volume: str) -> None:
-    eventually(
-        lambda: storage.volume(api, volume),
-        lambda found: (
-            isinstance(found, Volume) and (found.phase, found.reclaim_policy) == ("Released", "Retain")
-        ),
-        expected=f"the volume {volume} is Released, with the reclaim policy Retain",
-        timeouts="volume_mounted",
-    )
+    with blaming(VOLUME_NOT_RETAINED, Ref("PersistentVolume", "", volume)):
+        eventually(
+            lambda: storage.volume(api, volume),
+            lambda found: (
+                isinstance(found, Volume) and (found.phase, found.reclaim_policy) == ("Released", "Retain")
+            ),
+            expected=f"the volume {volume} is Released, with the reclaim policy Retain",
+            timeouts="volume_mounted",
+        )
 
 
 @then("no PersistentVolumeClaim waits for its pod to end, to be deleted")

@@ -1,0 +1,49 @@
+"""The ways in which the steps about DNS fail."""
+
+from clusterspec.findings.rule import Rule
+
+DELEGATION_DIFFERS = Rule(
+    "DelegationDiffers",
+    summary="The parent zone, the primary or the secondary does not have the planned name servers and addresses.",
+    remediation="Compare the NS records and their addresses at the registrar and in the zone with `dns.nameservers` "
+    "in the inventory, and correct the side that differs. If a server did not answer, start with that.",
+)
+SOA_DIFFERS = Rule(
+    "SoaDiffers",
+    summary="The SOA record of the zone does not have the planned name server, mailbox or timers.",
+    remediation="Compare it with `[dns]` in the inventory. If the record is wrong, correct it at the primary and "
+    "raise its serial.",
+)
+ZONEMASTER_DIFFERS = Rule(
+    "ZonemasterDiffers",
+    summary="Zonemaster reports a finding that the scenario does not list, or no longer reports one that it lists.",
+    remediation="Run `zonemaster-cli` for the zone, and look up the finding's tag in Zonemaster's test cases.",
+)
+PRIVATE_ADDRESS_IN_ZONE = Rule(
+    "PrivateAddressInZone",
+    summary="A record of the public zone has a private address.",
+    remediation="Give the name a public address, or remove it. If external-dns wrote it, change its target there.",
+)
+TRANSFER_INCOMPLETE = Rule(
+    "TransferIncomplete",
+    summary="A zone transfer from the primary fails, or does not have the zone's records.",
+    remediation="Repeat it with `dig AXFR` from the same client. If it is refused, see `allow-axfr-ips`; if it "
+    "stalls, the MTU of the path; otherwise PowerDNS' log.",
+)
+NAME_SERVER_ACCESS_DIFFERS = Rule(
+    "NameServerAccessDiffers",
+    summary="A name server does not limit transfers, updates, its API or its address to the planned clients.",
+    remediation="If it answered, limit the access in its settings, its Service or the firewall. If it did not, "
+    "find out why first: then nothing is known of the limit.",
+)
+NOTIFY_NOT_OFF = Rule(
+    "NotifyNotOff",
+    summary="PowerDNS is set to send NOTIFY, or the VPS has seen one, or no DNS traffic at all.",
+    remediation="Check that the zone's kind is Native, that `primary` is off and that `also-notify` is empty. "
+    "If they are, look for another sender, and check that the VPS answers queries.",
+)
+POWERDNS_SETTING_DIFFERS = Rule(
+    "PowerDnsSettingDiffers",
+    summary="The pod, the Services or the namespace of PowerDNS lack a setting that the platform relies on.",
+    remediation="Give PowerDNS' manifest the value that the step names.",
+)

@@ -1,0 +1,63 @@
+"""The ways in which the steps about Flux fail."""
+
+from clusterspec.findings.rule import Rule
+
+COMMIT_NOT_FETCHED = Rule(
+    "CommitNotFetched",
+    summary="A source of Flux does not have the latest commit of its branch after its interval.",
+    remediation="Read its conditions and its branch with `kubectl describe`, and the log of source-controller.",
+)
+COMMIT_NOT_APPLIED = Rule(
+    "CommitNotApplied",
+    summary="A Kustomization does not apply, prune or restore an object within its interval.",
+    remediation="Read the conditions and events of the Kustomization and its source, and the log of "
+    "kustomize-controller.",
+)
+DEPENDENCY_NOT_AWAITED = Rule(
+    "DependencyNotAwaited",
+    summary="A Kustomization was applied before the one that it depends on was ready.",
+    remediation="Read the log of kustomize-controller, and compare the clocks of the nodes.",
+)
+PUSH_NOT_REPORTED = Rule(
+    "PushNotReported",
+    summary="A push does not make Flux fetch the platform's source.",
+    remediation="Look at the deliveries of the webhook on the Git server, at the Receiver, and at the log of "
+    "notification-controller.",
+)
+APPLIED_COMMIT_GONE = Rule(
+    "AppliedCommitGone",
+    summary="A commit that Flux has applied is no longer on its branch.",
+    remediation="Find out who rewrote the branch and whether a change was lost; protect it against force pushes.",
+)
+ARTIFACT_NOT_SERVED = Rule(
+    "ArtifactNotServed",
+    summary="What a source of Flux has fetched cannot be downloaded.",
+    remediation="Read the log of source-controller, and check its Service and its storage.",
+)
+FLUX_ALERT_NOT_SENT = Rule(
+    "FluxAlertNotSent",
+    summary="An Alert of Flux does not reach its provider.",
+    remediation="Read the log of notification-controller, and check the address and the Secret of the Provider.",
+)
+UPGRADED_WITHOUT_COMMIT = Rule(
+    "UpgradedWithoutCommit",
+    summary="A HelmRelease was upgraded although no commit changed it.",
+    remediation="Compare its last revisions with `helm history` and `helm get values`, and read its events.",
+)
+MISTAKE_NOT_REPORTED = Rule(
+    "MistakeNotReported",
+    summary="An object of Flux with a deliberate mistake does not report it, or reports something else.",
+    remediation="Check that Flux' controllers run and watch every namespace, and read their logs.",
+)
+NOT_IN_GIT = Rule(
+    "NotInGit",
+    summary="An object that a person created, or that Flux has labelled, belongs to no Kustomization.",
+    remediation="See in its `managedFields` who wrote it. Let Git create it, remove it, or list it in "
+    "`gitops.unowned`. Keep the values of a Secret out of Git.",
+)
+EDITED_BY_HAND = Rule(
+    "EditedByHand",
+    summary="A person has written fields of an object that a Kustomization applies.",
+    remediation="See in its `managedFields` which fields these are, and move the change to Git or undo it. Keep the "
+    "values of a Secret out of Git.",
+)

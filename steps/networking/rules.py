@@ -1,0 +1,163 @@
+"""The ways in which the steps about networking fail."""
+
+from clusterspec.findings.rule import Rule
+
+POD_NOT_REACHED = Rule(
+    "PodNotReached",
+    summary="A ready test pod does not answer another pod, a node or the API server, or not with all its data.",
+    remediation="Read the log of the CNI's agent on the nodes of both ends, and check the firewall and the MTU "
+    "between them.",
+)
+SERVICE_NOT_REACHED = Rule(
+    "ServiceNotReached",
+    summary="Calls to a Service fail on some node, or do not reach all its ready pods.",
+    remediation="Compare its EndpointSlices with its pods, and read the log of kube-proxy, or of the CNI that "
+    "replaces it, on the calling node. If only its name fails, read the log of CoreDNS.",
+)
+POLICY_NOT_ENFORCED = Rule(
+    "PolicyNotEnforced",
+    summary="A pod answers a client that its NetworkPolicy denies.",
+    remediation="Let the CNI enforce policies there, and look for a cluster-wide one that allows all.",
+)
+ALLOWED_CLIENT_BLOCKED = Rule(
+    "AllowedClientBlocked",
+    summary="A pod does not answer a client that no NetworkPolicy of its namespace denies.",
+    remediation="Look for a cluster-wide policy that denies, and for drops in the CNI's log.",
+)
+POLICY_UNSTEADY = Rule(
+    "PolicyUnsteady",
+    summary="The connections to a pod do not follow its NetworkPolicy for several seconds in a row.",
+    remediation="Read the log of the CNI's agent on this node, and look for a cluster-wide policy.",
+)
+INGRESS_PODS_NOT_SPREAD = Rule(
+    "IngressPodsNotSpread",
+    summary="The ingress controller does not have the planned number of ready pods, each on another node.",
+    remediation="List the pods of this namespace with `-o wide`. Describe those that are not ready; if all are, "
+    "compare the replicas with `ingress.replicas` in the inventory, and check the anti-affinity.",
+)
+DEFAULT_CLASS_DIFFERS = Rule(
+    "DefaultIngressClassDiffers",
+    summary="The planned IngressClass is not the only default.",
+    remediation="Set the annotation `ingressclass.kubernetes.io/is-default-class` to true on this class, and on "
+    "no other.",
+)
+INGRESS_CLASS_MISSING = Rule(
+    "IngressClassMissing",
+    summary="An Ingress names an IngressClass that does not exist.",
+    remediation="Name one of the classes that `kubectl get ingressclass` lists.",
+)
+INGRESS_VIP_NOT_REACHED = Rule(
+    "IngressVipNotReached",
+    summary="The ingress controller's Service does not have the ingress VIP, or nothing accepts connections there.",
+    remediation="Describe the controller's Service, and look at its address, its endpoints and its events; then "
+    "check the client's route to the VIP.",
+)
+UNKNOWN_HOST_SERVED = Rule(
+    "UnknownHostServed",
+    summary="The ingress controller does not answer an unknown host with 404 and a certificate of no website.",
+    remediation="Look for an Ingress without a host or with a wildcard, and at the controller's default backend "
+    "and default certificate.",
+)
+INGRESS_WITHOUT_TLS = Rule(
+    "IngressWithoutTls",
+    summary="A website has no Ingress, or one that does not list its host under `tls`.",
+    remediation="Give the host an Ingress, and name it and its Secret under `spec.tls`.",
+)
+HTTP_NOT_REDIRECTED = Rule(
+    "HttpNotRedirected",
+    summary="The ingress controller does not redirect a website from HTTP to HTTPS.",
+    remediation="Check the redirect in the controller's settings, and in the annotations of the host's Ingress.",
+)
+PATH_IN_TWO_INGRESSES = Rule(
+    "PathInTwoIngresses",
+    summary="Several rules of Ingresses have the same host and path.",
+    remediation="Find them with `kubectl get ingress -A`, and keep the path in one.",
+)
+CLIENT_ADDRESS_FILTERED = Rule(
+    "ClientAddressFiltered",
+    summary="A route filters clients by address, although every public client has the address of the VPS.",
+    remediation="Protect the website with a login or at the VPS, and then remove the list of addresses.",
+)
+POOL_DIFFERS = Rule(
+    "PoolDiffers",
+    summary="MetalLB's address pools do not have the planned names, ranges or `autoAssign`.",
+    remediation="Compare `kubectl get ipaddresspools -A` with the pools in the inventory, and correct the wrong side.",
+)
+ADDRESS_NOT_AS_PLANNED = Rule(
+    "AddressNotAsPlanned",
+    summary="MetalLB does not assign, keep or refuse the address of a Service as its pools say.",
+    remediation="Check `autoAssign` and the ranges of the pools, and read the log of MetalLB's controller.",
+)
+UPLOAD_NOT_ACCEPTED = Rule(
+    "UploadNotAccepted",
+    summary="A website does not accept a request of its planned upload size.",
+    remediation="After a 413, raise the limit of the body size in its Ingress or its application. After another "
+    "answer, read the log of the ingress controller.",
+)
+UNPLANNED_HOST_PUBLIC = Rule(
+    "UnplannedHostPublic",
+    summary="A host that the inventory does not plan answers the public internet.",
+    remediation="Remove its Ingress or its route at the VPS; if it is meant to be public, add it to the inventory.",
+)
+PLANNED_LOGIN_MISSING = Rule(
+    "PlannedLoginMissing",
+    summary="A website serves an anonymous client a path for which the inventory plans a login.",
+    remediation="Protect the path in its Ingress or its application; if it is meant to be public, say so under "
+    "`logins` in the inventory.",
+)
+VPS_ROUTE_DIFFERS = Rule(
+    "VpsRouteDiffers",
+    summary="A route of the VPS does not have the planned interface or MTU.",
+    remediation="On the VPS, run `ip route get` for the address, and compare with `tailscale status` and the "
+    "approved routes.",
+)
+VIP_NOT_REACHED = Rule(
+    "VipNotReachedFromVps",
+    summary="The VPS does not reach a VIP through the tailnet.",
+    remediation="Run `tailscale status` on the VPS, and check that an online node has the route approved. Then "
+    "connect to the VIP from that node.",
+)
+VPS_NOT_REACHED = Rule(
+    "VpsNotReached",
+    summary="The VPS does not answer the public internet.",
+    remediation="Check that it runs, that its proxy listens, and its provider's and its own firewall.",
+)
+API_VIP_PUBLIC = Rule(
+    "ApiVipPublic",
+    summary="A connection from the public internet reaches the API VIP.",
+    remediation="Check that the vantage point `internet` is outside your network and your tailnet. If it is, "
+    "remove the route or the forwarded port that leads there.",
+)
+VPS_CHAIN_DIFFERS = Rule(
+    "VpsChainDiffers",
+    summary="The VPS does not present the same certificates for a website as the ingress VIP.",
+    remediation="Compare `openssl s_client -servername` at both addresses. The VPS' proxy must forward this host "
+    "by its SNI, without ending TLS.",
+)
+VPS_DOES_NOT_ANSWER_ITSELF = Rule(
+    "VpsDoesNotAnswerItself",
+    summary="The VPS does not answer by itself for its own websites, an unknown SNI or plain HTTP.",
+    remediation="If both the VPS and the ingress VIP answer, check in the VPS' proxy that only TLS for the "
+    "cluster's hosts is forwarded. Otherwise start with the one that does not answer.",
+)
+IDLE_CONNECTION_LOST = Rule(
+    "IdleConnectionLost",
+    summary="An idle connection to a website is closed, or does not answer any more.",
+    remediation="Look at the idle timeouts of the VPS' proxy and of the ingress controller.",
+)
+WEBSITES_NOT_RECOVERED = Rule(
+    "WebsitesNotRecovered",
+    summary="A website does not answer again in time after an ingress pod, a node or the tailnet route was lost.",
+    remediation="Check in this order: the VPS' route to the ingress VIP, the node that announces the VIP, and the "
+    "endpoints of the ingress controller's Service.",
+)
+TAILNET_BYPASSED = Rule(
+    "TailnetBypassed",
+    summary="A website still answers the public internet after the VPS has lost its tailnet route.",
+    remediation="On the VPS, run `ip route get` for the ingress VIP, and look for a second way to the cluster.",
+)
+VPS_CERTIFICATE_NOT_VALID = Rule(
+    "VpsCertificateNotValid",
+    summary="The certificate of one of the VPS' own websites ends within `acme.days_left` days, or none is presented.",
+    remediation="On the VPS, read the log of the program that renews it, and check that the proxy has loaded it.",
+)

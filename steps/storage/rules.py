@@ -1,0 +1,52 @@
+"""The ways in which the steps about volumes fail."""
+
+from clusterspec.findings.rule import Rule
+
+_SEE_DRIVER = (
+    "Read the logs of the CSI driver, and compare the volume's node affinity with the workers' labels."
+)
+
+VOLUME_NOT_PROVIDED = Rule(
+    "VolumeNotProvided",
+    summary="A test pod does not become Ready with a new volume.",
+    remediation=_SEE_DRIVER,
+    former_reasons=("VolumeNotMounted",),
+)
+VOLUME_NOT_MOVED = Rule(
+    "VolumeNotMoved",
+    summary="A test pod does not become Ready with a volume that a pod on another node had before.",
+    remediation=_SEE_DRIVER,
+)
+DATA_LEFT_BEHIND = Rule(
+    "DataLeftBehind",
+    summary="A pod does not read what a pod on another node wrote to the same volume.",
+    remediation="Make its volumes the same storage on every node.",
+)
+DATA_NOT_KEPT = Rule(
+    "DataNotKept",
+    summary="A test pod cannot write to its volume, or the next pod does not read what it wrote.",
+    remediation="Read the log of the class' provisioner, and check the free space and the permissions of its storage.",
+)
+DEFAULT_CLASS_DIFFERS = Rule(
+    "DefaultStorageClassDiffers",
+    summary="The planned StorageClass is not the only default.",
+    remediation="Set the annotation `storageclass.kubernetes.io/is-default-class` to true on this class, and on no "
+    "other.",
+)
+VOLUME_NOT_RETAINED = Rule(
+    "VolumeNotRetained",
+    summary="A volume would be deleted with its claim, or is not Released after that.",
+    remediation="Check `reclaimPolicy` of the StorageClass. A volume that exists keeps its own "
+    "`persistentVolumeReclaimPolicy`; both must be Retain.",
+)
+VOLUME_NOT_RWO = Rule(
+    "VolumeNotRwo",
+    summary="A volume of the planned StorageClass may be mounted on several nodes at once.",
+    remediation="Check whether its application needs that. Access modes are fixed: another one takes a new claim, "
+    "and a copy of the data.",
+)
+STRATEGY_NOT_RECREATE = Rule(
+    "StrategyNotRecreate",
+    summary="A Deployment with one replica and an RWO volume starts its new pod while the old one has the volume.",
+    remediation="Set `strategy.type` to Recreate, and remove `strategy.rollingUpdate`.",
+)
