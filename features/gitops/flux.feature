@@ -36,9 +36,9 @@ Feature: Flux applies the platform's Git repository
 
   @id:fetched-manifests-available
   Scenario: Fetched manifests are available
-    Where a NetworkPolicy keeps the API server out, the latest downloads of Flux itself count.
+    If a NetworkPolicy keeps the API server from source-controller, Flux' own latest downloads count.
 
-    Then what every source has fetched can be downloaded
+    Then the artifact of every source can be downloaded
 
   @id:flux-running @readonly @health @smoke
   Scenario: Flux runs

@@ -1,6 +1,6 @@
 @conformance
 @needs:gitops
-Feature: Git has every object, and has it once
+Feature: Every object is defined in Git exactly once
   When this fails, a rebuilt cluster lacks an object, or two Kustomizations overwrite each other.
   Not covered: what Terraform applies, the CNI's Helm release, and programs that use another tool's name.
 

@@ -7,7 +7,7 @@ Feature: Cilium connects every node, pod and Service
   @id:cilium-agents-healthy
   @needs:program=kubectl @needs:reach=pods
   Scenario: Every node has a healthy agent
-    Then an agent of Cilium is ready on every node, and reports nothing that fails
+    Then a Cilium agent is ready on every node, and reports no failure
 
   @id:cilium-operator-runs @readonly
   Scenario: The operator runs
@@ -20,7 +20,7 @@ Feature: Cilium connects every node, pod and Service
   @id:nodes-reach-each-other
   @needs:nodes @needs:probe
   Scenario: Every node reaches every other
-    Then every node reaches Cilium's responders on every other node and among its pods
+    Then every node reaches the cilium-health endpoints of every other node, on the host and in the pod network
 
   @id:cilium-replaces-kube-proxy
   @needs:cni.cilium.replaces_kube_proxy @needs:program=kubectl @needs:reach=pods

@@ -1,8 +1,8 @@
 @conformance
-Feature: Programs listen where their Services lead
+Feature: Pods listen on the target ports of their Services
   When this fails, a pod is ready, and its clients are refused.
   Not covered: UDP; headless Services; pods with a RuntimeClass; an unused port beside one that works.
 
   @id:services-have-listeners @needs:probe
   Scenario: A program listens behind every Service
-    Then a ready pod of every Service listens on its port, and not only for itself
+    Then a ready pod of every Service listens on its target port, and not only on loopback

@@ -29,7 +29,7 @@ Feature: An Ingress makes a website public
   @needs:acme @needs:cluster.domain @needs:node.resolvers @needs:vantages.vps.address @needs:vips.ingress
   Scenario: Every website is public
     Given the websites of the cluster
-    Then each answers the public internet itself, with a trusted certificate
+    Then each website serves its own page to the public internet, with a trusted certificate
     And a public resolver resolves each host to the VPS only
 
   @id:large-uploads-accepted @readonly

@@ -24,7 +24,7 @@ Feature: The tailnet carries the route to the VIPs
 
   @id:tailnet-route-accepted
   Scenario: The VPS accepts the route
-    Then the client of the VPS runs, accepts routes, and has a peer for the route
+    Then Tailscale's client on the VPS runs, accepts routes, and has a peer for the route
 
   @id:tailnet-route-forwards
   @needs:vips.api @needs:vips.dns @needs:vips.ingress
@@ -37,9 +37,9 @@ Feature: The tailnet carries the route to the VIPs
     Then every control-plane node answers a ping of the VPS on a direct path
 
   @id:tailnet-keys-valid @needs:credentials.headscale-api
-  Scenario: No key ends soon
-    Then the keys of the machines, and the key for the API, are valid for the planned days
+  Scenario: No key expires soon
+    Then the node keys and the API key are valid for the planned days
 
   @id:tailnet-certificate-valid
-  Scenario: The certificate of the control server does not end soon
+  Scenario: The certificate of the control server does not expire soon
     Then the VPS trusts the certificate of the control server, which is valid for the planned days

@@ -5,7 +5,7 @@ Feature: Real traffic leaves every node
   Not covered: throughput, UDP, IPv6.
 
   @id:large-answers-cross-nodes
-  Scenario: A large answer crosses from every node to the next
+  Scenario: A large response gets from every node to the next
     Given a pod that says its own name runs on every node of the inventory
     Then each pod downloads 1 MB from the pod on the next node
 
@@ -13,4 +13,4 @@ Feature: Real traffic leaves every node
   @needs:acme
   Scenario: A pod on every node reaches a server outside the cluster
     Given a pod that says its own name runs on every node of the inventory
-    Then each pod connects to the server that issues the certificates
+    Then each pod connects to the ACME server

@@ -14,7 +14,7 @@ Feature: The VPS forwards TLS by SNI without terminating it
   @needs:vantages.vps.address @needs:vips.ingress
   Scenario Outline: TLS with <sni> ends at the VPS
     When a public client connects to the VPS with <sni>
-    Then the answer is not the cluster's
+    Then the VPS does not forward it to the cluster
 
     @needs:vps.own_sites
     Examples:

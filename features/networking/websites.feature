@@ -1,11 +1,11 @@
 @conformance
 @needs:reach=websites
 Feature: Every published host works for a visitor
-  A host is published by an Ingress, an HTTPRoute, a GRPCRoute, a TLSRoute or an IngressRoute. Without a vantage point on
-  the internet, the workstation stands in.
+  A published host is a host name in an Ingress, HTTPRoute, GRPCRoute, TLSRoute or IngressRoute. The requests come from
+  the internet, or from the workstation if the inventory has no vantage point there.
 
-  When this fails, a website is down, breaks some requests, or is open to people for whom it is not meant.
-  Not covered: wildcard hosts, what lies behind a login, calls of gRPC, HTTP/2 and HTTP/3.
+  When this fails, a website is down, breaks some requests, or is exposed to the wrong people.
+  Not covered: wildcard hosts, pages behind a login, gRPC calls, HTTP/2 and HTTP/3.
 
   @id:hosts-resolve @readonly @smoke
   Scenario: The name of every host resolves
@@ -13,28 +13,30 @@ Feature: Every published host works for a visitor
 
   @id:hosts-answer @readonly @smoke
   Scenario: The application answers at every address of its host
-    Then at every address of a published host its application answers, and no default page, loop or server's error
+    A proxy's default page, a redirect loop or a server error does not count as an answer.
+
+    Then the application of every published host answers at each of its IP addresses
 
   @id:hosts-have-certificates @readonly @smoke
-  Scenario: Every host has a valid certificate that will last
-    Then at every address of a published host its certificate is trusted, names it, and does not end soon
+  Scenario: Every host has a valid certificate that does not expire soon
+    Then every published host presents a trusted certificate for its name that does not expire soon
 
   @id:proxy-passes-encoded-paths @readonly @smoke
   Scenario: An encoded character in a path passes the proxy
-    Then every proxy passes the encoded characters that its application takes in a path
+    Then every proxy forwards the percent-encoded paths that its application accepts
 
   @id:proxy-passes-uploads
   Scenario: A large upload passes the proxy
-    Then every proxy passes an upload of 5 MB that its application takes
+    Then every proxy forwards a 5 MB upload that its application accepts
 
   @id:proxy-passes-websockets @readonly @smoke
   Scenario: A WebSocket passes the proxy
-    Then every proxy passes the WebSocket that its application accepts
+    Then every proxy forwards a WebSocket that its application accepts
 
   @id:protected-paths-ask-for-login @readonly @smoke
-  Scenario: What is protected asks a stranger for a login
-    Then every path of a route with a login policy, middleware or annotation asks a stranger for a login
+  Scenario: Protected paths require a login
+    Then every path of a route with an authentication policy, middleware or annotation requires a login
 
   @id:internal-hosts-not-public @readonly @smoke
   Scenario: An internal host is not served at a public address
-    Then no host that is meant for the private network is served at a public address
+    Then no internal host is served at a public address

@@ -9,4 +9,4 @@ Feature: A person who signs in reads the secrets that are meant for them
   Scenario: An administrator reads a secret at the public name, and another user does not
     Given a new secret in the store
     Then a user of the admin group signs in, and reads its value
-    But a user outside that group signs in, and is refused it
+    But a user outside that group signs in, and is denied access to it

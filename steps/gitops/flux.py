@@ -145,7 +145,7 @@ def history_is_kept(
         assert [str(one) for one in found if not one.kept] == []
 
 
-@then("what every source has fetched can be downloaded")
+@then("the artifact of every source can be downloaded")
 def artifacts_are_there(flux: Flux, record: Recorder, some: Some) -> None:
     fetched = some("fetched source", [one for one in probe.sources(flux.api) if one.artifact])
     found = record("the downloads", flux.downloads(fetched))

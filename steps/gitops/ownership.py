@@ -1,4 +1,4 @@
-"""Git has every object, and has it once."""
+"""Every object is defined in Git exactly once."""
 
 from __future__ import annotations
 

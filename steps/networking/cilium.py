@@ -34,7 +34,7 @@ def agents(api: Api, installed: Cilium, in_pod: InPod) -> Agents:
     return Agents(api, installed.namespace, installed.agent, in_pod)
 
 
-@then("an agent of Cilium is ready on every node, and reports nothing that fails")
+@then("a Cilium agent is ready on every node, and reports no failure")
 def agents_are_healthy(settles: Settles, agents: Agents) -> None:
     settles(lambda: cilium.unhealthy(agents), "every node has a healthy agent", timeouts=SOON)
 
@@ -56,7 +56,7 @@ def pods_have_endpoints(settles: Settles, api: Api, inventory: Planned, record: 
     settles(lambda: cilium.unmanaged(api), "every pod has an endpoint", timeouts=SOON)
 
 
-@then("every node reaches Cilium's responders on every other node and among its pods")
+@then("every node reaches the cilium-health endpoints of every other node, on the host and in the pod network")
 def nodes_reach_each_other(settles: Settles, api: Api, inventory: Planned, at_node: At) -> None:
     names = [node.name for node in inventory.nodes]
     settles(

@@ -1,4 +1,4 @@
-"""Programs listen where their Services lead."""
+"""Pods listen on the target ports of their Services."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.steps.wiring import At
 scenarios("networking/listeners.feature")
 
 
-@then("a ready pod of every Service listens on its port, and not only for itself")
+@then("a ready pod of every Service listens on its target port, and not only on loopback")
 def programs_listen(
     listing: Listing, at_node: At, record: Recorder, some: Some, unaccepted: Unaccepted
 ) -> None:

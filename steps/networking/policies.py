@@ -67,7 +67,7 @@ def _started(start_greeters: StartGreeters, inventory: Planned, in_pod: InPod) -
     return Guarded(server, {name: in_pod(pod.namespace, pod.name) for name, pod in pods.items()})
 
 
-@given("a server on the last worker answers a client and a stranger", target_fixture="guarded")
+@given("a server on the last worker answers a client and another pod", target_fixture="guarded")
 def server_answers_everybody(
     start_greeters: StartGreeters, inventory: Planned, in_pod: InPod, eventually: Wait
 ) -> Guarded:

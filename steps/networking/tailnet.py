@@ -31,7 +31,7 @@ def route_is_served(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
     no_findings(record("what is wrong with the serving router", tailnet.holder(), vps))
 
 
-@then("the client of the VPS runs, accepts routes, and has a peer for the route")
+@then("Tailscale's client on the VPS runs, accepts routes, and has a peer for the route")
 def route_is_accepted(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
     no_findings(record("what is wrong with the client", tailnet.acceptance(), vps))
 
@@ -51,7 +51,7 @@ def paths_are_direct(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
     no_findings(record("what is wrong with the paths", tailnet.paths(), vps))
 
 
-@then("the keys of the machines, and the key for the API, are valid for the planned days")
+@then("the node keys and the API key are valid for the planned days")
 def keys_are_valid(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
     no_findings(record("the keys that end soon", tailnet.keys(), vps))
 

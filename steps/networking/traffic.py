@@ -38,7 +38,7 @@ def pods_download(eventually: Wait, greeters: Greeters, senders: dict[str, Vanta
     )
 
 
-@then("each pod connects to the server that issues the certificates")
+@then("each pod connects to the ACME server")
 def pods_connect(eventually: Wait, outside_clients: Clients, acme: Acme) -> None:
     server = urlsplit(acme.chosen.directory)
     eventually(

@@ -124,7 +124,7 @@ def _handshakes(internet: Vantage, workstation: Vantage, inventory: Planned, sni
     )
 
 
-@then("the answer is not the cluster's")
+@then("the VPS does not forward it to the cluster")
 def not_forwarded(handshakes: Handshakes) -> None:
     # A refused handshake is an answer of the VPS; a time-out is none.
     with blaming(VPS_DOES_NOT_ANSWER_ITSELF, Ref("VPS", "", "")):

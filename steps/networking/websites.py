@@ -16,38 +16,36 @@ def names_resolve(ask_hosts: AskHosts) -> None:
     no_findings(ask_hosts(promises.RESOLVE))
 
 
-@then(
-    "at every address of a published host its application answers, and no default page, loop or server's error"
-)
+@then("the application of every published host answers at each of its IP addresses")
 def applications_answer(ask_hosts: AskHosts) -> None:
     no_findings(ask_hosts(promises.ANSWER))
 
 
-@then("at every address of a published host its certificate is trusted, names it, and does not end soon")
+@then("every published host presents a trusted certificate for its name that does not expire soon")
 def certificates_are_valid(ask_hosts: AskHosts) -> None:
     no_findings(ask_hosts(promises.CERTIFICATES))
 
 
-@then("every proxy passes the encoded characters that its application takes in a path")
+@then("every proxy forwards the percent-encoded paths that its application accepts")
 def encoded_paths_pass(ask_hosts: AskHosts) -> None:
     no_findings(ask_hosts(promises.ENCODED_PATHS))
 
 
-@then("every proxy passes an upload of 5 MB that its application takes")
+@then("every proxy forwards a 5 MB upload that its application accepts")
 def uploads_pass(ask_hosts: AskHosts) -> None:
     no_findings(ask_hosts(promises.UPLOADS, may_write=True))
 
 
-@then("every proxy passes the WebSocket that its application accepts")
+@then("every proxy forwards a WebSocket that its application accepts")
 def websockets_pass(ask_hosts: AskHosts) -> None:
     no_findings(ask_hosts(promises.WEBSOCKETS))
 
 
-@then("every path of a route with a login policy, middleware or annotation asks a stranger for a login")
+@then("every path of a route with an authentication policy, middleware or annotation requires a login")
 def protected_paths_ask_for_login(ask_hosts: AskHosts) -> None:
     no_findings(ask_hosts(promises.LOGINS))
 
 
-@then("no host that is meant for the private network is served at a public address")
+@then("no internal host is served at a public address")
 def internal_hosts_are_not_public(ask_hosts: AskHosts) -> None:
     no_findings(ask_hosts(promises.INTERNAL_HOSTS))

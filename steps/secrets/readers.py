@@ -50,7 +50,7 @@ def administrator_reads(
         assert _values(session, secret_path, record) == VALUES
 
 
-@then("a user outside that group signs in, and is refused it")
+@then("a user outside that group signs in, and is denied access to it")
 def user_is_refused(relying_party: GetParty, people: People, sign_in: SignIn, secret_path: str) -> None:
     advice = (
         "Remove the secrets' paths from the policy default, and from the token_policies of the login's role."
