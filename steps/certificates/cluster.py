@@ -31,8 +31,8 @@ def certificates_of(
     api: Api, workstation: Vantage, inventory: Planned, unsupported: SayUnsupported
 ) -> CertificatesOf:
     """``certificates_of("etcd")``: until when the certificates of an owner are valid."""
-    leading = {one.name: str(one.address) for one in inventory.controlplanes}
-    nodes = {one.name: str(one.address) for one in inventory.nodes}
+    leading = {node.name: str(node.address) for node in inventory.controlplanes}
+    nodes = {node.name: str(node.address) for node in inventory.nodes}
     known: dict[str, Callable[[], tuple[Validity | NetworkFailure, ...]]] = {
         "the API servers": lambda: expiry.of_servers(workstation, leading, API_PORT),
         "the kubelets": lambda: expiry.of_servers(workstation, nodes, KUBELET_PORT),

@@ -118,7 +118,7 @@ def bundles_fit_environment(
     found = record("the trust bundles", cert_manager.bundles(api, own.bundle, own.bundle_key))
     with blaming(TRUST_BUNDLE_DIFFERS, Ref("Bundle", "", own.bundle)):
         assert {
-            name: bool(staging & {one.fingerprint for one in bundle}) for name, bundle in found.items()
+            name: bool(staging & {root.fingerprint for root in bundle}) for name, bundle in found.items()
         } == (
             dict.fromkeys(
                 {inventory.services["cert-manager"].namespace, *found}, acme.environment == "staging"
@@ -129,7 +129,7 @@ def bundles_fit_environment(
 def _staging_roots(acme: Acme, unsupported: SayUnsupported) -> set[str]:
     """Return the fingerprints of staging's root certificates."""
     file = roots_of_staging(acme, unsupported)
-    return {one.fingerprint for one in certificates.read_all(file.read_bytes(), str(file))}
+    return {root.fingerprint for root in certificates.read_all(file.read_bytes(), str(file))}
 
 
 @then("every issuer is Ready", target_fixture="issuers")
@@ -163,7 +163,7 @@ def certificates_are_ready(
             # A first issuance may be under way.
             timeouts="certificate_issued",
             abort_if=lambda found: (
-                "; ".join(str(one) for one in found if not one.names_one_of(issuers)) or None
+                "; ".join(str(resource) for resource in found if not resource.names_one_of(issuers)) or None
             ),
         )
 
@@ -187,7 +187,7 @@ def websites_have_certificates(
 
 
 def _issuers_of(websites: Websites, resources: tuple[CertificateResource, ...]) -> set[str]:
-    by_secret = {(one.namespace, one.secret): one.issuer for one in resources}
+    by_secret = {(resource.namespace, resource.secret): resource.issuer for resource in resources}
     secrets = {secret for route in websites.ingresses for secret in route.secrets}
     return {by_secret.get(secret, f"no Certificate for {secret}") for secret in secrets}
 
@@ -195,7 +195,7 @@ def _issuers_of(websites: Websites, resources: tuple[CertificateResource, ...]) 
 @then("the planned issuer has the chosen environment's directory URL")
 def issuer_uses_environment(api: Api, acme: Acme, record: Recorder) -> None:
     found = record("the issuers", cert_manager.issuers(api))
-    directories = {one.name: one.directory for one in found if not one.namespace}
+    directories = {issuer.name: issuer.directory for issuer in found if not issuer.namespace}
     with blaming(ISSUER_NOT_AS_PLANNED, Ref("ClusterIssuer", "", acme.issuer)):
         assert directories.get(acme.issuer) == acme.chosen.directory
 
@@ -222,7 +222,7 @@ def only_dns01_challenges(api: Api, record: Recorder) -> None:
     pending = record("the pending challenges", cert_manager.challenges(api))
     presented = record("the types of challenge in the last hour", cert_manager.presented(api))
     with blaming(ISSUER_NOT_AS_PLANNED, _CERT_MANAGER):
-        assert presented | {one.kind for one in pending} <= {DNS_01}
+        assert presented | {challenge.kind for challenge in pending} <= {DNS_01}
 
 
 @when("cert-manager issues a certificate for exactly one wildcard name", target_fixture="wildcard")
@@ -247,7 +247,7 @@ def _issued(
     with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", scratch.namespace, WILDCARD)):
         eventually(
             lambda: cert_manager.certificate_resources(api, scratch.namespace),
-            lambda found: any(one.ready for one in found),
+            lambda found: any(resource.ready for resource in found),
             expected=f"a certificate for {wildcard} is issued",
             timeouts=timeouts,
         )

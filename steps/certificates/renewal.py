@@ -54,7 +54,8 @@ def renewal_is_before_expiry(api: Api, eventually: Wait, some: Some) -> tuple[Ce
             expected="every Certificate is due before its expiry",
             timeouts="certificate_issued",
             abort_if=lambda found: (
-                "; ".join(_without_renewal([one for one in found if not _awaited(api, one)])) or None
+                "; ".join(_without_renewal([resource for resource in found if not _awaited(api, resource)]))
+                or None
             ),
         )
 
@@ -67,9 +68,9 @@ def _awaited(api: Api, resource: CertificateResource) -> bool:
 def _without_renewal(resources: Sequence[CertificateResource]) -> list[str]:
     """Return the Certificates without a renewal time before their expiry."""
     return [
-        str(one)
-        for one in resources
-        if one.renewal is None or one.not_after is None or one.renewal >= one.not_after
+        str(resource)
+        for resource in resources
+        if resource.renewal is None or resource.not_after is None or resource.renewal >= resource.not_after
     ]
 
 
@@ -147,7 +148,7 @@ def _renewed(eventually: Wait, api: Api, website: Website, first: Handshake) -> 
     with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", website.namespace, website.secret)):
         eventually(
             lambda: cert_manager.certificate_resources(api, website.namespace),
-            lambda found: any(one.ready and one.revision > 1 for one in found),
+            lambda found: any(resource.ready and resource.revision > 1 for resource in found),
             expected=f"the certificate of {website.host} is issued a second time",
             timeouts="certificate_issued",
         )

@@ -87,4 +87,6 @@ def _as_testssl(shown: object) -> dict[str, list[str]]:
 def findings_are_known(scan: Scan, severity: str, datatable: list[list[str]]) -> None:
     known = _NOT_COVERED | {finding for finding, _why in datatable[1:]}
     with blaming(TLS_WEAKNESS, subjects.host(scan.host)):
-        assert [str(one) for one in scan.report.of_severity(severity) if one.check not in known] == []
+        assert [
+            str(finding) for finding in scan.report.of_severity(severity) if finding.check not in known
+        ] == []

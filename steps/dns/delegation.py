@@ -72,7 +72,8 @@ def ns_records_agree(
     answers = (at_parent, names.at_primary(names.domain, "NS"), names.at_vps(names.domain, "NS"))
     with blaming(DELEGATION_DIFFERS, names.zone):
         assert record(
-            "the name servers at the parent, the primary and the VPS", [_named(one, names) for one in answers]
+            "the name servers at the parent, the primary and the VPS",
+            [_named(answer, names) for answer in answers],
         ) == [tuple(sorted(inventory.dns.nameservers))] * len(answers)
 
 
@@ -98,7 +99,8 @@ def _addresses(
     """Return the addresses of each planned name server; the answer as text where there is none."""
     answers = {name: query(name, "A") for name in inventory.dns.nameservers}
     return {
-        name: (one.data("A") if isinstance(one, Answer) else ()) or str(one) for name, one in answers.items()
+        name: (answer.data("A") if isinstance(answer, Answer) else ()) or str(answer)
+        for name, answer in answers.items()
     }
 
 
@@ -135,7 +137,8 @@ def _not_authoritative(
     """Return the name servers that do not return an authoritative SOA at each of their addresses, with the answers."""
     found = {
         name: [
-            dns.query(names.internet, one, names.domain, "SOA", tcp=tcp, recurse=False) for one in addresses
+            dns.query(names.internet, address, names.domain, "SOA", tcp=tcp, recurse=False)
+            for address in addresses
         ]
         for name, addresses in servers.items()
     }
@@ -209,8 +212,8 @@ def findings_are_known(
     found, known = record("Zonemaster's findings", report, internet).findings, _known(names, datatable)
     with blaming(ZONEMASTER_DIFFERS, names.zone):
         assert (
-            [str(one) for one in found if not any(_is(one, *row) for row in known)],
-            [row for row in known if not any(_is(one, *row) for one in found)],
+            [str(finding) for finding in found if not any(_is(finding, *row) for row in known)],
+            [row for row in known if not any(_is(finding, *row) for finding in found)],
         ) == ([], [])
 
 

@@ -90,7 +90,7 @@ def two_ingresses(
 
 
 def _await_at_both(eventually: Wait, names: Names, pair: Pair, within_refresh: Timeouts) -> None:
-    hosts = [host for one in pair for host in one.hosts]
+    hosts = [host for ingress in pair for host in ingress.hosts]
     await_at_primary(eventually, names, hosts)
     # Without this, an NXDOMAIN of the VPS could come from before it had the first record.
     await_at_vps(eventually, names, hosts, within_refresh)
@@ -105,7 +105,9 @@ def delete_first(scratch: Scratch, pair: Pair) -> None:
 def records_are_deleted(eventually: Wait, zone_records: ZoneRecords, pair: Pair, timeouts: Table) -> None:
     with blaming(RECORD_LEFT_BEHIND, subjects.host(pair[0].hosts[0])):
         eventually(
-            lambda: sorted(str(one) for host in pair[0].hosts for one in _of(zone_records(), host)),
+            lambda: sorted(
+                str(dns_record) for host in pair[0].hosts for dns_record in _of(zone_records(), host)
+            ),
             lambda left: not left,
             expected=f"the primary has no record of {', '.join(pair[0].hosts)}",
             timeouts=Timeouts(within=timeouts["record_written"].within, every=1.0),
@@ -114,8 +116,12 @@ def records_are_deleted(eventually: Wait, zone_records: ZoneRecords, pair: Pair,
 
 def _of(records: frozenset[Record], host: str) -> frozenset[Record]:
     """Return the records of a host, and its ownership TXT records."""
-    owned = {one.name for one in published.ownership_records(records) if one.is_for(host)}
-    return frozenset(one for one in records if one.name.rstrip(".") == host or one.name in owned)
+    owned = {ownership.name for ownership in published.ownership_records(records) if ownership.is_for(host)}
+    return frozenset(
+        dns_record
+        for dns_record in records
+        if dns_record.name.rstrip(".") == host or dns_record.name in owned
+    )
 
 
 @then("within the refresh interval the VPS answers NXDOMAIN")
@@ -135,7 +141,7 @@ def second_keeps_record(names: Names, pair: Pair, record: Recorder) -> None:
     (host,) = pair[1].hosts
     found = record(f"{host} at the primary and at the VPS", [names.at_primary(host), names.at_vps(host)])
     with blaming(OTHER_RECORD_CHANGED, subjects.host(host)):
-        assert [str(one) for one in found if not given_only(one, names.vps)] == []
+        assert [str(answer) for answer in found if not given_only(answer, names.vps)] == []
 
 
 @then("the primary has an A record and an ownership TXT record for every Ingress host")
@@ -161,25 +167,25 @@ def _unpublished(
     hosts: tuple[Host, ...], records: frozenset[Record], address: str, owner: str
 ) -> Mapping[str, str]:
     """Return the hosts without exactly this address or without an ownership TXT record, with what they have."""
-    owned = [one for one in published.ownership_records(records) if one.owner == owner]
+    owned = [ownership for ownership in published.ownership_records(records) if ownership.owner == owner]
     return {
         str(host): f"addresses {addresses}, {'an' if has_owner else 'no'} ownership TXT record"
         for host in hosts
         for addresses in [zone.values(records, host.name, "A")]
         # If several Ingresses have this host, the record names only one of them.
-        for has_owner in [any(one.is_for(host.name) for one in owned)]
+        for has_owner in [any(ownership.is_for(host.name) for ownership in owned)]
         if addresses != (address,) or not (has_owner or host.name == _apex(records))
     }
 
 
 def _apex(records: frozenset[Record]) -> str:
     """Return the domain itself, which has no ownership TXT record: its name would be outside the zone."""
-    return next((one.name.rstrip(".") for one in records if one.rdtype == "SOA"), "")
+    return next((dns_record.name.rstrip(".") for dns_record in records if dns_record.rdtype == "SOA"), "")
 
 
 @then("within the refresh interval the VPS serves every Ingress host")
 def vps_serves_every_host(eventually: Wait, api: Api, names: Names, within_refresh: Timeouts) -> None:
-    hosts = sorted({one.name for one in published.hosts_of(routes.every(api), names.domain)})
+    hosts = sorted({host.name for host in published.hosts_of(routes.every(api), names.domain)})
     existing("Ingress with a host of the domain", hosts)
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         assert await_at_vps(eventually, names, hosts, within_refresh) == {}
@@ -208,7 +214,9 @@ def no_orphans(
 def _orphans(records: tuple[OwnershipRecord, ...], hosts: tuple[Host, ...], owner: str) -> list[str]:
     """Return the records of other owner ids, which external-dns never deletes, and those without a host."""
     return [
-        str(one) for one in records if one.owner != owner or not any(one.is_for(host.name) for host in hosts)
+        str(ownership)
+        for ownership in records
+        if ownership.owner != owner or not any(ownership.is_for(host.name) for host in hosts)
     ]
 
 

@@ -148,9 +148,12 @@ def _at_primary(names: Names, host: str, record: Recorder) -> tuple[str, ...]:
 @then(parsers.parse('its Services have externalTrafficPolicy "{policy}" and port 53 over UDP and TCP'))
 def services_have_policy(api: Api, inventory: Planned, names: Names, record: Recorder, policy: str) -> None:
     found = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
-    own = [one for one in found if names.primary in one.external_addresses]
+    own = [service for service in found if names.primary in service.external_addresses]
     with blaming(POWERDNS_SETTING_DIFFERS, _POWERDNS):
-        assert ({one.traffic_policy for one in own}, {port for one in own for port in one.ports}) == (
+        assert (
+            {service.traffic_policy for service in own},
+            {port for service in own for port in service.ports},
+        ) == (
             {policy},
             DNS_PORTS,
         )
@@ -200,7 +203,11 @@ def unsigned_update_is_refused(vantage_of: VantageOf, names: Names, record: Reco
 @then("the API's only Service has type ClusterIP")
 def api_is_internal(api: Api, inventory: Planned, record: Recorder) -> None:
     found = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
-    own = [(one.kind, one.external_addresses) for one in found if f"{powerdns.API_PORT}/TCP" in one.ports]
+    own = [
+        (service.kind, service.external_addresses)
+        for service in found
+        if f"{powerdns.API_PORT}/TCP" in service.ports
+    ]
     with blaming(NAME_SERVER_ACCESS_DIFFERS, _POWERDNS):
         assert own == [("ClusterIP", ())]
 

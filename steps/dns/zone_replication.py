@@ -96,21 +96,27 @@ def vps_serves_every_record(
 
 def _difference_at_vps(records: frozenset[Record], names: Names) -> Difference:
     """Query the VPS for each name and type of these records, and compare."""
-    answers = dns.queries(names.internet, names.vps, sorted({(one.name, one.rdtype) for one in records}))
-    found = (one for (name, rdtype), answer in answers.items() for one in _records(name, rdtype, answer))
+    answers = dns.queries(
+        names.internet, names.vps, sorted({(dns_record.name, dns_record.rdtype) for dns_record in records})
+    )
+    found = (
+        dns_record
+        for (name, rdtype), answer in answers.items()
+        for dns_record in _records(name, rdtype, answer)
+    )
     return zone.compare(records, found)
 
 
 def _records(name: str, rdtype: str, answer: object) -> Iterable[Record]:
     data = answer.data(rdtype) if isinstance(answer, Answer) else ()
     ttl = answer.ttl if isinstance(answer, Answer) and answer.ttl is not None else -1
-    return (Record(name, rdtype, ttl, one) for one in data)
+    return (Record(name, rdtype, ttl, value) for value in data)
 
 
 @then("the primary and the VPS have the planned refresh and retry")
 def soa_is_planned(names: Names, inventory: Planned, record: Recorder) -> None:
     soas = {"the primary": names.soa(names.at_primary), "the VPS": names.soa(names.at_vps)}
-    found = {name: (one.refresh, one.retry) for name, one in record("the SOAs", soas).items()}
+    found = {name: (soa.refresh, soa.retry) for name, soa in record("the SOAs", soas).items()}
     with blaming(SOA_DIFFERS, names.zone):
         assert found == dict.fromkeys(soas, (inventory.dns.refresh, inventory.dns.retry))
 
@@ -185,7 +191,7 @@ def axfr_has_test_records(
 
 def _without_apex(outcome: object) -> Iterable[Record]:
     records = outcome.records if isinstance(outcome, Transferred) else frozenset[Record]()
-    return (one for one in records if one.rdtype not in {"SOA", "NS"})
+    return (dns_record for dns_record in records if dns_record.rdtype not in {"SOA", "NS"})
 
 
 @then("the SOA's expire and minimum are within the planned limits")

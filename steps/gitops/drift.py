@@ -32,13 +32,13 @@ class Owned:
 
 @given("an object of the Kustomization with the shortest interval", target_fixture="owned")
 def owned_object(flux: Flux, record: Recorder) -> Owned:
-    owners = [one for one in flux.kustomizations() if one.ready and not one.suspended]
-    found = [Owned(key, one.key, one.interval) for one in owners for key in one.objects]
+    owners = [owner for owner in flux.kustomizations() if owner.ready and not owner.suspended]
+    found = [Owned(key, owner.key, owner.interval) for owner in owners for key in owner.objects]
     return record("the object", min(existing("object of a Kustomization", found), key=_rank))
 
 
-def _rank(one: Owned) -> tuple[bool, timedelta, str]:
-    return not one.key.startswith(_PREFERRED), one.interval, one.key
+def _rank(owned: Owned) -> tuple[bool, timedelta, str]:
+    return not owned.key.startswith(_PREFERRED), owned.interval, owned.key
 
 
 @when("its label is edited")

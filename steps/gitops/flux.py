@@ -112,7 +112,9 @@ def kustomizations_are_current(flux: Flux, source: Source, eventually: Wait) -> 
     with blaming_last(COMMIT_NOT_APPLIED, lambda found: _first_behind(found, source, flux)):
         eventually(
             lambda: _of(source, flux.kustomizations()),
-            lambda found: _has(found, flux) and {one.revision for one in found} == {source.revision},
+            lambda found: (
+                _has(found, flux) and {kustomization.revision for kustomization in found} == {source.revision}
+            ),
             expected=f"{flux.planned.kustomization} and all others have applied {source.revision}",
             timeouts="workload",
         )
@@ -132,7 +134,11 @@ def _has(found: tuple[Kustomization, ...], flux: Flux) -> bool:
 
 def _of(source: Source, found: tuple[Kustomization, ...]) -> tuple[Kustomization, ...]:
     """A suspended one stays at its revision; whether it may is the question of another scenario."""
-    return tuple(one for one in found if one.source == f"{source.kind} {source.key}" and not one.suspended)
+    return tuple(
+        kustomization
+        for kustomization in found
+        if kustomization.source == f"{source.kind} {source.key}" and not kustomization.suspended
+    )
 
 
 @then(parsers.parse("every commit that Flux has applied within {days:d} days is still on its branch"))
@@ -142,15 +148,15 @@ def history_is_kept(
     applied = flux_history.revisions(flux.api, flux.source().url, datetime.now(UTC) - timedelta(days=days))
     found = record("the applied commits", flux_history.on_server(workstation, git_remote, applied))
     with blaming(APPLIED_COMMIT_GONE, _platform_source(flux)):
-        assert [str(one) for one in found if not one.kept] == []
+        assert [str(commit) for commit in found if not commit.kept] == []
 
 
 @then("the artifact of every source can be downloaded")
 def artifacts_are_there(flux: Flux, record: Recorder, some: Some) -> None:
-    fetched = some("fetched source", [one for one in probe.sources(flux.api) if one.artifact])
+    fetched = some("fetched source", [source for source in probe.sources(flux.api) if source.artifact])
     found = record("the downloads", flux.downloads(fetched))
     with blaming(ARTIFACT_NOT_SERVED, Ref("source-controller", "", "")):
-        assert [str(one) for one in found if one.failure] == []
+        assert [str(download) for download in found if download.failure] == []
 
 
 @then("every Deployment of Flux is ready")
@@ -166,7 +172,7 @@ def alerts_are_delivered(flux: Flux, record: Recorder, some: Some, unsupported: 
     some("notification-controller", probe.serves_alerts(flux.api))
     found = record("the Alerts", probe.alerts(flux.api)) or unsupported("the cluster has no Alert")
     with blaming(FLUX_ALERT_NOT_SENT, subjects.first("Alert", (alert for alert in found if alert.failed))):
-        assert [str(one) for one in found if one.failed] == []
+        assert [str(alert) for alert in found if alert.failed] == []
 
 
 @then(parsers.parse("no HelmRelease was upgraded without a commit within {days:d} days"))
@@ -177,4 +183,4 @@ def upgrades_have_commits(flux: Flux, record: Recorder, days: int) -> None:
         UPGRADED_WITHOUT_COMMIT,
         subjects.first("HelmRelease", (release for release in found if release.restless(commit, since))),
     ):
-        assert [str(one) for one in found if one.restless(commit, since)] == []
+        assert [str(release) for release in found if release.restless(commit, since)] == []

@@ -96,7 +96,7 @@ def is_received(own_flux: OwnFlux, scratch: Scratch, eventually: Wait) -> None:
     with blaming(FLUX_ALERT_NOT_SENT, Ref("Alert", scratch.namespace, WEBSITE)):
         eventually(
             lambda: applied.messages(own_flux.platform.api, scratch.namespace, WEBSITE),
-            lambda found: any(one.reason == "ArtifactFailed" for one in found),
+            lambda found: any(message.reason == "ArtifactFailed" for message in found),
             expected="the website has a message with the reason ArtifactFailed",
             timeouts=within(INTERVAL),
         )

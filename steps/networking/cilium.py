@@ -56,7 +56,9 @@ def pods_have_endpoints(settles: Settles, api: Api, inventory: Planned, record: 
     settles(lambda: cilium.unmanaged(api), "every pod has an endpoint", timeouts=SOON)
 
 
-@then("every node reaches the cilium-health endpoints of every other node, on the host and in the pod network")
+@then(
+    "every node reaches the cilium-health endpoints of every other node, on the host and in the pod network"
+)
 def nodes_reach_each_other(settles: Settles, api: Api, inventory: Planned, at_node: At) -> None:
     names = [node.name for node in inventory.nodes]
     settles(

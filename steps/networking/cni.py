@@ -133,7 +133,11 @@ def pods_call_service(
 
 
 def _service(api: Api, greeters: Greeters) -> Service:
-    (found,) = (one for one in kubernetes.services(api, greeters.namespace) if one.name == greeters.service)
+    (found,) = (
+        service
+        for service in kubernetes.services(api, greeters.namespace)
+        if service.name == greeters.service
+    )
     return found
 
 
@@ -205,13 +209,13 @@ def public_names_are_resolved(
 ) -> None:
     server = _dns_server(api, inventory)
     answers = {
-        one.name: dns.query(at_node(one.name), server, acme.chosen.host, "A") for one in inventory.nodes
+        node.name: dns.query(at_node(node.name), server, acme.chosen.host, "A") for node in inventory.nodes
     }
     with blaming(CLUSTER_DNS_FAILS, subjects.host(server)):
         assert {
-            name: str(one)
-            for name, one in record(f"the answers for {acme.chosen.host}", answers, "every node").items()
-            if not isinstance(one, Answer) or not one.data("A")
+            name: str(answer)
+            for name, answer in record(f"the answers for {acme.chosen.host}", answers, "every node").items()
+            if not isinstance(answer, Answer) or not answer.data("A")
         } == {}
 
 

@@ -65,7 +65,9 @@ def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
 def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     found = record("the IngressClasses", ingresses.classes(api))
     with blaming(DEFAULT_CLASS_DIFFERS, Ref("IngressClass", "", inventory.ingress.class_name)):
-        assert [one.name for one in found if one.default] == [inventory.ingress.class_name]
+        assert [ingress_class.name for ingress_class in found if ingress_class.default] == [
+            inventory.ingress.class_name
+        ]
 
 
 @then("every Ingress has an existing IngressClass")
@@ -87,7 +89,9 @@ def service_has_vip(api: Api, inventory: Planned, record: Recorder) -> None:
     namespace, vip = inventory.services["ingress"].namespace, str(inventory.vips.ingress)
     found = record("the Services of the ingress controller", kubernetes.services(api, namespace))
     with blaming(INGRESS_VIP_NOT_REACHED, subjects.host(vip)):
-        assert [one.name for one in found if vip in one.external_addresses], f"none of them has {vip}"
+        assert [service.name for service in found if vip in service.external_addresses], (
+            f"none of them has {vip}"
+        )
 
 
 @then(parsers.parse("it accepts connections from {place} on ports 80 and 443"))

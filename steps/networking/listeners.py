@@ -18,5 +18,5 @@ def programs_listen(
     listing: Listing, at_node: At, record: Recorder, some: Some, unaccepted: Unaccepted
 ) -> None:
     found = sockets.listening(some("ready pod of a Service", sockets.backends(listing)), at_node)
-    record("the number of Services", len({one.service for one in found}))
+    record("the number of Services", len({listener.service for listener in found}))
     no_findings(unaccepted(sockets.unreachable(found)))

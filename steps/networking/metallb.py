@@ -65,7 +65,7 @@ def _of_ipv4(pools: Mapping[str, Ranges]) -> Mapping[str, Ranges]:
 
 @then(parsers.re(rf"(?P<pool>\S+) assigns addresses (?P<how>{'|'.join(AUTO_ASSIGN)})"))
 def pool_assigns(api: Api, record: Recorder, pool: str, how: str) -> None:
-    pools = record("MetalLB's pools", {one.name: one for one in kubernetes.address_pools(api)})
+    pools = record("MetalLB's pools", {found.name: found for found in kubernetes.address_pools(api)})
     with blaming(POOL_DIFFERS, Ref("IPAddressPool", "", pool)):
         assert pool in pools
         assert pools[pool].auto_assign is AUTO_ASSIGN[how]

@@ -24,7 +24,11 @@ from clusterspec.probes.web import anonymous, ingresses, pages, sessions
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.probes.web.sessions import Announced
-from clusterspec.steps.networking.rules import PLANNED_LOGIN_MISSING, UNPLANNED_HOST_PUBLIC, UPLOAD_NOT_ACCEPTED
+from clusterspec.steps.networking.rules import (
+    PLANNED_LOGIN_MISSING,
+    UNPLANNED_HOST_PUBLIC,
+    UPLOAD_NOT_ACCEPTED,
+)
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.logins import Visits, answers_of, is_answer, unprotected, visits_of
 from clusterspec.steps.vocabulary.name_rules import (
@@ -148,7 +152,8 @@ def certificate_is_issued(eventually: Wait, api: Api, publication: Publication) 
                 *cert_manager.issuance_steps(api, namespace),
             ),
             lambda found: any(
-                isinstance(one, cert_manager.CertificateResource) and one.ready for one in found
+                isinstance(resource, cert_manager.CertificateResource) and resource.ready
+                for resource in found
             ),
             expected=f"the certificate of {publication.website.host} is issued",
             timeouts="certificate_issued",
@@ -206,7 +211,7 @@ def _await_both(
 ) -> None:
     with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(_vps(inventory))):
         eventually(
-            lambda: {one.host: resolve(internet, _vps(inventory), one.host) for one in sites},
+            lambda: {site.host: resolve(internet, _vps(inventory), site.host) for site in sites},
             lambda found: all(resolves_to(answer, _vps(inventory)) for answer in found.values()),
             expected="the VPS resolves the hosts of both Ingresses",
             timeouts=Timeouts(within),
@@ -307,10 +312,10 @@ def websites_are_public(
 def _not_served(
     found: Mapping[str, Response | NetworkFailure], own: OwnAnswers, internet: Vantage, acme: Acme
 ) -> Iterable[tuple[str, str]]:
-    for host, one in found.items():
-        if not own.own(host, one):
-            yield host, str(one)
-        elif isinstance(one, Response) and one.status in REDIRECTS:
+    for host, answer in found.items():
+        if not own.own(host, answer):
+            yield host, str(answer)
+        elif isinstance(answer, Response) and answer.status in REDIRECTS:
             end = pages.follow(internet, f"https://{host}{own.paths[host]}", acme.chosen.roots)
             if not isinstance(end, pages.Page) or end.dead_end:
                 yield host, str(end)
@@ -384,8 +389,10 @@ def _by_sni(vps: Pinned, websites: Websites, hosts: Iterable[str]) -> Mapping[st
 
 def _unplanned(websites: Websites, records: Iterable[Record], ours: Iterable[Ingress]) -> list[str]:
     """Return the hosts with an Ingress or an A record, without the planned ones and those of scenarios."""
-    named = {askable(one.name.rstrip(".")) for one in records if one.rdtype == "A"} | {*websites.hosts}
-    return sorted(named - websites.planned - {askable(host) for one in ours for host in one.hosts})
+    named = {askable(dns_record.name.rstrip(".")) for dns_record in records if dns_record.rdtype == "A"} | {
+        *websites.hosts
+    }
+    return sorted(named - websites.planned - {askable(host) for ingress in ours for host in ingress.hosts})
 
 
 @when("an anonymous client requests those that need a login, through the VPS", target_fixture="visits")

@@ -36,7 +36,7 @@ _VPS = Ref("VPS", "", "")
 def pool_routes_use_tailnet(api: Api, vps: Vantage, inventory: Planned, record: Recorder) -> None:
     pools = record("MetalLB's pools", kubernetes.address_pools(api))
     sources = _sources(
-        vps, sorted({str(end) for pool in pools for each in pool.ranges for end in each}), record
+        vps, sorted({str(end) for pool in pools for ends in pool.ranges for end in ends}), record
     )
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
         assert {*sources.values()} == {inventory.address_of("vps", "tailnet_address")}, "; ".join(
@@ -47,7 +47,7 @@ def pool_routes_use_tailnet(api: Api, vps: Vantage, inventory: Planned, record: 
 def _sources(vps: Vantage, addresses: Sequence[str], record: Recorder) -> Mapping[str, str]:
     """Return the source address of the VPS' packets to each address, or why it has no route."""
     found = record("the routes", {address: routes.path_to(vps, address) for address in addresses}, vps)
-    return {to: one.source if isinstance(one, NetworkPath) else str(one) for to, one in found.items()}
+    return {to: route.source if isinstance(route, NetworkPath) else str(route) for to, route in found.items()}
 
 
 @then("the VPS's routes to all VIPs use the tailnet")

@@ -18,4 +18,4 @@ scenarios("networking/tailnet_nodes.feature")
 def vips_are_near(at_node: At, inventory: Planned, vip_ports: tuple[Place, ...], record: Recorder) -> None:
     found = {node.name: routes.hops(at_node(node.name), dict(vip_ports)) for node in inventory.nodes}
     record("the routes of the nodes to the VIPs", found)
-    no_findings(one for name, hops in found.items() for one in rules.of_own_routes(name, hops))
+    no_findings(finding for name, hops in found.items() for finding in rules.of_own_routes(name, hops))

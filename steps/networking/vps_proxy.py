@@ -76,7 +76,10 @@ def _vps(inventory: Planned) -> str:
 
 
 def _chains(shown: Shown) -> Chains:
-    return {host: one.fingerprints if isinstance(one, Handshake) else str(one) for host, one in shown.items()}
+    return {
+        host: handshake.fingerprints if isinstance(handshake, Handshake) else str(handshake)
+        for host, handshake in shown.items()
+    }
 
 
 @then("the VPS and the ingress VIP present identical certificate chains")
@@ -154,7 +157,11 @@ def _own_sites_at(
     """Return the websites of the VPS for which an address presents a certificate."""
     sites = inventory.vps.own_sites
     found = record(f"the websites of the VPS at {name}", shown_at(vantage, address, sites, None), vantage)
-    return tuple(host for host, one in found.items() if isinstance(one, Handshake) and one.covers(host))
+    return tuple(
+        host
+        for host, handshake in found.items()
+        if isinstance(handshake, Handshake) and handshake.covers(host)
+    )
 
 
 @then("the certificates of the VPS' own websites are valid for the planned days")
@@ -247,5 +254,7 @@ def vps_answers_itself(
             workstation,
         )
         assert [
-            host for host, one in cluster.items() if not isinstance(one, Response) or alike(answer, one)
+            host
+            for host, response in cluster.items()
+            if not isinstance(response, Response) or alike(answer, response)
         ] == []

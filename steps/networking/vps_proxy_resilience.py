@@ -61,7 +61,7 @@ def _first_down(found: Mapping[str, object]) -> Ref:
 
 @when("an ingress pod is killed")
 def kill_ingress_pod(kill_pod: KillPod, api: Api, inventory: Planned, monitor: Monitor) -> None:
-    pod = next(one for one in controller_pods(api, inventory) if one.ready and not one.terminating)
+    pod = next(pod for pod in controller_pods(api, inventory) if pod.ready and not pod.terminating)
     kill_pod(pod.namespace, pod.name)
     monitor.restart()
 

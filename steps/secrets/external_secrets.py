@@ -67,14 +67,16 @@ def external_secrets_are_synced(api: Api, eventually: Wait, some: Some) -> None:
         )
 
 
-def _is_behind(one: ExternalSecret) -> bool:
+def _is_behind(secret: ExternalSecret) -> bool:
     # The condition Ready stays True when the operator is down: only the refresh time shows it.
-    return not one.ready or one.overdue(datetime.now(UTC), LATE)
+    return not secret.ready or secret.overdue(datetime.now(UTC), LATE)
 
 
 @then("each of their Secrets exists", target_fixture="targets")
 def targets_exist(api: Api, record: Recorder) -> Targets:
-    targets = {_name(one): _target(api, one) for one in existing("ExternalSecret", _of_the_platform(api))}
+    targets = {
+        _name(secret): _target(api, secret) for secret in existing("ExternalSecret", _of_the_platform(api))
+    }
     with blaming(
         EXTERNAL_SECRET_NOT_SYNCED,
         subjects.first_named("Secret", (name for name in targets if targets[name] is None)),
@@ -91,12 +93,12 @@ def targets_are_complete(targets: Targets, inventory: Planned) -> None:
             assert incomplete == {}
 
 
-def _name(one: ExternalSecret) -> str:
-    return f"{one.namespace}/{one.target}"
+def _name(secret: ExternalSecret) -> str:
+    return f"{secret.namespace}/{secret.target}"
 
 
-def _target(api: Api, one: ExternalSecret) -> SecretDigests | None:
-    return secrets.read(api, one.namespace, one.target)
+def _target(api: Api, secret: ExternalSecret) -> SecretDigests | None:
+    return secrets.read(api, secret.namespace, secret.target)
 
 
 def _is_complete(found: SecretDigests | None) -> bool:
@@ -116,7 +118,9 @@ class Comparison:
 
     def skipped(self, namespaces: set[str]) -> list[str]:
         """Return the Secrets from Vault in these namespaces that were not compared."""
-        return sorted(one for one in self.from_vault - self.compared if one.partition("/")[0] in namespaces)
+        return sorted(
+            name for name in self.from_vault - self.compared if name.partition("/")[0] in namespaces
+        )
 
     def __str__(self) -> str:
         skipped = ", ".join(sorted(self.from_vault - self.compared)) or "none"
@@ -146,35 +150,37 @@ def relying_parties_are_compared(comparison: Comparison, inventory: Planned) -> 
 
 
 def _compare(api: Api, client: VaultClient) -> Comparison:
-    stores = [one for one in external_secrets.stores(api) if one.provider == "vault"]
+    stores = [store for store in external_secrets.stores(api) if store.provider == "vault"]
     # Another scenario reports an ExternalSecret that was never synced.
     copied = {
-        one: store
-        for one in _of_the_platform(api)
+        secret: store
+        for secret in _of_the_platform(api)
         for store in stores
-        if one.is_from(store) and one.synced and one.sources
+        if secret.is_from(store) and secret.synced and secret.sources
     }
-    places = {store.place(source.path) for one, store in copied.items() for source in one.sources}
+    places = {store.place(source.path) for secret, store in copied.items() for source in secret.sources}
     stored = {place: vault.read_secret(client, *place) for place in places}
     undecided, differing = set[str](), list[str]()
-    for one, store in copied.items():
-        target = _target(api, one)
-        for source in one.sources:
+    for secret, store in copied.items():
+        target = _target(api, secret)
+        for source in secret.sources:
             found = stored[store.place(source.path)]
-            differences = [f"{_name(one)}: {each}" for each in _differences(target, found, source, one)]
+            differences = [
+                f"{_name(secret)}: {difference}" for difference in _differences(target, found, source, secret)
+            ]
             # A later version in Vault may differ, and proves nothing then.
-            if differences and not _is_comparable(found, one):
-                undecided.add(_name(one))
-            if _is_comparable(found, one) or not isinstance(found, KvSecret):
+            if differences and not _is_comparable(found, secret):
+                undecided.add(_name(secret))
+            if _is_comparable(found, secret) or not isinstance(found, KvSecret):
                 differing += differences
     names = frozenset(map(_name, copied))
     return Comparison(names - undecided, tuple(differing), names)
 
 
-def _is_comparable(stored: KvSecret | NetworkFailure | None, one: ExternalSecret) -> bool:
+def _is_comparable(stored: KvSecret | NetworkFailure | None, secret: ExternalSecret) -> bool:
     """Tell whether the version in Vault is older than the last refresh."""
     return isinstance(stored, KvSecret) and bool(
-        one.synced and stored.created and stored.created < one.synced
+        secret.synced and stored.created and stored.created < secret.synced
     )
 
 
@@ -182,7 +188,7 @@ def _differences(
     target: SecretDigests | None,
     stored: KvSecret | NetworkFailure | None,
     source: Source,
-    one: ExternalSecret,
+    secret: ExternalSecret,
 ) -> Iterator[str]:
     """Yield the names of the keys that differ from Vault, never a value."""
     if not isinstance(stored, KvSecret):
@@ -190,7 +196,7 @@ def _differences(
     elif source.property in stored.digests or "." not in source.property:  # else a path into a nested value
         wanted = {source.key: stored.digests.get(source.property, "")}
         if not source.key:
-            named = {each.key for each in one.sources}
+            named = {other.key for other in secret.sources}
             wanted = {key: digest for key, digest in stored.digests.items() if key not in named}
         actual = target.digests if target else {}
         yield from (f"{key} differs from {source.path}" for key in wanted if actual.get(key) != wanted[key])
@@ -206,7 +212,7 @@ def is_not_ready(api: Api, scratch: Scratch, eventually: Wait, reason: str) -> N
     with blaming(MISSING_PATH_NOT_REPORTED, _EXTERNAL_SECRETS):
         eventually(
             lambda: _reasons(api, scratch.namespace),
-            lambda reasons: any(reason in one.lower() for one in reasons),
+            lambda reasons: any(reason in said.lower() for said in reasons),
             expected=f"it is not Ready: {reason}",
             timeouts="secret_synced",
         )
@@ -214,10 +220,13 @@ def is_not_ready(api: Api, scratch: Scratch, eventually: Wait, reason: str) -> N
 
 def _reasons(api: Api, namespace: str) -> list[str]:
     """Return why ExternalSecrets are not Ready: the condition is generic, the event has Vault's answer."""
-    waiting = [one for one in external_secrets.external_secrets(api, namespace) if not one.ready]
-    names = {f"ExternalSecret/{one.name}" for one in waiting}
-    events = [one for one in kubernetes.events(api, namespace) if one.subject in names]
-    return [*(one.reason for one in waiting), *(one.message for one in events if one.type == "Warning")]
+    waiting = [secret for secret in external_secrets.external_secrets(api, namespace) if not secret.ready]
+    names = {f"ExternalSecret/{secret.name}" for secret in waiting}
+    events = [event for event in kubernetes.events(api, namespace) if event.subject in names]
+    return [
+        *(secret.reason for secret in waiting),
+        *(event.message for event in events if event.type == "Warning"),
+    ]
 
 
 @then("it creates no Secret")
@@ -259,9 +268,9 @@ def pods_are_younger(api: Api, record: Recorder) -> None:
 
 def _with_generated(api: Api) -> list[tuple[SecretUse, datetime]]:
     generated = {
-        (one.namespace, one.target): one.synced
-        for one in _of_the_platform(api)
-        if one.generators and one.synced
+        (secret.namespace, secret.target): secret.synced
+        for secret in _of_the_platform(api)
+        if secret.generators and secret.synced
     }
     uses = [(use, generated.get((use.namespace, use.secret))) for use in secrets.uses(api)]
     return [(use, moment) for use, moment in uses if moment]

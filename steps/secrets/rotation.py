@@ -160,13 +160,15 @@ def workloads_are_annotated(api: Api, record: Recorder) -> None:
 
 def _with_a_secret_from_vault(api: Api) -> tuple[Consumer, ...]:
     """Return the workloads, each with only its Secrets from Vault."""
-    stores = [one for one in external_secrets.stores(api) if one.provider == "vault"]
+    stores = [store for store in external_secrets.stores(api) if store.provider == "vault"]
     from_vault = {
-        (one.namespace, one.target)
-        for one in external_secrets.external_secrets(api, selector=NOT_OURS)
-        if one.reads_store and any(map(one.is_from, stores))
+        (secret.namespace, secret.target)
+        for secret in external_secrets.external_secrets(api, selector=NOT_OURS)
+        if secret.reads_store and any(map(secret.is_from, stores))
     }
-    return tuple(one for each in secrets.consumers(api) if (one := each.only(from_vault)).secrets)
+    return tuple(
+        workload for consumer in secrets.consumers(api) if (workload := consumer.only(from_vault)).secrets
+    )
 
 
 @then("the other Deployment keeps its pods")

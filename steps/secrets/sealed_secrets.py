@@ -86,7 +86,7 @@ def all_are_decrypted(api: Api, eventually: Wait, some: Some) -> None:
     ):
         eventually(
             lambda: sealed.of_the_platform(api),
-            lambda found: bool(found) and all(one.decrypted for one in found),
+            lambda found: bool(found) and all(secret.decrypted for secret in found),
             expected="at least one SealedSecret exists, and all are Synced",
             timeouts="sealed_secret",
         )
@@ -108,7 +108,7 @@ def secrets_have_the_keys(api: Api, record: Recorder) -> Mapping[str, frozenset[
 
 def _keys(api: Api, record: Recorder) -> tuple[Mapping[str, frozenset[str]], Mapping[str, frozenset[str]]]:
     """Return the sealed keys, and those of the Secrets that exist."""
-    wanted = {f"{one.namespace}/{one.name}": one.keys for one in sealed.of_the_platform(api)}
+    wanted = {f"{secret.namespace}/{secret.name}": secret.keys for secret in sealed.of_the_platform(api)}
     opened = record("the Secrets of all SealedSecrets", sealed.opened(api))
     return wanted, {name: frozenset(secret.digests) for name, secret in opened.items() if secret}
 
@@ -170,7 +170,7 @@ def _own(api: Api, scratch: Scratch) -> SealedSecret:
         Ref("SealedSecret", scratch.namespace, NAME),
         "Find out what has deleted it, or has added another.",
     ):
-        assert [one.name for one in found] == [NAME]
+        assert [secret.name for secret in found] == [NAME]
     return found[0]
 
 

@@ -49,7 +49,7 @@ def all_are_voters(administered_vault: VaultServers, inventory: Planned, eventua
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
             lambda: cluster(administered_vault),
-            lambda found: len(found.voters) == count == len({one.address for one in found.voters}),
+            lambda found: len(found.voters) == count == len({voter.address for voter in found.voters}),
             expected=f"{count} voters with different addresses",
             timeouts="vault",
         )
@@ -81,12 +81,14 @@ def _volumes(servers: VaultServers, api: Api) -> Mapping[str, list[Claim]]:
     """Return the PersistentVolumeClaims that each server's pod mounts, by the pod's name."""
     claims = storage.claims(api, servers.namespace)
     mounted = storage.mounted(api, servers.namespace)
-    return {name: [one for one in claims if one.name in mounted.get(name, ())] for name in servers.names}
+    return {
+        name: [claim for claim in claims if claim.name in mounted.get(name, ())] for name in servers.names
+    }
 
 
 def _is_one_rwo(claims: list[Claim]) -> bool:
-    return [one.phase for one in claims] == ["Bound"] and all(
-        one.volume and set(one.access_modes) <= RWO for one in claims
+    return [claim.phase for claim in claims] == ["Bound"] and all(
+        claim.volume and set(claim.access_modes) <= RWO for claim in claims
     )
 
 
@@ -147,7 +149,7 @@ def auth_method_is_enabled(
 def require_use(api: Api, method: str, unsupported: SayUnsupported) -> None:
     """A store may as well have a token, an AppRole or a certificate."""
     stores = external_secrets.stores(api) if method == "kubernetes" else ()
-    logins = {one.login for one in stores if one.provider == "vault"}
+    logins = {store.login for store in stores if store.provider == "vault"}
     if logins and method not in logins:
         unsupported(f"the secret stores sign in to Vault otherwise than at auth/{method}")
 
@@ -184,7 +186,9 @@ def _roles(api: Api, inventory: Planned, method: str, unsupported: SayUnsupporte
     if method == "oidc":
         party = inventory.relying_parties["vault"]
         return [party.role or unsupported("[relying_parties.vault] has no role")]
-    roles = sorted({one.role for one in external_secrets.stores(api) if one.login == method and one.role})
+    roles = sorted(
+        {store.role for store in external_secrets.stores(api) if store.login == method and store.role}
+    )
     with blaming(VAULT_LOGIN_FAILS, VAULT):
         assert roles, f"no secret store signs in to Vault by {method}"
     return roles

@@ -101,14 +101,14 @@ class Pods:
                 timeouts="vault",
             )
             assert leader is not None
-        name = next(one for one in self.servers.names if (one == leader.name) is leads)
+        name = next(server for server in self.servers.names if (server == leader.name) is leads)
         return Disturbed(self.pod(name), leader)
 
     def pod(self, name: str) -> Pod:
         """Return a server's pod as it is now."""
-        for one in kubernetes.pods(self.api, self.servers.namespace):
-            if one.name == name:
-                return one
+        for pod in kubernetes.pods(self.api, self.servers.namespace):
+            if pod.name == name:
+                return pod
         raise CannotObserve(f"the pod {name}", self.api.vantage.name, "it does not exist")
 
 

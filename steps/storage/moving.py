@@ -54,7 +54,11 @@ class Keepers:
 
     def volumes(self) -> list[storage.Volume]:
         """Return the volume of the claim, if it has one."""
-        return [one for one in storage.volumes(self.api) if one.claim == f"{self.scratch.namespace}/{CLAIM}"]
+        return [
+            volume
+            for volume in storage.volumes(self.api)
+            if volume.claim == f"{self.scratch.namespace}/{CLAIM}"
+        ]
 
     @property
     def storage_class(self) -> Ref:
@@ -69,7 +73,7 @@ class Keepers:
             return ()
         events = sorted(kubernetes.events(self.api, self.scratch.namespace), key=lambda each: each.last)
         said = next(
-            (each.message for each in reversed(events) if each.type == "Warning"), "the pod is not Ready"
+            (event.message for event in reversed(events) if event.type == "Warning"), "the pod is not Ready"
         )
         return (Finding.of(VOLUME_NOT_MOVED if avoids else VOLUME_NOT_PROVIDED, self.storage_class, said),)
 
@@ -95,7 +99,7 @@ def first_pod_writes(keepers: Keepers, scratch: Scratch, in_pod: InPod, unsuppor
 
 
 def _write(keepers: Keepers, pod: Vantage, unsupported: SayUnsupported) -> None:
-    if any(one.node for one in keepers.volumes()):
+    if any(volume.node for volume in keepers.volumes()):
         unsupported(f"the volumes of {keepers.class_name} are disks of single nodes")
     done = pod.run(["sh", "-c", f"echo {keepers.scratch.namespace} > {FILE}"])
     with blaming(DATA_NOT_KEPT, keepers.storage_class):

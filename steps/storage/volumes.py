@@ -89,9 +89,13 @@ def own_claim(
 
 @then("the planned StorageClass is the only default", target_fixture="default")
 def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> storage.StorageClass:
-    found = [one for one in record("the StorageClasses", storage.classes(api)) if one.default]
+    found = [
+        storage_class
+        for storage_class in record("the StorageClasses", storage.classes(api))
+        if storage_class.default
+    ]
     with blaming(DEFAULT_CLASS_DIFFERS, Ref("StorageClass", "", inventory.storage.class_name)):
-        assert [one.name for one in found] == [inventory.storage.class_name]
+        assert [storage_class.name for storage_class in found] == [inventory.storage.class_name]
     return found[0]
 
 
@@ -109,7 +113,8 @@ def volumes_are_retained(
 
 def _not_retained(api: Api, class_name: str, record: Recorder) -> list[Volume]:
     own = record(
-        "the volumes", [one for one in storage.volumes(api, NOT_OURS) if one.class_name == class_name]
+        "the volumes",
+        [volume for volume in storage.volumes(api, NOT_OURS) if volume.class_name == class_name],
     )
     return [volume for volume in existing("volume of this class", own) if volume.reclaim_policy != "Retain"]
 
@@ -144,7 +149,7 @@ def volumes_are_rwo(api: Api, inventory: Planned, record: Recorder) -> None:
 
 
 def _of_class(api: Api, name: str) -> list[Volume]:
-    return [one for one in storage.volumes(api) if one.class_name == name]
+    return [volume for volume in storage.volumes(api) if volume.class_name == name]
 
 
 @given("the single-replica Deployments with an RWO volume", target_fixture="deployments")
@@ -156,7 +161,11 @@ def single_replica_deployments(api: Api, record: Recorder, some: Some) -> tuple[
 
 def _single_replica(api: Api) -> tuple[Deployment, ...]:
     claims = storage.claims(api)
-    return tuple(one for one in storage.deployments(api) if one.replicas == 1 and one.has_rwo(claims))
+    return tuple(
+        deployment
+        for deployment in storage.deployments(api)
+        if deployment.replicas == 1 and deployment.has_rwo(claims)
+    )
 
 
 @then("each of them has the strategy Recreate")
