@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from clusterspec.changes.checkout import Checkout, Commit
 from clusterspec.changes.commits import Blame, blame
-from clusterspec.changes.comparing import differences
+from clusterspec.changes.diff import differences
 from clusterspec.changes.files import FILE, Unreadable, load, of_run, save
+from clusterspec.changes.fingerprints import of_objects, of_snapshot, take
 from clusterspec.changes.model import Difference, Field, Fingerprint, Revision
 from clusterspec.changes.paths import changed_on_path, path
-from clusterspec.changes.taking import of_objects, of_snapshot, take
 from clusterspec.kube.gitops import commit_of
 from clusterspec.reports.findings import Compared, compare_findings
 

@@ -11,7 +11,8 @@ from typing import Any
 
 from pydantic import TypeAdapter
 
-from clusterspec.changes.model import Fingerprint, State, read_ref
+from clusterspec.changes.model import Fingerprint, State
+from clusterspec.findings.ref import Ref
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import store
 from clusterspec.state import atomic
@@ -90,16 +91,16 @@ def _adapter() -> TypeAdapter[Fingerprint]:
 
 def _with_refs(document: dict[str, Any]) -> dict[str, Any]:
     def state(stored: dict[str, Any]) -> dict[str, Any]:
-        edges = {name: [*map(read_ref, stored.get(name, ()))] for name in ("uses", "calls")}
+        edges = {name: [*map(Ref.read, stored.get(name, ()))] for name in ("uses", "calls")}
         return {
             **stored,
             **edges,
-            **{name: read_ref(stored[name]) for name in ("applier", "owner") if name in stored},
+            **{name: Ref.read(stored[name]) for name in ("applier", "owner") if name in stored},
         }
 
     return {
         **document,
-        "objects": {read_ref(name): state(stored) for name, stored in document["objects"].items()},
-        "revisions": [{**stored, "applier": read_ref(stored["applier"])} for stored in document["revisions"]],
-        "controllers": {group: [*map(read_ref, names)] for group, names in document["controllers"].items()},
+        "objects": {Ref.read(name): state(stored) for name, stored in document["objects"].items()},
+        "revisions": [{**stored, "applier": Ref.read(stored["applier"])} for stored in document["revisions"]],
+        "controllers": {group: [*map(Ref.read, names)] for group, names in document["controllers"].items()},
     }

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from clusterspec import text
 from clusterspec.changes import files
-from clusterspec.changes.comparing import difference
+from clusterspec.changes.diff import difference
 from clusterspec.changes.model import Difference, Fingerprint
 from clusterspec.reports import history, store
 from clusterspec.reports.model import Run, Verdict

@@ -28,13 +28,6 @@ def generated_name(name: str) -> str:
     return _HASH_SUFFIX.sub("", name)
 
 
-def read_ref(name: str) -> Ref:
-    """Return the object of this text. Unlike `Ref.parse` it takes any name that a manifest or a cause has given."""
-    kind, _, place = name.partition(" ")
-    namespace, slash, own = place.partition("/")
-    return Ref(kind, namespace, own) if slash else Ref(kind, "", place)
-
-
 @dataclass(frozen=True, slots=True)
 class State:
     """What is declared of one object.

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from clusterspec.changes import commits, comparing, fields, paths
+from clusterspec.changes import commits, diff, fields, paths
 from clusterspec.changes.checkout import Checkout, Commit, GitFailed
 from clusterspec.changes.commits import Blame
 from clusterspec.changes.key import Key
 from clusterspec.changes.model import Difference, Fingerprint
-from clusterspec.changes.relevance import is_inert as is_inert  # noqa: PLC0414 - released by this name
-from clusterspec.changes.relevance import relevant
+from clusterspec.changes.suspect_fields import (
+    relevant,
+)
 from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.jsonobjects import JsonObject, table
@@ -41,16 +42,14 @@ def changed_for(before: Fingerprint, after: Fingerprint, cause: Cause) -> list[D
     rule = findings_catalogue.rule_of(cause.reason)
     if rule and rule.check == "references":
         users = (ref for ref, state in after.objects.items() if subject in state.uses)
-        found += filter(None, (comparing.difference(before, after, user) for user in users))
+        found += filter(None, (diff.difference(before, after, user) for user in users))
     return list({changed.object: changed for changed in found}.values())
 
 
 def as_ref(name: str) -> Ref:
-    """Return the object of a finding, which may also be a host or some words."""
-    try:
-        return Ref.parse(name)
-    except ValueError:
-        return Ref("Host", "", name)
+    """Return the object of a finding, which may also be a bare host name."""
+    ref = Ref.read(name)
+    return ref if ref.name else Ref("Host", "", name)
 
 
 def origin(before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None = None) -> Origin:
@@ -75,7 +74,7 @@ def of_failed_applier(
     The error may name the object that was refused.
     """
     applier = as_ref(cause.object)
-    revisions = comparing.moved(before, after, applier) if applier.kind in _APPLIERS else None
+    revisions = diff.moved(before, after, applier) if applier.kind in _APPLIERS else None
     if revisions is None or any(now.applied == now.attempted for now in revisions[1:]):
         return None
     known = (ref for ref, state in after.objects.items() if state.applier == applier)

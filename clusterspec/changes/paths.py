@@ -6,8 +6,8 @@ from collections import deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from clusterspec.changes.comparing import difference
 from clusterspec.changes.dependencies import CONTROLLING
+from clusterspec.changes.diff import difference
 from clusterspec.changes.model import Difference, Fingerprint, State
 from clusterspec.findings.ref import Ref
 from clusterspec.health.references.index import covers

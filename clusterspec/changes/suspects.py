@@ -8,11 +8,11 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from clusterspec import text
-from clusterspec.changes import comparing, origin, paths, relevance
+from clusterspec.changes import diff, origin, paths, suspect_fields
 from clusterspec.changes.checkout import Checkout
 from clusterspec.changes.commits import Blame
 from clusterspec.changes.history import Onset, PastRuns
-from clusterspec.changes.model import Difference, Field, generated_name, read_ref
+from clusterspec.changes.model import Difference, Field, generated_name
 from clusterspec.changes.paths import Start
 from clusterspec.findings.ref import Ref
 from clusterspec.reports import findings
@@ -98,7 +98,7 @@ class _Finder:
         if refused := self._refused(cause, onset):
             return _blamed(replace(cause, change=f"the revision of {cause.object}; {refused}."), refused)
         around = (*cause.effects, *(hop.name for hop in cause.path))
-        own = [Start(read_ref(cause.object)), *(Start(read_ref(name), 1, alone=True) for name in around)]
+        own = [Start(Ref.read(cause.object)), *(Start(Ref.read(name), 1, alone=True) for name in around)]
         leads = self._leads(onset, [*own, *(start for start in starts if start.is_subject)], cause)
         if not leads:
             return replace(cause, change="")
@@ -109,7 +109,7 @@ class _Finder:
     def _refused(self, cause: Cause, onset: Onset) -> Blame | None:
         """Return the commits of a revision that a Kustomization or an Application cannot apply."""
         after = self._earlier.first_with(onset)
-        revisions = comparing.moved(onset.before, after, read_ref(cause.object))
+        revisions = diff.moved(onset.before, after, Ref.read(cause.object))
         checkout = self._checkout([revisions[0].applied, revisions[1].attempted]) if revisions else None
         found = origin.of_failed_applier(onset.before, after, cause, checkout)
         return found.blame if found else None
@@ -157,7 +157,7 @@ class _Finder:
         distances = {changed.object: distance for changed, distance in on_path}
         came = [*filter(None, (self._earlier.as_it_came(changed, onset) for changed, _ in on_path))]
         if cause and cause.reason:
-            kept = relevance.relevant(came, cause.reason, cause.message, self._earlier.now)
+            kept = suspect_fields.relevant(came, cause.reason, cause.message, self._earlier.now)
             # What a chart has rendered is still laid on the release.
             sources = {source for changed in kept for source in changed.declared_by[1:]}
             came = [*(changed for changed in came if changed.object in sources), *kept]
@@ -201,7 +201,7 @@ def _by_edit(near: Mapping[Ref, tuple[Difference, int]]) -> Iterator[_Lead]:
 def _is_slight(changed: Difference) -> bool:
     """Whether it has only new marks, or only follows a generated ConfigMap to its new name."""
     return bool(changed.fields) and all(
-        relevance.is_inert(changed, field) or _is_renamed(field) for field in changed.fields
+        suspect_fields.is_inert(changed, field) or _is_renamed(field) for field in changed.fields
     )
 
 

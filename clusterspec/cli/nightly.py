@@ -173,7 +173,12 @@ def _night(given: argparse.Namespace) -> Answer:
     )
     if not given.test_channels:
         ignoring.make(order.out)
-    result = command.run(order, step=given.gate, test=given.test_channels, first=given.first_heartbeat)
+    if given.gate:
+        from clusterspec.verify import gate
+
+        result = gate.run(order, given.gate)
+    else:
+        result = command.run(order, test=given.test_channels, first=given.first_heartbeat)
     return Answer(data=result.data, status=result.status)
 
 

@@ -31,10 +31,10 @@ from clusterspec.reports.publish import PAGE
 from clusterspec.suites import INVENTORY
 from clusterspec.verify import command, delivery, verdict
 from clusterspec.verify.baseline import Baseline
+from clusterspec.verify.commit_statuses import Forge, State
 from clusterspec.verify.earlier import COMPARED_WITH, NO_RUN, Earlier
-from clusterspec.verify.glance import Glance
+from clusterspec.verify.polling import Poller
 from clusterspec.verify.revision import History, Target
-from clusterspec.verify.statuses import Forge, State
 from clusterspec.verify.verdict import Verification
 from clusterspec.verify.watch import Cluster, Look, Watch
 
@@ -114,7 +114,7 @@ def answer(given: argparse.Namespace) -> Answer:
             raise
     notes += order.set_status(name, _STATES[found.colour], found.summary)
     if given.notify and inventory:
-        from clusterspec.verify.announcing import announce
+        from clusterspec.verify.notifications import announce
 
         key = partial(credentials.secret, inventory, read_secret=partial(credentials.read_secret, check.api))
         notes += announce(inventory, found, "\n".join(_lines(found, console.Style())), key)
@@ -141,19 +141,19 @@ def _lines(found: Verification, style: console.Style) -> list[str]:
 def _verified(order: _Order, check: Check) -> tuple[Verification, Path | None]:
     """Return the verdict, and the report of the last run that it rests on."""
     given = order.given
-    glance = Glance(check.api, check.namespace)
-    _require_gitops(order, glance)
+    poll = Poller(check.api, check.namespace)
+    _require_gitops(order, poll)
     before, failed = _around_command(order, check) if given.passed else (None, "")
-    target = order.target or (None if before else Target.pushed(delivery.sources(glance()), order.history))
+    target = order.target or (None if before else Target.pushed(delivery.sources(poll()), order.history))
     baseline = Baseline(check.out, check.access.cluster_name, target, before)
     watch = Watch(
-        Cluster(glance, check.take), target, baseline.compare, check.owner.accepted, any_start=bool(before)
+        Cluster(poll, check.take), target, baseline.compare, check.owner.accepted, any_start=bool(before)
     )
     look = watch.settle(given.timeout, _progress())
     asked = _websites(check, look) if given.network and look.is_final else ()
-    earlier = look.novelty.earlier
+    earlier = look.comparison.earlier
     facts = {COMPARED_WITH: earlier.run.id if earlier else NO_RUN}
-    recorded = check.record(look.snapshot, look.novelty.now, asked, version=check.version(), facts=facts)
+    recorded = check.record(look.snapshot, look.comparison.now, asked, version=check.version(), facts=facts)
     digests, scenarios = [digest(recorded.run, recorded.judged)], recorded.run.scenarios
     evidence = verdict.Evidence(look, digests, scenarios, order.history, target, failed)
     found = verdict.decide(evidence)
@@ -169,10 +169,10 @@ def _verified(order: _Order, check: Check) -> tuple[Verification, Path | None]:
     return replace(found, passes=passes), store.run_folder(check.out, ran.id) / PAGE
 
 
-def _require_gitops(order: _Order, glance: Glance) -> None:
-    if order.target is None or order.given.passed or delivery.sources(glance()):
+def _require_gitops(order: _Order, poll: Poller) -> None:
+    if order.target is None or order.given.passed or delivery.sources(poll()):
         return
-    why = f"; the user may not list {text.listed(sorted(glance.forbidden))}" if glance.forbidden else ""
+    why = f"; the user may not list {text.listed(sorted(poll.forbidden))}" if poll.forbidden else ""
     raise Failure(
         f"--revision needs a Kustomization of Flux or an Application of Argo CD, and there is none to be seen{why}\n"
         "  to do: leave it out, or verify a command: clusterspec verify -- kubectl apply …"
@@ -190,15 +190,19 @@ def _around_command(order: _Order, check: Check) -> tuple[Earlier, str]:
 
 
 def _websites(check: Check, look: Look) -> tuple[Scenario, ...]:
-    from clusterspec.verify import affected
+    from clusterspec.verify import affected_websites
 
-    return affected.websites(look, check.visitor(), check.owner.accepted, _progress())
+    return affected_websites.websites(look, check.visitor(), check.owner.accepted, _progress())
 
 
 def _scenarios(order: _Order, look: Look) -> Run | None:
     """Run those of the inventory whose path the change touches, or all if that is not known; None if there is none."""
-    given, novelty = order.given, look.novelty
-    if order.inventory is None or given.profile == "none" or (novelty.before and not novelty.differences):
+    given, comparison = order.given, look.comparison
+    if (
+        order.inventory is None
+        or given.profile == "none"
+        or (comparison.before and not comparison.differences)
+    ):
         return None
     from clusterspec.cli import session
 
@@ -211,7 +215,9 @@ def _scenarios(order: _Order, look: Look) -> Run | None:
     ]
     print("running the scenarios that the change touches", file=sys.stderr)
     with tempfile.TemporaryDirectory(prefix="clusterspec-verify-") as folder:
-        for name, fingerprint in (("before", novelty.before), ("now", novelty.now)) if novelty.before else ():
+        for name, fingerprint in (
+            (("before", comparison.before), ("now", comparison.now)) if comparison.before else ()
+        ):
             changes.save(fingerprint, Path(folder, name))
             options.append(f"--touched={Path(folder, name)}")
         with contextlib.redirect_stdout(io.StringIO()) as said:

@@ -13,13 +13,14 @@ from pathlib import Path
 from clusterspec import paths
 from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.problem import Problem
-from clusterspec.nightly import command, gate
+from clusterspec.nightly import command
 from clusterspec.nightly.order import Order, with_fixed_context
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
 from clusterspec.provisioning.provider import Options, Provider, provider_for
 from clusterspec.reports import ignoring
+from clusterspec.verify import gate
 
 ROOT = paths.ROOT
 INTERRUPTED = command.INTERRUPTED
@@ -52,7 +53,9 @@ def main(
     )
     if not given.test_channels:
         ignoring.make(order.out)
-    return command.run(order, step=given.gate, test=given.test_channels, first=given.first_heartbeat).status
+    if given.gate:
+        return gate.run(order, given.gate).status
+    return command.run(order, test=given.test_channels, first=given.first_heartbeat).status
 
 
 def _arguments(root: Path, arguments: list[str] | None) -> argparse.Namespace:

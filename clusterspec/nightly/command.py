@@ -10,14 +10,14 @@ import re
 import signal
 import sys
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from types import FrameType
 
 from clusterspec import text, userfiles
 from clusterspec.inventory.problem import Problem
-from clusterspec.nightly import gate, night, reporting, shards
+from clusterspec.nightly import night, reporting, shards
 from clusterspec.nightly.order import Order, Refused, Shard
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.runner.options import find_own_tools
@@ -88,15 +88,24 @@ def take_credentials() -> None:
             print(f"problem: The credential {name} cannot be read as text.", file=sys.stderr)
 
 
-def run(order: Order, *, step: str | None = None, test: bool = False, first: bool = False) -> Result:
-    """Run a night, a shard or a step of the gate, or only test the channels or send the first heartbeat."""
-    try:
+def run(order: Order, *, test: bool = False, first: bool = False) -> Result:
+    """Run a night or a shard, or only test the channels or send the first heartbeat."""
+
+    def chosen_work() -> Result:
         if test or first:
             return _first_heartbeat(order) if first else _channels(reporting.test(order))
         if order.shard and order.shard.number:
             return _shard(order, order.shard)
         with order.alone():
-            return _gate(order, step) if step else _night(order)
+            return _night(order)
+
+    return guarded(chosen_work)
+
+
+def guarded(work: Callable[[], Result]) -> Result:
+    """Return the result of a command's work, or the exit status of what has ended it."""
+    try:
+        return work()
     except Refused as refused:
         return _failed("refused", refused, Outcome.REFUSED)
     except (Problem, OSError) as problem:
@@ -134,12 +143,6 @@ def _printed(report: Iterable[str]) -> list[str]:
     for problem in problems:
         print(f"problem: {problem}", file=sys.stderr)
     return problems
-
-
-def _gate(order: Order, step: str) -> Result:
-    outcome, reason = gate.before(order) if step == "before" else gate.after(order)
-    print(f"{order.inventory.cluster.name}: {text.clean(reason)}")
-    return Result(outcome, {"outcome": outcome.word, "reasons": [reason]})
 
 
 def _first_heartbeat(order: Order) -> Result:

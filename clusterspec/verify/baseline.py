@@ -14,8 +14,8 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import part
 from clusterspec.reports import store
 from clusterspec.reports.model import Run
+from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import COMPARED_WITH, DECIDED, NO_RUN, Earlier, of_cluster
-from clusterspec.verify.novelty import Novelty
 from clusterspec.verify.revision import Target
 
 _MOST_RUNS = 60
@@ -34,11 +34,11 @@ class Baseline:
         self._out, self._cluster, self._target = out, cluster, target
         self._earlier, self._is_chosen = before, before is not None
 
-    def compare(self, snapshot: Snapshot, now: Fingerprint) -> Novelty:
+    def compare(self, snapshot: Snapshot, now: Fingerprint) -> Comparison:
         """Return the comparison of a look with it."""
         if not self._is_chosen:
             self._earlier, self._is_chosen = self._chosen(snapshot, now), True
-        return Novelty(self._earlier, now, is_of_a_commit=self._target is not None)
+        return Comparison(self._earlier, now, is_of_a_commit=self._target is not None)
 
     def _chosen(self, snapshot: Snapshot, now: Fingerprint) -> Earlier | None:
         candidates = self._candidates(snapshot)

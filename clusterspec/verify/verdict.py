@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, fields, replace
 from typing import Any
 
@@ -12,11 +12,12 @@ from clusterspec.changes import origin
 from clusterspec.reports import brief
 from clusterspec.reports.digest import Digest, Entry
 from clusterspec.reports.findings import CHANGED, identity
+from clusterspec.reports.judge import judge_scenario
 from clusterspec.reports.model import Cause, NotJudged, Scenario, Verdict
 from clusterspec.verify import delivery
+from clusterspec.verify.comparison import Age, Comparison
 from clusterspec.verify.delivery import Delivery, short
-from clusterspec.verify.earlier import has_asked
-from clusterspec.verify.novelty import Age, Novelty
+from clusterspec.verify.earlier import DECIDED, has_asked
 from clusterspec.verify.revision import History, Target
 from clusterspec.verify.watch import Look
 
@@ -107,59 +108,94 @@ class Evidence:
 
 
 def decide(evidence: Evidence) -> Verification:
-    """Return the verdict."""
-    look, novelty, check = evidence.look, evidence.look.novelty, evidence.digests[0]
-    entries = _once(entry for found in evidence.digests for entry in found.problems)
-    aged = [(entry, _age(novelty, entry)) for entry in entries]
-    new = tuple(_with_origin(entry, novelty, evidence.history) for entry, age in aged if age == "new")
-    unobserved = [entry for found in evidence.digests for entry in found.unobserved]
-    undecided = tuple(entry for entry in unobserved if _was_decided(novelty, entry))
+    """Return the verdict on a cluster that was waited for."""
+    look, target, failed_command = evidence.look, evidence.target, evidence.failed_command
+    found = compare(look.comparison, evidence.digests, evidence.scenarios, look.pending)
+    new = tuple(_with_origin(entry, look.comparison, evidence.history) for entry in found.problems)
     unapplied = [
-        (found, _may_concern(evidence, found))
-        for found in look.deliveries
-        if found.stage in {"failed", "held"}
+        (applier, _may_concern(evidence, applier))
+        for applier in look.deliveries
+        if applier.stage in {"failed", "held"} and not new
     ]
     pending = (
         *(f"{name}: {why}" for name, why in look.pending.items()),
         *(
-            f"{found.object} has not applied it: {found.why}"
-            for found, concerns in unapplied
-            if concerns and not new
+            f"{applier.object} has not applied it: {applier.why}"
+            for applier, concerns in unapplied
+            if concerns
         ),
     )
-    flaws = tuple(flaw for found in evidence.digests for flaw in found.flaws if not found.problems)
-    is_open = pending or undecided or flaws or not look.is_final
-    colour = "red" if new or evidence.failed_command else "unknown" if is_open else "green"
-    warnings = _once(entry for found in evidence.digests for entry in found.warnings)
+    gaps = (NotJudged(1, str(applier.object), applier.why) for applier, concerns in unapplied if not concerns)
+    is_open = pending or not look.is_final
+    return replace(
+        found,
+        place=f"{found.place}, at {short(target.commit)}" if target else found.place,
+        colour="red" if new or failed_command else "unknown" if is_open else found.colour,
+        problems=new,
+        flaws=(*found.flaws, *([failed_command] if new and failed_command else ())),
+        gaps=_one_for_each_reason((*found.gaps, *gaps)),
+        revision=target.commit if target else "",
+        pending=pending,
+        failed_command=failed_command,
+    )
+
+
+def compare(
+    comparison: Comparison,
+    digests: Sequence[Digest],
+    scenarios: Sequence[Scenario],
+    moving: Collection[str] = (),
+) -> Verification:
+    """Return the verdict by what these runs have found. moving: the objects that have not come to rest."""
+    entries = _once(entry for found in digests for entry in found.problems if not entry.cause.accepted)
+    aged = [(entry, _age(comparison, entry)) for entry in entries]
+    fresh = [entry for entry, age in aged if age == "new"]
+    new = tuple(entry for entry in fresh if comparison.would_have_shown(entry.cause, entry.scenarios))
+    unobserved = [entry for found in digests for entry in found.unobserved]
+    undecided = (
+        *(entry for entry in unobserved if _was_decided(comparison, entry)),
+        *(entry for entry in fresh if entry not in new),
+        *_no_longer_decided(comparison, scenarios, unobserved),
+    )
+    old_flaws = comparison.repeated.run_reasons if comparison.repeated else ()
+    flaws = tuple(
+        flaw for found in digests for flaw in found.flaws if not found.problems and flaw not in old_flaws
+    )
+    warnings = _once(entry for found in digests for entry in found.warnings)
     gaps = (
-        *(gap for found in evidence.digests for gap in found.gaps),
-        *(
-            NotJudged(1, str(found.object), found.why)
-            for found, concerns in unapplied
-            if not (concerns or new)
-        ),
+        *(gap for found in digests for gap in found.gaps),
         *(_never_decided(entry) for entry in unobserved if entry not in undecided),
     )
-    own: dict[str, Any] = {member.name: getattr(check, member.name) for member in fields(Digest)}
+    own: dict[str, Any] = {member.name: getattr(digests[0], member.name) for member in fields(Digest)}
     return replace(
         Verification(**own),
-        place=f"{check.place}, at {short(evidence.target.commit)}" if evidence.target else check.place,
-        colour=colour,
+        colour="red" if new else "unknown" if undecided or flaws else "green",
         problems=new,
         unobserved=undecided,
-        flaws=(*flaws, *([evidence.failed_command] if new and evidence.failed_command else ())),
-        warnings=tuple(entry for entry in warnings if _age(novelty, entry) == "new"),
-        gaps=tuple({gap.why: gap for gap in gaps}.values()),
+        flaws=flaws,
+        warnings=tuple(entry for entry in warnings if _age(comparison, entry) == "new"),
+        gaps=_one_for_each_reason(gaps),
         unsupported=(),
         accepted=(),
-        passes=_basis(novelty),
-        revision=evidence.target.commit if evidence.target else "",
-        compared_with=novelty.earlier.run.id if novelty.earlier else "",
-        mended=tuple(_mended(novelty, evidence.scenarios, look)),
+        passes=_basis(comparison),
+        compared_with=comparison.earlier.run.id if comparison.earlier else "",
+        mended=tuple(_mended(comparison, scenarios, moving)),
         still_there=tuple(entry.cause for entry, age in aged if age != "new"),
-        pending=pending,
-        failed_command=evidence.failed_command,
     )
+
+
+def _one_for_each_reason(gaps: Iterable[NotJudged]) -> tuple[NotJudged, ...]:
+    return tuple({gap.why: gap for gap in gaps}.values())
+
+
+def _no_longer_decided(
+    comparison: Comparison, scenarios: Sequence[Scenario], unobserved: Sequence[Entry]
+) -> Iterator[Entry]:
+    """A scenario that was left out, or is no longer supported, has not seen anything break."""
+    decided = {result.id for result in scenarios if judge_scenario(result).verdict in DECIDED}
+    decided.update(scenario for entry in unobserved for scenario in entry.scenarios)
+    if lost := tuple(scenario for scenario in comparison.must_pass if scenario not in decided):
+        yield Entry(Cause("", "", "It passed before the change, and was not decided after it."), lost)
 
 
 def _once(entries: Iterable[Entry]) -> list[Entry]:
@@ -169,27 +205,29 @@ def _once(entries: Iterable[Entry]) -> list[Entry]:
     return list(found.values())
 
 
-def _age(novelty: Novelty, entry: Entry) -> Age:
+def _age(comparison: Comparison, entry: Entry) -> Age:
+    if not comparison.must_pass.keys().isdisjoint(entry.scenarios):
+        return "new"
     if entry.cause.object and entry.cause.reason != CHANGED and not entry.cause.suspect:
-        ages = {novelty.age(scenario, entry.cause) for scenario in entry.scenarios or ("",)}
+        ages = {comparison.age(scenario, entry.cause) for scenario in entry.scenarios or ("",)}
         return "still there" if "still there" in ages else "new" if "new" in ages else "older"
     # Without a cause, only the verdicts can be compared.
-    if novelty.earlier is None or (entry.cause.object and not entry.scenarios):
-        return novelty.age("", entry.cause)
-    results = (novelty.earlier.last_result(scenario, entry.cause.affects) for scenario in entry.scenarios)
+    if comparison.earlier is None or (entry.cause.object and not entry.scenarios):
+        return comparison.age("", entry.cause)
+    results = (comparison.earlier.last_result(scenario, entry.cause.affects) for scenario in entry.scenarios)
     has_failed = [result is not None and result.verdict is Verdict.FAIL for result in results]
-    is_known = entry.cause.object and novelty.age(entry.scenarios[0], entry.cause) != "new"
+    is_known = entry.cause.object and comparison.age(entry.scenarios[0], entry.cause) != "new"
     return (
         "still there"
-        if is_known or (all(has_failed) and not novelty.is_of_objects(entry.scenarios))
+        if is_known or (all(has_failed) and not comparison.is_of_objects(entry.scenarios))
         else "new"
     )
 
 
-def _was_decided(novelty: Novelty, entry: Entry) -> bool:
+def _was_decided(comparison: Comparison, entry: Entry) -> bool:
     """What no earlier run could observe either is a gap, and no reason to doubt this change."""
-    earlier = novelty.earlier
-    if earlier is None or novelty.is_of_objects(entry.scenarios):
+    earlier = comparison.earlier
+    if earlier is None or comparison.is_of_objects(entry.scenarios):
         return True
     return any(
         earlier.last_result(scenario) or not earlier.has_tried(scenario) for scenario in entry.scenarios
@@ -203,10 +241,10 @@ def _never_decided(entry: Entry) -> NotJudged:
     )
 
 
-def _with_origin(entry: Entry, novelty: Novelty, history: History) -> Entry:
-    if novelty.before is None or not entry.cause.object:
+def _with_origin(entry: Entry, comparison: Comparison, history: History) -> Entry:
+    if comparison.before is None or not entry.cause.object:
         return entry
-    found = origin.origin(novelty.before, novelty.now, entry.cause, history)
+    found = origin.origin(comparison.before, comparison.now, entry.cause, history)
     if not found:
         return entry
     what = [f"{changed.object}: {changed.what}" for changed in found.changes]
@@ -221,18 +259,22 @@ def _with_origin(entry: Entry, novelty: Novelty, history: History) -> Entry:
     return replace(entry, cause=cause)
 
 
-def _mended(novelty: Novelty, scenarios: Sequence[Scenario], look: Look) -> Iterator[Cause]:
+def _mended(
+    comparison: Comparison, scenarios: Sequence[Scenario], moving: Collection[str]
+) -> Iterator[Cause]:
     """Yield the findings of each scenario's last verdict whose objects have come to rest, and have none now."""
-    if novelty.earlier is None:
+    if comparison.earlier is None:
         return
-    failing = {cause.object for result in scenarios for cause in (*result.diagnosis, *result.accepted)}
+    failing = {identity(cause)[0] for result in scenarios for cause in (*result.diagnosis, *result.accepted)}
     gone: dict[object, Cause] = {}
     for result in scenarios:
         last = (
-            novelty.earlier.last_result(result.id) if result.verdict in {Verdict.PASS, Verdict.FAIL} else None
+            comparison.earlier.last_result(result.id)
+            if result.verdict in {Verdict.PASS, Verdict.FAIL}
+            else None
         )
         for cause in last.diagnosis if last else ():
-            is_gone = cause.reason != CHANGED and cause.object not in {*failing, *look.pending}
+            is_gone = cause.reason != CHANGED and identity(cause)[0] not in {*failing, *moving}
             if is_gone and has_asked(result, cause.affects):
                 gone.setdefault(identity(cause), cause)
     yield from gone.values()
@@ -240,7 +282,7 @@ def _mended(novelty: Novelty, scenarios: Sequence[Scenario], look: Look) -> Iter
 
 def _may_concern(evidence: Evidence, unapplied: Delivery) -> bool:
     """Whether the change may be for a Kustomization or an Application that does not apply it."""
-    novelty, target = evidence.look.novelty, evidence.target
+    comparison, target = evidence.look.comparison, evidence.target
     sources = delivery.sources(evidence.look.snapshot)
     if not target or not any(
         found.name == unapplied.source and any(map(target.is_in, found.commits)) for found in sources
@@ -250,12 +292,12 @@ def _may_concern(evidence: Evidence, unapplied: Delivery) -> bool:
         folders = {found.folder for found in evidence.look.deliveries if found.source == unapplied.source}
         return any(_deepest(folders, file) == unapplied.folder for file in files)
     # Without a checkout, a revision that has changed other objects is taken to be for those.
-    return not any(changed.range for changed in novelty.differences)
+    return not any(changed.range for changed in comparison.differences)
 
 
 def _files_of_change(evidence: Evidence, target: Target, unapplied: Delivery) -> list[str] | None:
     """Return the files that differ from the newest revision of the earlier run, or else from the commit's parent."""
-    before = evidence.look.novelty.before
+    before = evidence.look.comparison.before
     siblings = {found.object for found in evidence.look.deliveries if found.source == unapplied.source}
     tried = {
         changes.commit_of(found.attempted)
@@ -274,11 +316,11 @@ def _deepest(folders: Iterable[str], file: str) -> str | None:
     return max(holding, key=lambda folder: len(parts(folder)), default=None)
 
 
-def _basis(novelty: Novelty) -> str:
-    if novelty.earlier is None:
+def _basis(comparison: Comparison) -> str:
+    if comparison.earlier is None:
         return "there is no run from before the change, so everything was judged"
-    compared = f"compared with the run of {text.shown_time(novelty.earlier.run.started)}"
-    if novelty.before is None:
+    compared = f"compared with the run of {text.shown_time(comparison.earlier.run.started)}"
+    if comparison.before is None:
         return f"{compared} (which objects differ is not known)"
-    count = len(novelty.differences)
+    count = len(comparison.differences)
     return f"{compared} ({text.counted(count, 'object') if count else 'no object'} changed)"

@@ -9,7 +9,6 @@ from datetime import UTC, datetime
 
 from clusterspec import text
 from clusterspec.changes import Fingerprint, revisions
-from clusterspec.changes.origin import as_ref
 from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
@@ -25,8 +24,8 @@ from clusterspec.kube.rollouts import KINDS, RolloutStatus
 from clusterspec.probes.waiting import SILENT, SYSTEM, Clock, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify import delivery, rollouts
+from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.delivery import Delivery
-from clusterspec.verify.novelty import Novelty
 from clusterspec.verify.revision import Target
 
 HOLD_SECONDS = 5.0
@@ -48,9 +47,9 @@ Pending = Mapping[str, str]
 
 @dataclass(frozen=True, slots=True)
 class Cluster:
-    """The two ways to read it. glance: only the sources, the appliers and the workloads. take: all objects."""
+    """The two ways to read it. poll: only the sources, the appliers and the workloads. take: all objects."""
 
-    glance: Callable[[], Snapshot]
+    poll: Callable[[], Snapshot]
     take: Callable[[], tuple[Snapshot, Fingerprint]]
 
 
@@ -63,7 +62,7 @@ class Look:
     """
 
     snapshot: Snapshot
-    novelty: Novelty
+    comparison: Comparison
     scenarios: tuple[Scenario, ...]
     pending: Pending = field(default_factory=dict[str, str])
     stuck: frozenset[Ref] = frozenset()
@@ -91,7 +90,7 @@ class Watch:
         self,
         cluster: Cluster,
         target: Target | None,
-        compare: Callable[[Snapshot, Fingerprint], Novelty],
+        compare: Callable[[Snapshot, Fingerprint], Comparison],
         accepted: Sequence[Acceptance] = (),
         *,
         any_start: bool = False,
@@ -121,18 +120,18 @@ class Watch:
             )
         if self._look and self._look.is_final:
             return self._look
-        return self._looked(self._unfetched(self._cluster.glance()))
+        return self._looked(self._unfetched(self._cluster.poll()))
 
     def _observe(self) -> _State:
-        glance, look = self._cluster.glance(), self._look
-        if unfetched := self._unfetched(glance):
+        polled, look = self._cluster.poll(), self._look
+        if unfetched := self._unfetched(polled):
             self._look = None
             return _State(unfetched)
         now = self._clock.now()
         self._fetched_at = now if self._fetched_at is None else self._fetched_at
-        moving = self._moving(glance, look.stuck if look else ())
+        moving = self._moving(polled, look.stuck if look else ())
         self._moved_at.update(dict.fromkeys(moving, now))
-        if (progress := self._progress_of(glance)) != self._progress:
+        if (progress := self._progress_of(polled)) != self._progress:
             self._progress, self._quiet_since = progress, now
         is_quiet = now - self._quiet_since >= HOLD_SECONDS
         age = now - (self._looked_at if look else self._fetched_at)
@@ -146,18 +145,18 @@ class Watch:
         # A large cluster is never quiet; there two looks in a row must agree.
         return _State(look.pending, look.is_final and (is_quiet or was_final))
 
-    def _progress_of(self, glance: Snapshot) -> object:
+    def _progress_of(self, polled: Snapshot) -> object:
         """Return a value that changes whenever a delivery or a workload does."""
-        return self._moving(glance, ()), {
+        return self._moving(polled, ()), {
             ref: (item["metadata"].get("generation"), RolloutStatus(ref.kind, item).ready)
-            for ref, item in glance.objects.items()
+            for ref, item in polled.objects.items()
         }
 
-    def _unfetched(self, glance: Snapshot) -> Pending:
+    def _unfetched(self, polled: Snapshot) -> Pending:
         """Several sources may follow one branch, each at its own interval."""
         if self._target is None:
             return {}
-        sources, wanted = delivery.sources(glance), delivery.short(self._target.commit)
+        sources, wanted = delivery.sources(polled), delivery.short(self._target.commit)
         reached = [source for source in sources if any(map(self._target.is_in, source.commits))]
         branches = {source.address for source in reached}
         behind = [source for source in sources if source not in reached and source.address in branches]
@@ -183,20 +182,20 @@ class Watch:
 
     def _looked(self, unfetched: Pending) -> Look:
         snapshot, fingerprint = self._cluster.take()
-        novelty = self._compare(snapshot, fingerprint)
+        comparison = self._compare(snapshot, fingerprint)
         scenarios = verdicts.scenarios(snapshot, self._accepted, datetime.now(UTC).date())
         stuck = _stuck(snapshot)
         starting = ((ref, why) for ref, why in _starting(snapshot) if ref not in stuck)
         pending = {
             **unfetched,
-            **{str(ref): why for ref, why in starting if self._any_start or novelty.touches(ref)},
+            **{str(ref): why for ref, why in starting if self._any_start or comparison.touches(ref)},
             **self._moving(snapshot, stuck),
         }
         self._moved_at.update(dict.fromkeys(pending, self._clock.now()))
-        pending |= self._unlisted(snapshot, novelty)
+        pending |= self._unlisted(snapshot, comparison)
         deliveries = self._deliveries(snapshot, stuck)
-        look = Look(snapshot, novelty, scenarios, pending, stuck, tuple(deliveries))
-        problems = [cause for cause in novelty.new(scenarios) if cause.object not in pending]
+        look = Look(snapshot, comparison, scenarios, pending, stuck, tuple(deliveries))
+        problems = [cause for cause in comparison.new(scenarios) if cause.object not in pending]
         # The next Kustomization may bring what is missing.
         is_delivered = not unfetched and all(str(found.object) not in pending for found in deliveries)
         if is_delivered and any(_is_permanent(snapshot, cause) for cause in problems):
@@ -208,9 +207,9 @@ class Watch:
         }
         return replace(look, pending={**pending, **retried}, is_final=not (pending or retried))
 
-    def _unlisted(self, snapshot: Snapshot, novelty: Novelty) -> Pending:
+    def _unlisted(self, snapshot: Snapshot, comparison: Comparison) -> Pending:
         """Return the kinds that are asked for again, since an API server that restarts cuts some lists short."""
-        now, listed_before = self._clock.now(), novelty.before.complete if novelty.before else {}
+        now, listed_before = self._clock.now(), comparison.before.complete if comparison.before else {}
         return {
             f"the kind {kind}": f"it could not be listed: {why}"
             for kind, why in snapshot.unread.items()
@@ -264,5 +263,5 @@ def _starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
 
 def _is_permanent(snapshot: Snapshot, cause: Cause) -> bool:
     rule = findings_catalogue.rule_of(cause.reason)
-    own = snapshot.derived(analysis.by_object).get(as_ref(cause.object), ())
+    own = snapshot.derived(analysis.by_object).get(Ref.read(cause.object), ())
     return any(defect.rule is rule and (defect.permanent or analysis.settled(defect)) for defect in own)

@@ -12,7 +12,7 @@ from clusterspec.inventory import Issues
 from clusterspec.nightly.sending import NotDelivered, Rejected
 from clusterspec.provisioning.lab.artifacts import conda
 from clusterspec.provisioning.secret import Secret
-from clusterspec.verify import statuses
+from clusterspec.verify import commit_statuses
 from tests.ports import free_port
 from tests.products.conftest import await_page, running
 from tests.unit.nightly.test_channels import GREEN, RED
@@ -123,7 +123,7 @@ def test_a_verification_sets_the_status_of_its_commit(url, tokens):
     made = as_ops("POST", f"{url}/api/v1/user/repos", name=secrets.token_hex(4), auto_init=True)
     commit = as_ops("GET", f"{made['url']}/branches/main")["commit"]["id"]
     token = as_ops("POST", f"{url}/api/v1/users/ops/tokens", name="statuses", scopes=["write:repository"])
-    forge = statuses.Forge.of(made["html_url"], {statuses.TOKEN_VARIABLE: token["sha1"]})
+    forge = commit_statuses.Forge.of(made["html_url"], {commit_statuses.TOKEN_VARIABLE: token["sha1"]})
     forge.set(commit, "home", "pending", "waiting")
     forge.set(commit, "home", "failure", "1 new problem: " + "x" * 300)
     (status,) = as_ops("GET", f"{made['url']}/commits/{commit}/status")["statuses"]

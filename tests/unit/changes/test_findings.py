@@ -3,17 +3,22 @@
 from __future__ import annotations
 
 import sqlite3
+from contextlib import nullcontext
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
 from clusterspec.cli import saved_runs
-from clusterspec.nightly import gate
+from clusterspec.compat.gate import compared
+from clusterspec.nightly import command
+from clusterspec.nightly.judgement import concluded
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.reports import history, terminal
 from clusterspec.reports.model import Cause, Verdict
 from clusterspec.reports.recorder import Recorder
-from tests.unit.reports.made import earlier, run, scenario
+from clusterspec.verify import gate
+from tests.unit.reports.made import earlier, pins, run, scenario
 
 WIKI, SHOP = (Cause(f"Deployment {name}/web", "CrashLoopBackOff") for name in ("wiki", "shop"))
 
@@ -64,8 +69,49 @@ def crashing(*causes, verdict=Verdict.FAIL, day=1):
     ],
 )
 def test_the_gate_is_red_for_a_new_finding_and_only_for_that(before, after, outcome, words):
-    found, said = gate.compared(earlier(before), earlier(after))
+    found, said = gate.advice(before, after)
     assert (found, words in said) == (outcome, True), said
+    assert compared(earlier(before), earlier(after))[0] is outcome
+
+
+def test_the_gate_is_red_if_a_scenario_that_passed_fails_by_an_old_finding():
+    old = scenario("workloads", Verdict.FAIL, diagnosis=(WIKI,))
+    then, now = run(old, scenario("login")), run(old, scenario("login", Verdict.FAIL, diagnosis=(WIKI,)))
+    assert gate.advice(then, now) == (Outcome.RED, "undo the upgrade: it broke “login” (CrashLoopBackOff)")
+
+
+def test_pins_that_were_outdated_before_do_not_hold_an_upgrade():
+    pinned = pins(scenario("nodes"), scenario("removed"))
+    assert (
+        gate.advice(run(scenario("nodes"), pins=pinned), run(scenario("nodes"), pins=pinned))[0]
+        is Outcome.GREEN
+    )
+
+
+def test_the_two_commands_of_the_gate_share_a_saved_run(tmp_path, monkeypatch, capsys):
+    runs = iter((crashing(WIKI), crashing(WIKI, SHOP, day=2)))
+
+    def specification(*_):
+        Recorder(tmp_path).whole_run(record := next(runs))
+        return concluded(record, [], "")
+
+    monkeypatch.setattr(gate, "specification", specification)
+    inventory = SimpleNamespace(cluster=SimpleNamespace(name="home"), nightly=SimpleNamespace(deadline=60))
+    order = SimpleNamespace(
+        inventory=inventory,
+        out=tmp_path,
+        memory=tmp_path / "night.json",
+        alone=nullcontext,
+        preflight=tuple,
+        shard=None,
+    )
+    statuses = [gate.run(order, step).status for step in ("after", "before")]
+    assert [*statuses, command.run(order, step="after").status] == [2, 0, 1], "the last is a former spelling"
+    assert capsys.readouterr().out.splitlines() == [
+        "home: there is no run from before the upgrade: begin with --gate=before",
+        "home: upgrade: 1 scenario that pass now must pass afterwards",
+        "home: undo the upgrade: it brought Deployment shop/web: CrashLoopBackOff",
+    ]
 
 
 def test_runs_of_a_cluster_that_was_never_green_are_compared_by_their_findings(tmp_path):

@@ -10,7 +10,7 @@ from typing import Any, cast
 import pytest
 
 from clusterspec.faults.fault import Fault, discover
-from clusterspec.nightly import gate, planting, session
+from clusterspec.nightly import planting, session
 from clusterspec.nightly.judgement import Shelf, concluded, judged
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.publication import publication
@@ -20,8 +20,9 @@ from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import publish
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Cause, Run, Verdict
+from clusterspec.verify import gate
 from tests.unit.faults.made import Recording
-from tests.unit.reports.made import earlier, pins, run, save, scenario
+from tests.unit.reports.made import pins, run, save, scenario
 
 GREEN = [scenario("a"), scenario("b")]
 PINS = pins(*GREEN)
@@ -162,7 +163,7 @@ def test_a_harmless_fault_only_adds_an_object() -> None:
 def test_the_difference_decides_about_an_upgrade(after: list[Any], outcome: Outcome, reason: str) -> None:
     then = run(*GREEN, scenario("broken before", Verdict.FAIL), id=BEFORE)
     now = run(*after, scenario("broken before", Verdict.FAIL), id=NOW)
-    found, said = gate.compared(earlier(then), earlier(now))
+    found, said = gate.advice(then, now)
     assert found is outcome
     assert said.startswith(reason)
 

@@ -10,8 +10,8 @@ from clusterspec.reports.digest import digest
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Run
 from clusterspec.verify import verdict
+from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import Earlier
-from clusterspec.verify.novelty import Novelty
 from clusterspec.verify.revision import History, Target
 from clusterspec.verify.watch import Cluster, Watch
 from tests.apiserver.objects import READY, condition
@@ -87,7 +87,7 @@ def verified(before, moments, folder, *, revision=NEW, timeout=120):
 
     cluster = Cluster(lambda: health.Snapshot(now().items, datetime.now(UTC), {}), lambda: taken(now()))
     watch = Watch(
-        cluster, target, lambda _, seen: Novelty(earlier, seen, is_of_a_commit=bool(target)), clock=clock
+        cluster, target, lambda _, seen: Comparison(earlier, seen, is_of_a_commit=bool(target)), clock=clock
     )
     look = watch.settle(timeout)
     run = recorded(look.snapshot)

@@ -8,7 +8,7 @@ import yaml
 from clusterspec import changes
 from clusterspec.changes.model import Difference, Field
 from clusterspec.changes.origin import origin
-from clusterspec.changes.relevance import relevant
+from clusterspec.changes.suspect_fields import relevant
 from clusterspec.findings.ref import Ref
 from clusterspec.reports.model import Cause
 from tests.unit.verify.story import APPLIED_BY, Repository, shop, taken

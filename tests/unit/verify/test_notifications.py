@@ -5,7 +5,7 @@ from types import SimpleNamespace
 from clusterspec.inventory import Issues
 from clusterspec.inventory.nightly import Nightly
 from clusterspec.provisioning.secret import Secret
-from clusterspec.verify.announcing import announce
+from clusterspec.verify.notifications import announce
 from tests.apiserver.site import ended
 from tests.unit.nightly.services import TOKEN, services
 from tests.unit.nightly.test_issues import Forge

@@ -22,7 +22,7 @@ _KINDS = {
 }
 
 
-class Glance:
+class Poller:
     """Call it for a snapshot that is not scrubbed: only names, stages and revisions may be taken from it.
 
     Attributes:

@@ -10,7 +10,7 @@ from clusterspec.health.ingress.hosts import ROUTE_KINDS, published_hosts
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.reports.model import Scenario
-from clusterspec.verify.novelty import Novelty
+from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.watch import Look
 from clusterspec.websites import checking
 from clusterspec.websites.survey import Survey
@@ -26,23 +26,23 @@ def websites(
     look: Look, visitor: Visitor, accepted: Sequence[Acceptance], progress: Progress = SILENT
 ) -> tuple[Scenario, ...]:
     """Return the scenarios of the affected websites; none if there is none. A new failure is asked for again."""
-    novelty = look.novelty
-    hosts = [name for name in published_hosts(look.snapshot) if novelty.touches(Ref("Host", "", name))]
+    comparison = look.comparison
+    hosts = [name for name in published_hosts(look.snapshot) if comparison.touches(Ref("Host", "", name))]
     if not hosts:
         return ()
     asked: list[tuple[Scenario, ...]] = []
 
     def ask() -> str:
         asked.append(tuple(checking.of_websites(Survey(look.snapshot, visitor, hosts), accepted)))
-        return next((cause.statement for cause in novelty.new(asked[-1])), "no website has a new failure")
+        return next((cause.statement for cause in comparison.new(asked[-1])), "no website has a new failure")
 
     # What the objects show as broken needs no second request.
-    is_explained = any(novelty.new(look.scenarios)) or novelty.earlier is None
-    timeouts = _OF_A_NEW_HOST if _has_new_host(novelty) else _OF_A_ROLLOUT
+    is_explained = any(comparison.new(look.scenarios)) or comparison.earlier is None
+    timeouts = _OF_A_NEW_HOST if _has_new_host(comparison) else _OF_A_ROLLOUT
     with suppress(NeverHappened):
         eventually(
             ask,
-            lambda _: is_explained or not any(novelty.new(asked[-1])),
+            lambda _: is_explained or not any(comparison.new(asked[-1])),
             expected="the websites answer",
             timeouts=timeouts,
             progress=progress,
@@ -50,9 +50,9 @@ def websites(
     return asked[-1]
 
 
-def _has_new_host(novelty: Novelty) -> bool:
-    if novelty.before is None:
+def _has_new_host(comparison: Comparison) -> bool:
+    if comparison.before is None:
         return False
-    known = {host for state in novelty.before.objects.values() for host in state.hosts}
-    routes = (state for ref, state in novelty.now.objects.items() if ref.kind in ROUTE_KINDS)
+    known = {host for state in comparison.before.objects.values() for host in state.hosts}
+    routes = (state for ref, state in comparison.now.objects.items() if ref.kind in ROUTE_KINDS)
     return any(host not in known for state in routes for host in state.hosts)

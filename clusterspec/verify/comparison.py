@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import timedelta
 from functools import cached_property
 from typing import Literal
 
 from clusterspec import changes, text
-from clusterspec.changes import Difference, Fingerprint, origin, relevance
+from clusterspec.changes import Difference, Fingerprint, origin, suspect_fields
 from clusterspec.findings.ref import Ref
 from clusterspec.health.scenarios.definitions import SCENARIOS
+from clusterspec.reports import findings
 from clusterspec.reports.findings import identity
-from clusterspec.reports.model import Cause, Scenario
+from clusterspec.reports.judge import Judged, judge
+from clusterspec.reports.model import Cause, Run, Scenario, Verdict
 from clusterspec.verify.earlier import Earlier
 
 Age = Literal["new", "still there", "older"]
@@ -22,17 +24,44 @@ _SLACK = timedelta(seconds=30)
 """Between the clocks of the nodes and that of the API server."""
 
 
-class Novelty:
+class Comparison:
     """The comparison of one look at the cluster with an earlier run. Without one, everything is new.
 
     is_of_a_commit: a revision is verified, which may well have changed no object.
+
+    Attributes:
+        repeated: the results of the earlier run, if this one repeats its scenarios. What passed then must pass now.
     """
 
     def __init__(self, earlier: Earlier | None, now: Fingerprint, *, is_of_a_commit: bool = False) -> None:
         self.earlier, self.now, self._is_of_a_commit = earlier, now, is_of_a_commit
         self.before = earlier.fingerprint if earlier else None
+        self.repeated: Judged | None = None
         self._old = {identity(cause): cause for cause in (earlier.causes if earlier else ())}
         self._failing = {name for cause in self._old.values() for name in (cause.object, *cause.effects)}
+
+    @classmethod
+    def of_repetition(cls, run: Run) -> Comparison:
+        """Return that with a run whose scenarios are repeated. No object need show the change between the two."""
+        comparison = cls(Earlier(run, None), Fingerprint(run.started))
+        comparison.repeated = judge(run)
+        return comparison
+
+    @cached_property
+    def must_pass(self) -> Mapping[str, str]:
+        """The names of the repeated scenarios that have passed, by their ids."""
+        results = self.repeated.results if self.repeated else ()
+        return {
+            result.scenario.id: result.scenario.name for result in results if result.verdict is Verdict.PASS
+        }
+
+    def would_have_shown(self, cause: Cause, scenarios: tuple[str, ...]) -> bool:
+        """Whether a repeated run has looked for a finding. Without a repetition, every problem counts."""
+        if self.repeated is None:
+            return True
+        verdicts = {result.scenario.id: result.verdict for result in self.repeated.results}
+        seen = findings.Seen(cause.object, cause.reason, scenarios)
+        return findings.would_have_shown(seen, findings.of_results(self.repeated.results), verdicts)
 
     @cached_property
     def differences(self) -> tuple[Difference, ...]:
@@ -96,4 +125,4 @@ class Novelty:
 
 
 def _is_active(changed: Difference) -> bool:
-    return not changed.fields or not all(relevance.is_inert(changed, field) for field in changed.fields)
+    return not changed.fields or not all(suspect_fields.is_inert(changed, field) for field in changed.fields)

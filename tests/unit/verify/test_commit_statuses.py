@@ -3,7 +3,7 @@
 import pytest
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.verify.statuses import TOKEN_VARIABLE, Forge
+from clusterspec.verify.commit_statuses import TOKEN_VARIABLE, Forge
 
 TOKEN = {TOKEN_VARIABLE: "canary\n"}
 JOB = {"GITHUB_REPOSITORY": "ops/cluster", "GITHUB_RUN_ID": "9001", "GITHUB_RUN_NUMBER": "7", **TOKEN}

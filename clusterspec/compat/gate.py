@@ -1,0 +1,60 @@
+"""The gate as programs called it while it was a part of the nights."""
+
+# ruff: noqa: PLC0415 - a wrapper is imported with its module, which verify imports
+
+from __future__ import annotations
+
+import functools
+import inspect
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
+
+from clusterspec.reports.model import Cause, Run, Scenario, Step
+
+if TYPE_CHECKING:
+    from clusterspec.nightly.order import Order
+    from clusterspec.nightly.outcome import Outcome
+    from clusterspec.reports.past import Past
+
+
+def with_step(run: Callable[..., Any]) -> Callable[..., Any]:
+    """Let `nightly.command.run` run a step of the gate."""
+
+    @functools.wraps(run)
+    def call(order: Order, *, step: str | None = None, test: bool = False, first: bool = False) -> Any:
+        if not step or test or first:
+            return run(order, test=test, first=first)
+        from clusterspec.verify import gate
+
+        return gate.run(order, step)
+
+    vars(call)["__signature__"] = inspect.signature(call, follow_wrapped=False)
+    return call
+
+
+def compared(then: Past, now: Past) -> tuple[Outcome, str]:
+    """Judge an upgrade by the summaries of two runs."""
+    from clusterspec.verify import gate
+
+    return gate.advice(_run(then), _run(now))
+
+
+def _run(past: Past) -> Run:
+    scenarios = (
+        Scenario(
+            scenario,
+            "",
+            past.names[scenario],
+            verdict,
+            reason=verdict.value,
+            tags=("planned",) if verdict.value == "planned" else (),
+            steps=(Step(keyword="Then", text=past.names[scenario], verdict=verdict),),
+            diagnosis=tuple(
+                Cause(seen.object, seen.reason) for seen in past.findings if scenario in seen.scenarios
+            ),
+        )
+        for scenario, verdict in past.verdicts.items()
+    )
+    return Run(
+        past.id, past.cluster, past.target, past.started, finished=past.started, scenarios=(*scenarios,)
+    )
