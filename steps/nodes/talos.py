@@ -12,16 +12,28 @@ import pytest
 from pytest_bdd import scenarios, then, when
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.inventory import Node, Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import stale_status
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes import boots, talos_api, talos_health
 from clusterspec.probes.nodes.talos_api import Diagnostic, Machine, Stranger, Unanswered
+from clusterspec.probes.nodes.talos_health import API_UNREACHABLE, DIAGNOSTIC, NOT_BOOTED
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.record import Recorder, no_findings
+from clusterspec.steps.nodes.rules import (
+    API_OPEN,
+    EXTENSION_MISSING,
+    EXTENSION_UNPLANNED,
+    NO_NEW_BOOT,
+    NODE_ADDRESS_CHANGED,
+    OTHER_VERSION,
+    UNMET_CONDITION,
+)
+from clusterspec.steps.vocabulary.record import Recorder, no_findings, nothing_found
 from clusterspec.steps.wiring import Wait
 
 if TYPE_CHECKING:
@@ -30,10 +42,6 @@ if TYPE_CHECKING:
 scenarios("nodes/talos.feature")
 
 T = TypeVar("T")
-CONSOLE = "Look at the machine's console, and at the way to its port 50000."
-IMAGE = (
-    "Upgrade the node to the planned image (`talosctl upgrade --image`), or correct [talos] in the inventory."
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,8 +93,8 @@ def planned_image(inventory: Planned) -> Talos:
     return cast("Talos", inventory.talos)  # the scenarios need it
 
 
-def _on(node: Node, reason: str, message: str, remediation: str, evidence: tuple[str, ...] = ()) -> Finding:
-    return Finding(f"Node {node.name}", reason, message, remediation, evidence)
+def _ref(node: Node) -> Ref:
+    return Ref("Node", "", node.name)
 
 
 @then("every node tells talosctl its version")
@@ -96,7 +104,9 @@ def every_node_answers(machines: Machines) -> None:
 
 def _silent(node: Node, version: str | Unanswered) -> Iterator[Finding]:
     if isinstance(version, Unanswered):
-        yield _on(node, "ApiUnreachable", f"Talos' API does not answer at {node.address}: {version}", CONSOLE)
+        yield Finding.of(
+            API_UNREACHABLE, _ref(node), f"Talos' API does not answer at {node.address}: {version}"
+        )
 
 
 @then('"talosctl health" passes for the nodes of the inventory')
@@ -123,7 +133,9 @@ def _not_booted(node: Node, machine: Machine) -> Iterator[Finding]:
     if machine.stage != "running":
         waits = tuple(f"{name}: {why}" for name, why in machine.unmet)
         advice = f"`talosctl --nodes {node.address} services` shows what it waits for."
-        yield _on(node, "NotBooted", f"Talos is in the stage {machine.stage}", advice, waits)
+        yield Finding.of(
+            NOT_BOOTED, _ref(node), f"Talos is in the stage {machine.stage}", *waits, remediation=advice
+        )
 
 
 @then("no node waits for its time, its network, a service, a static pod or its Node")
@@ -134,7 +146,8 @@ def conditions_are_met(machines: Machines) -> None:
 def _unmet(node: Node, machine: Machine) -> Iterator[Finding]:
     if machine.unmet:
         message = "; ".join(f"{name}: {why}" for name, why in machine.unmet)
-        yield _on(node, "UnmetCondition", message, f"Read `talosctl --nodes {node.address} dmesg`.")
+        advice = f"Read `talosctl --nodes {node.address} dmesg`."
+        yield Finding.of(UNMET_CONDITION, _ref(node), message, remediation=advice)
 
 
 @then("Talos lists no diagnostic on any node")
@@ -143,16 +156,19 @@ def no_diagnostics(machines: Machines) -> None:
 
 
 def _diagnosed(node: Node, found: tuple[Diagnostic, ...]) -> Iterator[Finding]:
-    for one in found:
-        advice = f"See https://talos.dev/diagnostic/{one.id}."
-        yield _on(node, "Diagnostic", f"{one.id}: {one.message}", advice, one.details)
+    for diagnostic in found:
+        message = f"{diagnostic.id}: {diagnostic.message}"
+        advice = f"See https://talos.dev/diagnostic/{diagnostic.id}."
+        yield Finding.of(DIAGNOSTIC, _ref(node), message, *diagnostic.details, remediation=advice)
 
 
 @then("every node has the planned version of Talos")
 def planned_version(machines: Machines, planned_image: Talos) -> None:
     def other(node: Node, version: str) -> Iterator[Finding]:
         if version != planned_image.version:
-            yield _on(node, "OtherVersion", f"it runs Talos {version}, not {planned_image.version}", IMAGE)
+            yield Finding.of(
+                OTHER_VERSION, _ref(node), f"it runs Talos {version}, not {planned_image.version}"
+            )
 
     no_findings(machines.judged("the versions of Talos", _version, other))
 
@@ -177,9 +193,9 @@ def planned_extensions(machines: Machines, planned_image: Talos) -> None:
 
 def _other_extensions(node: Node, found: frozenset[str], planned: frozenset[str]) -> Iterator[Finding]:
     if missing := sorted(planned - found):
-        yield _on(node, "ExtensionMissing", f"its image lacks {', '.join(missing)}", IMAGE)
+        yield Finding.of(EXTENSION_MISSING, _ref(node), f"its image lacks {', '.join(missing)}")
     if further := sorted(found - planned):
-        yield _on(node, "ExtensionUnplanned", f"its image also has {', '.join(further)}", IMAGE)
+        yield Finding.of(EXTENSION_UNPLANNED, _ref(node), f"its image also has {', '.join(further)}")
 
 
 @then("every node asks a client without a certificate for one, but answers the operator at the same address")
@@ -202,9 +218,7 @@ def _admits(node: Node, stranger: Stranger) -> Iterator[Finding]:
         message = (
             f"Talos' API at {node.address} admits a client without a certificate, as in maintenance mode"
         )
-        yield _on(
-            node, "ApiOpen", message, "Apply the node's configuration: until then anybody can apply one."
-        )
+        yield Finding.of(API_OPEN, _ref(node), message)
 
 
 @dataclass(frozen=True, slots=True)
@@ -235,7 +249,7 @@ def worker_returns(
 ) -> None:
     eventually(
         lambda: _not_back(api, rebooted) or _not_running(workstation, rebooted.node, talosconfig),
-        lambda found: not found,
+        nothing_found,
         expected=f"{rebooted.node.name} has booted again, and is Ready at {rebooted.node.address}",
         timeouts="node_ready",
     )
@@ -245,15 +259,14 @@ def _not_back(api: Api, rebooted: Rebooted) -> list[Finding]:
     """A node that returns quickly never becomes NotReady, so only the id of its boot shows the reboot."""
     node = rebooted.node
     if boots.boot_id(api, node.name) == rebooted.boot:
-        return [_on(node, "NoNewBoot", "its kubelet has reported no boot since the request", CONSOLE)]
+        return [Finding.of(NO_NEW_BOOT, _ref(node), "its kubelet has reported no boot since the request")]
     now = [one for one in kubernetes.nodes(api) if one.name == node.name]
     if (addresses := [each for one in now for each in one.ipv4]) != [str(node.address)]:
         message = f"it has returned at {', '.join(addresses) or 'no address'}, not at {node.address}"
-        advice = "Give it a static address without DHCP, and set kubelet.nodeIP.validSubnets."
-        return [_on(node, "AddressChanged", message, advice)]
+        return [Finding.of(NODE_ADDRESS_CHANGED, _ref(node), message)]
     # Otherwise the next scenario would see dead pods with the condition Ready.
     waits = [one.reason for one in now if not one.ready] or stale_status.of(api, node.name, rebooted.asked)
-    return [_on(node, "NotReady", "; ".join(waits), "Read the conditions of the Node.")] if waits else []
+    return [Finding.of(NODE_UNHEALTHY, _ref(node), "; ".join(waits), reason="NotReady")] if waits else []
 
 
 def _not_running(workstation: Vantage, node: Node, talosconfig: Path | None) -> list[Finding]:
