@@ -13,9 +13,9 @@ from clusterspec.cli.session import Ended
 from clusterspec.diagnosis import facts
 from clusterspec.discovery.survey import Survey
 from clusterspec.findings.finding import Finding
-from clusterspec.health.scenarios.results import cause_of
 from clusterspec.probes.workloads.availability import Unhealthy
 from clusterspec.reports import console, store
+from clusterspec.reports.causes import cause_of
 from clusterspec.reports.digest import Entry
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Cause

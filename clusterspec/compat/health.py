@@ -2,5 +2,34 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
+
+from clusterspec.findings.finding import Finding
+from clusterspec.health.access import grants
+from clusterspec.health.admission import webhooks
+from clusterspec.health.capacity import nearly_full
+from clusterspec.health.gitops import flux_controllers
+from clusterspec.health.nodes import conditions, drains
+from clusterspec.health.operators import conversions, deletions
+from clusterspec.health.pods import memory_kills
+from clusterspec.health.scheduling import rescheduling
+from clusterspec.health.secrets import stores
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage import claims
+from clusterspec.health.workloads import next_pods
+
 CERTIFICATE = "its certificate"
 SUPPLIERS = frozenset({"its issuerRef", "its secretStoreRef", "its storeRef"})
+
+
+def of_lifecycle(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the findings of deletions, claims, drains and conversions."""
+    for analyzer in (deletions, claims, drains, conversions):
+        yield from analyzer.analyze(snapshot)
+
+
+def of_risks(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield what still works, and will not at the next start, drain or attack."""
+    of_the_platform = (conditions, flux_controllers, stores)
+    for analyzer in (*of_the_platform, memory_kills, next_pods, rescheduling, webhooks, grants, nearly_full):
+        yield from analyzer.analyze_further(snapshot, known)

@@ -1,64 +1,49 @@
-"""All findings of a snapshot, one for each object and reason."""
+"""All findings of a snapshot, one for each object and reason.
+
+An analyzer is a module in a folder of this package with one of these functions; no list names them.
+
+``analyze(snapshot)`` yields what fails. ``analyze_further(snapshot, known)`` runs after all of those, and gets what
+they have found. It yields what they leave unexplained, and what has not failed yet and so must explain nothing.
+"""
 
 from __future__ import annotations
 
+import importlib
+import re
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
+from functools import cache
+from pathlib import Path
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.health import lifecycle, risks
 from clusterspec.health.admission.quotas import with_quota
-from clusterspec.health.backups import problems as backups
-from clusterspec.health.certificates import validity
-from clusterspec.health.gitops import ownership_conflicts
-from clusterspec.health.ingress import ingresses, proxy_settings
-from clusterspec.health.logs import controllers, errors, reloads
-from clusterspec.health.network import clients, local_traffic, peers, port_variables, refused_names, services
-from clusterspec.health.nodes import kubelets
-from clusterspec.health.operators import conditions, events, suspensions
-from clusterspec.health.references import missing, policy_targets
-from clusterspec.health.secrets import values
+from clusterspec.health.logs import controllers
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.storage import persistence
-from clusterspec.health.workloads import autoscalers, availability, jobs
 
-_ANALYZERS = (
-    missing,
-    ingresses,
-    proxy_settings,
-    availability,
-    jobs,
-    services,
-    conditions,
-    lifecycle,
-    suspensions,
-    policy_targets,
-    reloads,
-    validity,
-    ownership_conflicts,
-    clients,
-    persistence,
-    values,
-    port_variables,
-    kubelets,
-    local_traffic,
-    refused_names,
-    autoscalers,
-)
-_OF_THE_REST = (errors, events, peers, backups)
-"""These are given the findings of the others, and add only what those leave unexplained."""
 _MOST_QUOTES = 6
+
+
+@cache
+def analyzers(name: str) -> tuple[Callable[..., Iterable[Finding]], ...]:
+    """Return the functions with this name, in the order of their modules' names.
+
+    The sources are searched first, so that only analyzers are imported.
+    """
+    definition = re.compile(rf"^def {name}\(".encode(), re.MULTILINE)
+    files = (file for file in Path(__file__).parent.glob("*/*.py") if definition.search(file.read_bytes()))
+    modules = sorted(f"{__package__}.{file.parent.name}.{file.stem}" for file in files)
+    return tuple(getattr(importlib.import_module(module), name) for module in modules)
 
 
 def by_object(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
     """Return every finding, also the young ones and those of no scenario; of one object the gravest first."""
-    first = [defect for analyzer in _ANALYZERS for defect in analyzer.analyze(snapshot)]
-    rest = [defect for analyzer in _OF_THE_REST for defect in analyzer.analyze(snapshot, first)]
+    first = [defect for analyze in analyzers("analyze") for defect in analyze(snapshot)]
+    further = [defect for analyze in analyzers("analyze_further") for defect in analyze(snapshot, first)]
     merged: dict[Finding, Finding] = {}
-    for defect in (*first, *rest, *risks.analyze(snapshot, first)):
+    for defect in (*first, *further):
         if not snapshot.expectations.is_disabled(defect.reason, defect.rule):
             merged[defect] = _merged(merged[defect], defect) if defect in merged else defect
     found = defaultdict[Ref, list[Finding]](list)

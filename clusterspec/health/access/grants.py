@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
@@ -98,6 +98,11 @@ _DEFAULT_ROLES: dict[str, JsonObject] = {
 }
 """A part of what the ClusterRoles of every cluster allow, for a file that has only their bindings."""
 _RULES_SHOWN = 10
+
+
+def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield those that every check looks for; a scenario asks for the others."""
+    yield from granted_to_anybody(snapshot)
 
 
 def granted_to_anybody(snapshot: Snapshot) -> Iterator[Finding]:

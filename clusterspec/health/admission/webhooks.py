@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
@@ -35,6 +35,11 @@ WEBHOOK_BLOCKS_ITSELF = Rule(
 )
 
 _FOR_NEW_PODS = {"operations": {"CREATE", "*"}, "apiGroups": {"", "*"}, "resources": {"pods", "*", "*/*"}}
+
+
+def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield those that every check looks for; a scenario asks for the others."""
+    yield from in_their_own_way(snapshot)
 
 
 def in_their_own_way(snapshot: Snapshot) -> Iterator[Finding]:

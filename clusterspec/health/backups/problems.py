@@ -86,7 +86,7 @@ _UNCOMPARED_SECONDS = 86400
 _APPLICATION_LABELS = ("app.kubernetes.io/instance", "app.kubernetes.io/name", "app")
 
 
-def analyze(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[Finding]:
+def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the findings of backups, and of data that should have one. others: those of the general rules."""
     reported = {defect.object for defect in others if defect.level == "problem" and not defect.young}
     reported |= {defect.object for defect in others if defect.rule is OVERDUE}

@@ -18,7 +18,7 @@ from clusterspec.probes.capacity.levels import Level
 from clusterspec.probes.jsonobjects import part, table
 
 
-def nearly_full(snapshot: Snapshot, known: Sequence[Finding] = ()) -> Iterator[Finding]:
+def analyze_further(snapshot: Snapshot, known: Sequence[Finding] = ()) -> Iterator[Finding]:
     """Yield one finding for each object and reason, with all its levels that are nearly full.
 
     known: the present failures. A quota that one of them names is part of that cause.

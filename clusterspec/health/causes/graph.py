@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
+from clusterspec.findings.path import Symptom
 from clusterspec.findings.ref import Ref
-from clusterspec.health.causes.model import Symptom
 from clusterspec.health.fields import Pods, containers, is_ready, labels, selects, template
 from clusterspec.health.gitops.appliers import applied
 from clusterspec.health.ingress.routes import entrances, routes

@@ -9,8 +9,6 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 
 Certainty = Literal["cause", "suspect", "unknown"]
-Symptom = Literal["", "tls", "http", "timeout", "dns"]
-"""How a host failed: its certificate, an answer with an error, no answer, or its name. "": not known."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,12 +11,13 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.path import Symptom
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.analysis import by_object
 from clusterspec.health.causes.chains import Chain, chains_from, defects_at
 from clusterspec.health.causes.graph import Edge, Request, edges, entrances, hosts, routes
-from clusterspec.health.causes.model import Cause, Symptom
+from clusterspec.health.causes.model import Cause
 from clusterspec.health.fields import Pods, is_ready, is_scratch
 from clusterspec.health.gitops.appliers import last_change
 from clusterspec.health.ingress.rules import HOST_NOT_ROUTED

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.certificates import renewal_loops
 from clusterspec.health.fields import Pods
 from clusterspec.health.references.index import References, covers
 from clusterspec.health.references.missing import KEY_NOT_FOUND
@@ -81,7 +80,6 @@ Uses = Sequence[tuple[Ref, Reference]]
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield all these findings. Most need the Secrets."""
-    yield from renewal_loops.analyze(snapshot)
     for secret, uses in snapshot.derived(References).to.items():
         if secret.kind in {"Secret", "ConfigMap"} and "data" in snapshot.get(secret):
             yield from _in_use(snapshot, secret, uses)

@@ -43,7 +43,7 @@ _CHECKS_OF_FAILURES = frozenset({"workloads", "services", "references", "jobs", 
 _JUST_NOW_SECONDS = 120
 
 
-def analyze(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
+def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
     """Yield an error that goes on, and one of a Job that has succeeded, unless a known finding says it better."""
     explained = _explained(known)
     for log in (log for log in snapshot.logs if log.errors):

@@ -66,7 +66,7 @@ def _program(pod: JsonObject) -> str:
     return str([(_TAG_OR_DIGEST.sub("", spec.get("image", "")), spec.get("command")) for spec in first])
 
 
-def analyze(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
+def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
     """Yield the StatefulSets that fail their probes, and whose variables list more members than they have."""
     failing = {defect.object for defect in known if defect.rule in _FAILED_PROBES and not defect.young}
     for ref in sorted(failing & snapshot.of("StatefulSet").keys()):

@@ -28,7 +28,7 @@ NEUTRAL = frozenset({"EtcdIsVoter", "SysctlChanged"})
 """Conditions that are true of a healthy node: of k3s and RKE2, and of GKE."""
 
 
-def unknown_conditions(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
+def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the nodes that have no other finding, and a condition that is not as healthy nodes have theirs."""
     unhealthy = {defect.object for defect in known if defect.rule is NODE_UNHEALTHY}
     for ref, node in snapshot.of("Node").items():

@@ -42,7 +42,7 @@ _FEWEST_REPEATS = 3
 _IMMUTABLE = "pod updates may not change"
 
 
-def analyze(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
+def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
     """Yield the warnings that keep coming for an object without another finding."""
     explained = {ref for found in known if found.check != "other" for ref in (found.object, *found.needed_by)}
     for ref, item in snapshot.objects.items():

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.rule import Rule
@@ -36,7 +36,7 @@ _WINDOW_SECONDS = 24 * 3600
 """A pod keeps the last end of a container for as long as it exists; a nightly run sees each kill once."""
 
 
-def recent_kills(snapshot: Snapshot) -> Iterator[Finding]:
+def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Iterator[Finding]:
     """Yield the workloads with a container whose last restart, within a day, followed a kill for its memory."""
     for ref, pod in snapshot.of("Pod").items():
         statuses = (

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
+from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Check
+from clusterspec.health.backups.plans import declares_a_backup
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage.redundancy import is_replicated_storage
 from clusterspec.probes.jsonobjects import part
-
-if TYPE_CHECKING:
-    from clusterspec.findings.ref import Ref
-    from clusterspec.health.snapshot import Snapshot
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,18 +77,6 @@ def _has_server(snapshot: Snapshot, ref: Ref) -> bool:
 
 def _has_webhooks(snapshot: Snapshot, ref: Ref) -> bool:
     return bool(snapshot.get(ref).get("webhooks"))
-
-
-def _is_a_backup(snapshot: Snapshot, ref: Ref) -> bool:
-    from clusterspec.health.backups import plans  # noqa: PLC0415 - every rule imports this module
-
-    return plans.declares_a_backup(snapshot, ref)
-
-
-def _is_replicated_storage(snapshot: Snapshot, ref: Ref) -> bool:
-    from clusterspec.health.storage import redundancy  # noqa: PLC0415 - likewise
-
-    return redundancy.is_replicated_storage(snapshot, ref)
 
 
 SCENARIOS: Mapping[Check, Scenario] = {
@@ -204,7 +191,9 @@ SCENARIOS: Mapping[Check, Scenario] = {
         reads=("CiliumNode", "IPAddressPool"),
         whole_cluster=True,
     ),
-    "backups": Scenario("backups-work", "Every backup works", "backup", optional=True, selects=_is_a_backup),
+    "backups": Scenario(
+        "backups-work", "Every backup works", "backup", optional=True, selects=declares_a_backup
+    ),
 }
 """As in the feature files, which a check of a file does not run."""
 FURTHER: Mapping[Check, Scenario] = {
@@ -291,7 +280,7 @@ FURTHER: Mapping[Check, Scenario] = {
         "Replicated storage has all its copies",
         "volume of Longhorn or cluster of Ceph",
         optional=True,
-        selects=_is_replicated_storage,
+        selects=is_replicated_storage,
         custom_kinds=("CephCluster", "Volume"),
     ),
     "running-backups": Scenario(
@@ -299,7 +288,7 @@ FURTHER: Mapping[Check, Scenario] = {
         "No backup would be broken off",
         "backup",
         optional=True,
-        selects=_is_a_backup,
+        selects=declares_a_backup,
         custom_kinds=("Backup", "CronJob", "Job", "ReplicationSource", "Snapshot"),
     ),
     "skew": Scenario(

@@ -19,9 +19,7 @@ from clusterspec.health.settings.acceptance import Acceptance, Sorted, accept
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
-from clusterspec.reports import model as record
 
-__all__ = ["SUBJECTS", "UNREAD", "Subject", "cause_of", "judge", "sort"]
 UNREAD = "what the user may not list"
 """The name of this observation in the record of a run."""
 _EFFECTS_SHOWN = 3
@@ -76,24 +74,6 @@ def sort(
     return replace(remaining, open=problems, warnings=warnings)
 
 
-def cause_of(finding: Finding, accepted: str = "") -> record.Cause:
-    """Return a finding as the record of a run has it. accepted: why and until when."""
-    return record.Cause(
-        str(finding.object),
-        finding.reason,
-        finding.message,
-        finding.remediation,
-        tuple(map(str, finding.evidence)),
-        suspect=finding.suspect,
-        affects=finding.affects,
-        warning=finding.warning,
-        latent=finding.latent,
-        since=finding.since,
-        effects=finding.effects,
-        accepted=accepted,
-    )
-
-
 def _by_level(
     found: Sequence[Finding], expectations: Expectations
 ) -> tuple[tuple[Finding, ...], tuple[Finding, ...]]:
@@ -119,15 +99,14 @@ def _stated(snapshot: Snapshot, root: Finding, causes: Sequence[Cause]) -> Findi
     # A full quota is told by the finding that names it, and is no effect of that.
     effects = [symptom for symptom in symptoms if symptom.rule is not QUOTA_NEARLY_FULL]
     stated = replace(root, suspect=root.suspect or all(cause.certainty != "cause" for cause in causes))
-    evidence = [*stated.evidence, *(f"it causes: {effect}" for effect in effects[:_EFFECTS_SHOWN])]
+    further = [f"it causes: {effect}" for effect in effects[:_EFFECTS_SHOWN]]
     if len(effects) > _EFFECTS_SHOWN:
-        evidence.append(f"it causes {len(effects) - _EFFECTS_SHOWN} more findings")
+        further.append(f"it causes {len(effects) - _EFFECTS_SHOWN} more findings")
     if causes[0].change:
-        evidence.append(f"just before: {causes[0].change}")
+        further.append(f"just before: {causes[0].change}")
     confirmed = any(map(_is_confirmed, causes))
     return replace(
-        stated,
-        evidence=tuple(evidence),
+        stated.quoting(*further),
         level="problem" if confirmed else "warning",
         latent=all(defect.latent for defect in (root, *effects)),
         since=next((defect.since for defect in (root, *effects) if defect.since), ""),

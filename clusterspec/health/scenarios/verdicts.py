@@ -16,9 +16,10 @@ from clusterspec.findings.rule import Check
 from clusterspec.health.backups import table
 from clusterspec.health.scenarios import coverage
 from clusterspec.health.scenarios.definitions import SCENARIOS
-from clusterspec.health.scenarios.results import cause_of, judge
+from clusterspec.health.scenarios.results import judge
 from clusterspec.health.settings.acceptance import Acceptance, Sorted
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.reports.causes import cause_of
 from clusterspec.reports.model import Observation, Scenario, Step, Verdict
 from clusterspec.text import first_line
 

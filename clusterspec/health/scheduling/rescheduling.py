@@ -86,6 +86,12 @@ _SMALLEST_QUORUM = 3
 _AUTOSCALER_STATUS = Ref("ConfigMap", "kube-system", "cluster-autoscaler-status")
 
 
+def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield those that every check looks for; a scenario asks for the others."""
+    yield from unschedulable(snapshot)
+    yield from infeasible_resizes(snapshot)
+
+
 def unschedulable(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the workloads whose pods would not find a node again, or the tainted nodes that are the reason."""
     if snapshot.namespace or not snapshot.of("Node"):

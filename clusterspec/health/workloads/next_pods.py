@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
@@ -32,7 +32,7 @@ _SERVICE = re.compile(r"(?<![\w$(){}-])([a-z0-9][a-z0-9-]*)\.([a-z0-9][a-z0-9-]*
 _PROVISIONED_BY = "pv.kubernetes.io/provisioned-by"
 
 
-def absent_storage_classes(snapshot: Snapshot) -> Iterator[Finding]:
+def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Iterator[Finding]:
     """Yield the classes that the claim templates of StatefulSets name, and that do not exist."""
     if not snapshot.knows("PersistentVolume"):
         return

@@ -14,7 +14,6 @@ from clusterspec.health.access.grants import (
     POD_ADMINISTERS_CLUSTER,
 )
 from clusterspec.health.admission.webhooks import WEBHOOK_BLOCKS_ITSELF
-from clusterspec.health.gitops.components import STORE_NOT_VALIDATED
 from clusterspec.health.nodes.conditions import NODE_CONDITION_RAISED
 from clusterspec.health.pods.memory_kills import OOM_KILLED_WITHIN_A_DAY
 from clusterspec.health.scheduling.rescheduling import (
@@ -25,6 +24,7 @@ from clusterspec.health.scheduling.rescheduling import (
     QUORUM_ON_ONE_NODE,
     RESIZE_INFEASIBLE,
 )
+from clusterspec.health.secrets.stores import STORE_NOT_VALIDATED
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.health.workloads.next_pods import NO_CONTROLLER
 from clusterspec.health.workloads.stalled_rollouts import ROLLOUT_UNFINISHED

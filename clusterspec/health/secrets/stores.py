@@ -1,4 +1,4 @@
-"""Flux and the stores of External Secrets."""
+"""Stores of External Secrets at which no controller has looked."""
 
 from __future__ import annotations
 
@@ -6,11 +6,9 @@ from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import condition, created, desired
+from clusterspec.health.fields import condition, created
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.workloads.idle import zero_is_meant
-from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
 
 STORE_NOT_VALIDATED = Rule(
     "StoreNotValidated",
@@ -24,24 +22,7 @@ STORE_NOT_VALIDATED = Rule(
 )
 
 
-def idle_flux(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the controllers of Flux without replicas. Their objects stay Ready, so nothing else shows it."""
-    for ref, deployment in snapshot.of("Deployment").items():
-        if (
-            SCENARIOS["flux"].judges(snapshot, ref)
-            and not desired(ref, deployment)
-            and not zero_is_meant(snapshot, ref)
-        ):
-            yield Finding.of(
-                SCALED_TO_ZERO,
-                ref,
-                "this controller of Flux is scaled to 0, so its objects are not reconciled",
-                remediation=f"If that is not meant: `{ref.kubectl('scale', '--replicas=1')}`",
-                check="flux",
-            )
-
-
-def unvalidated_stores(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
+def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the stores of which no controller has said whether they work."""
     reported = {defect.object for defect in known if defect.check == "conditions"}
     for kind in SCENARIOS["stores"].kinds:

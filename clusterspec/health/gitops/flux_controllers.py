@@ -1,0 +1,29 @@
+"""Controllers of Flux that do not run."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from clusterspec.findings.finding import Finding
+from clusterspec.health.fields import desired
+from clusterspec.health.scenarios.definitions import SCENARIOS
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads.idle import zero_is_meant
+from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
+
+
+def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Iterator[Finding]:
+    """Yield the controllers of Flux without replicas. Their objects stay Ready, so nothing else shows it."""
+    for ref, deployment in snapshot.of("Deployment").items():
+        if (
+            SCENARIOS["flux"].judges(snapshot, ref)
+            and not desired(ref, deployment)
+            and not zero_is_meant(snapshot, ref)
+        ):
+            yield Finding.of(
+                SCALED_TO_ZERO,
+                ref,
+                "this controller of Flux is scaled to 0, so its objects are not reconciled",
+                remediation=f"If that is not meant: `{ref.kubectl('scale', '--replicas=1')}`",
+                check="flux",
+            )
