@@ -55,7 +55,9 @@ def explained(
         causes = [finder.with_change(scenario.id, cause, starts) for cause in scenario.diagnosis]
         beside[scenario.id] = replace(scenario, diagnosis=tuple(causes))
         is_consequence = scenario.root and not causes
-        if not is_consequence and all(cause.suspect and not cause.change for cause in causes):
+        if not is_consequence and all(
+            (cause.suspect or cause.blamed) and not cause.change for cause in causes
+        ):
             unexplained[scenario.id] = finder.suspects(scenario.id, starts)
     # Of changes that are equally near, that on the most paths explains most.
     shared = Counter(lead.edited.object for leads in unexplained.values() for lead in leads)
@@ -89,7 +91,8 @@ class _Finder:
             return any(findings.identity(finding) == key for finding in past.findings)
 
         def lacks_it(past: Past) -> bool:
-            is_told_apart = _is_explained(past, scenario) and not cause.suspect and not has_it(past)
+            is_confirmed = not (cause.suspect or cause.blamed)
+            is_told_apart = _is_explained(past, scenario) and is_confirmed and not has_it(past)
             return past.verdicts[scenario] is Verdict.PASS or is_told_apart
 
         onset = None if cause.accepted else self._earlier.onset(scenario, lacks_it, has_it)
@@ -99,7 +102,9 @@ class _Finder:
             return _blamed(replace(cause, change=f"the revision of {cause.object}; {refused}."), refused)
         around = (*cause.effects, *(hop.name for hop in cause.path))
         own = [Start(Ref.read(cause.object)), *(Start(Ref.read(name), 1, alone=True) for name in around)]
-        leads = self._leads(onset, [*own, *(start for start in starts if start.is_subject)], cause)
+        # What a step only blames says neither where on the path the failure lies, nor in which field.
+        others = (start for start in starts if start.is_subject or cause.blamed)
+        leads = self._leads(onset, [*own, *others], None if cause.blamed else cause)
         if not leads:
             return replace(cause, change="")
         first, blame = leads[0], self._blame([lead.edited for lead in leads])

@@ -14,7 +14,7 @@ from clusterspec.health import Evidence, Ref, Snapshot
 from clusterspec.health.analysis import by_object
 from clusterspec.health.causes.graph import routes
 from clusterspec.health.fields import Pods, line
-from clusterspec.health.ingress.rules import CLASS_NOT_SERVED, NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS
+from clusterspec.health.ingress.ingresses import CLASS_NOT_SERVED, NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS
 from clusterspec.health.logs import errors
 from clusterspec.health.references.index import References
 from clusterspec.probes.jsonobjects import table

@@ -208,7 +208,11 @@ def _once(entries: Iterable[Entry]) -> list[Entry]:
 def _age(comparison: Comparison, entry: Entry) -> Age:
     if not comparison.must_pass.keys().isdisjoint(entry.scenarios):
         return "new"
-    if entry.cause.object and entry.cause.reason != CHANGED and not entry.cause.suspect:
+    if (
+        entry.cause.object
+        and entry.cause.reason != CHANGED
+        and not (entry.cause.suspect or entry.cause.blamed)
+    ):
         ages = {comparison.age(scenario, entry.cause) for scenario in entry.scenarios or ("",)}
         return "still there" if "still there" in ages else "new" if "new" in ages else "older"
     # Without a cause, only the verdicts can be compared.

@@ -12,7 +12,7 @@ from clusterspec.diagnosis.known_issue import (
 )
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
 from clusterspec.diagnosis.snapshot import value_or
-from clusterspec.health.ingress.rules import HOST_CLAIMED_TWICE
+from clusterspec.health.ingress.ingresses import HOST_CLAIMED_TWICE
 from clusterspec.probes.web.ingresses import Ingress, IngressClass
 from clusterspec.probes.web.sessions import Announced
 

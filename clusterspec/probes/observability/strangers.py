@@ -11,6 +11,7 @@ from urllib.parse import quote
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.kube import routes
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability.servers import Server, custom
 from clusterspec.probes.together import at_once
@@ -55,11 +56,16 @@ class Entrance:
 def entrances(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
     """Return all that a namespace publishes, since a proxy may stand before a store. node: an address of one."""
     ingresses = api.list("the ingresses", f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses")
-    routes = custom(api, "gateway.networking.k8s.io/v1", "httproutes")
+    http_routes = custom(api, "gateway.networking.k8s.io/v1", "httproutes")
     services = api.list("the services", f"/api/v1/namespaces/{namespace}/services")
     found = (
         *(each for one in ingresses for each in _of_ingress(one)),
-        *(each for one in routes if one["metadata"]["namespace"] == namespace for each in _of_route(one)),
+        *(
+            each
+            for one in http_routes
+            if one["metadata"]["namespace"] == namespace
+            for each in _of_route(one)
+        ),
         *(each for one in services for each in _of_service(one, node)),
     )
     return tuple(dict.fromkeys(found))
@@ -109,15 +115,13 @@ def _websites(name: Ref, hosts: Iterable[str], paths: Iterable[str]) -> Iterator
 
 
 def _of_ingress(item: JsonObject) -> Iterator[Entrance]:
-    for rule in parts(item, "spec", "rules"):
-        paths = (one.get("path") or "/" for one in parts(rule, "http", "paths"))
-        yield from _websites(_named("Ingress", item), [rule.get("host", "")], paths)
+    for entry in routes.ingress_paths(item, with_default=True):
+        yield from _websites(_named("Ingress", item), [entry.host], [entry.path])
 
 
 def _of_route(item: JsonObject) -> Iterator[Entrance]:
-    matches = (one for rule in parts(item, "spec", "rules") for one in parts(rule, "matches"))
-    paths = (part(one, "path").get("value", "/") for one in matches)
-    return _websites(_named("HTTPRoute", item), part(item, "spec").get("hostnames") or (), paths)
+    paths = (match.path for rule in routes.gateway_rules(item) for match in rule.matches)
+    return _websites(_named("HTTPRoute", item), routes.hosts(item), dict.fromkeys(paths))
 
 
 def _of_service(item: JsonObject, node: str) -> Iterator[Entrance]:

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.kube.routes import ingress_paths
 from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
@@ -110,10 +111,9 @@ def _kept(item: JsonObject, cluster: str) -> dict[str, str]:
         ]
         return {**flat({"addresses": addresses}), "cluster": cluster}
     routes = [
-        rule.get("host", "*") + (one.get("path", "").rstrip("/") or "/")
-        for rule in parts(spec, "rules")
-        for one in parts(rule, "http", "paths")
-        if "/acme-challenge/" not in one.get("path", "")
+        (entry.host or "*") + (entry.path.rstrip("/") or "/")
+        for entry in ingress_paths(item)
+        if "/acme-challenge/" not in entry.path
     ]
     notes = part(item, "metadata", "annotations")
     guards = [name for key in notes if notes[key] and (name := key.rpartition("/")[2]) in _GUARDS]

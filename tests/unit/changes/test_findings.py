@@ -80,6 +80,12 @@ def test_the_gate_is_red_if_a_scenario_that_passed_fails_by_an_old_finding():
     assert gate.advice(then, now) == (Outcome.RED, "undo the upgrade: it broke “login” (CrashLoopBackOff)")
 
 
+def test_what_a_step_only_blames_is_no_cause_that_could_be_compared():
+    blamed = replace(WIKI, blamed=True)
+    assert gate.advice(crashing(), crashing(blamed))[0] is Outcome.GREEN
+    assert gate.advice(crashing(blamed), crashing(SHOP))[0] is Outcome.UNKNOWN
+
+
 def test_pins_that_were_outdated_before_do_not_hold_an_upgrade():
     pinned = pins(scenario("nodes"), scenario("removed"))
     assert (

@@ -84,6 +84,14 @@ def test_scenarios_without_a_cause_share_the_change_as_their_suspect(night):
     assert (problem.cause.object, problem.cause.suspect, problem.cause.commit) == (str(WEB), True, "")
 
 
+def test_what_a_step_only_blames_gets_any_change_on_the_path(night):
+    starts = [replace(start, is_subject=False) for start in SHOP]
+    night(shop(), PASSES, starts=starts)
+    blamed = failing_by(Cause("Application shop", "LoginFails", blamed=True))
+    (problem,) = night(edited(shop(), str(WEB), "b", args=[]), blamed, starts=starts).problems
+    assert problem.cause.change.startswith(f"{WEB}: containers[main].args[--policy]=sync removed")
+
+
 def test_a_change_beside_the_path_is_no_suspect(night):
     night(shop(), PASSES)
     assert (

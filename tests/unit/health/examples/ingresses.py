@@ -1,16 +1,16 @@
 from datetime import UTC, datetime
 
 from clusterspec import health
-from clusterspec.health.ingress.proxy_settings import PREFIX_STRIPPED, PUBLIC_URL_INTERNAL
-from clusterspec.health.ingress.rules import (
+from clusterspec.health.ingress.ingresses import (
     CERTIFICATE_NOT_CREATED,
     CLASS_NOT_SERVED,
     HOST_CLAIMED_TWICE,
-    HOST_NOT_ROUTED,
     NO_INGRESS_CLASS,
     UNKNOWN_AUTH_HOST,
     UNKNOWN_INGRESS_CLASS,
 )
+from clusterspec.health.ingress.proxy_settings import PREFIX_STRIPPED, PUBLIC_URL_INTERNAL
+from clusterspec.health.ingress.rules import HOST_NOT_ROUTED
 from clusterspec.health.network.policies import BLOCKS_TRAFFIC
 from tests.apiserver.objects import READY
 from tests.apiserver.site import ago, said
