@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Generic, Protocol, TypeVar
 
+from clusterspec.findings.catalogue import rule_of
 from clusterspec.reports.judged import Result
 from clusterspec.reports.model import Cause, Verdict
 
@@ -66,10 +67,19 @@ def identity(finding: Named) -> tuple[str, str]:
 def compare_findings(before: Iterable[T], after: Iterable[T]) -> Compared[T]:
     """Sort the findings of two looks at the same objects by object and reason."""
     old, new = ({identity(finding): finding for finding in side} for side in (before, after))
+    old = {_renamed(key, new): finding for key, finding in old.items()}
     return Compared(
         new=tuple(finding for key, finding in new.items() if key not in old),
         mended=tuple(finding for key, finding in old.items() if key not in new),
         still_there=tuple(finding for key, finding in new.items() if key in old),
+    )
+
+
+def _renamed(old: tuple[str, str], new: Collection[tuple[str, str]]) -> tuple[str, str]:
+    """The earlier look may be that of a release in which the rule had another reason."""
+    namesakes = () if old in new else (key for key in new if key[0] == old[0])
+    return next(
+        (key for key in namesakes if (rule := rule_of(key[1])) and old[1] in rule.former_reasons), old
     )
 
 

@@ -16,7 +16,8 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from clusterspec import text
-from clusterspec.reports import former, results, store
+from clusterspec.compat import node_ids
+from clusterspec.reports import results, store
 from clusterspec.reports.findings import Seen
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Verdict
@@ -237,7 +238,7 @@ def document(folder: Path) -> Mapping[str, Any]:
             found = results.FORMAT.read(folder / store.RESULTS_FILE, results.FORMAT.versioned)
         except Unreadable as problem:
             raise store.UnreadableRun(str(problem)) from None
-        return found if "roots" in found else former.results(found)
+        return found if "roots" in found else node_ids.results(found)
     run = store.load(folder)
     return results.results(run, judge(run))
 

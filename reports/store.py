@@ -23,8 +23,9 @@ from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
 from pathlib import Path
 
+from clusterspec.compat import node_ids
 from clusterspec.redaction.redactor import Redactor, SecretFound
-from clusterspec.reports import codec, former
+from clusterspec.reports import codec
 from clusterspec.reports.model import Run
 from clusterspec.state import atomic
 
@@ -74,7 +75,7 @@ def load(folder: Path) -> Run:
     """The run saved in this folder. Raises ``UnreadableRun``."""
     path = folder / RUN_FILE
     try:
-        return former.run(codec.from_json(Run, path.read_bytes()))
+        return node_ids.run(codec.from_json(Run, path.read_bytes()))
     except FileNotFoundError:
         raise UnreadableRun(f"{folder} contains no {RUN_FILE}.") from None
     except (OSError, ValueError, RecursionError) as problem:

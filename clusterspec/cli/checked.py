@@ -86,7 +86,7 @@ def _with_slugs(scenario: Scenario) -> Scenario:
     """Programs know some causes by the slugs of known issues."""
     if not scenario.diagnosis:
         return scenario
-    from clusterspec.diagnosis.named import with_slug
+    from clusterspec.diagnosis.traced_issues import with_slug
 
     causes = tuple(map(with_slug, scenario.diagnosis))
     names = tuple(dict.fromkeys(name for cause in causes for name in (cause.name, cause.reason)))

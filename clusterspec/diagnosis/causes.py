@@ -14,7 +14,7 @@ from dataclasses import fields, replace
 from functools import cache, lru_cache
 from typing import Any, cast
 
-from clusterspec.diagnosis import chapters, facts, named
+from clusterspec.diagnosis import chapters, facts, traced_issues
 from clusterspec.diagnosis.chapters import identity
 from clusterspec.diagnosis.known_issue import ANY_SCENARIO, CHAPTER, NONE, Evidence, KnownIssue, nothing
 from clusterspec.diagnosis.scenario import Name
@@ -48,7 +48,7 @@ def tables() -> Mapping[str, tuple[KnownIssue, ...]]:
         for each in pkgutil.iter_modules(chapters.__path__)
     }
     written = {name: module.KNOWN_ISSUES for name, module in found.items() if hasattr(module, "KNOWN_ISSUES")}
-    return {**written, "named": named.issues()}
+    return {**written, "named": traced_issues.issues()}
 
 
 @cache

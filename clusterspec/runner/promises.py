@@ -27,7 +27,7 @@ from clusterspec.faults import fault
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import needs
 from clusterspec.reports.model import Scenario
-from clusterspec.tracing.starts import Failure
+from clusterspec.tracing.failed_step import Failure
 
 _NAMED, _NEEDED, _ASKED_FOR, _PROVEN, _BENEATH = 0, 1, 2, 3, 4
 """The distance at which a path begins, by the source of its start."""

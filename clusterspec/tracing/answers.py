@@ -10,6 +10,7 @@ from urllib.parse import urlsplit
 from clusterspec import health
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.rule import Rule
 from clusterspec.health import Evidence, Ref, Snapshot
 from clusterspec.health.analysis import by_object
 from clusterspec.health.causes.graph import routes
@@ -59,6 +60,14 @@ def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Finding]:
     ]
 
 
+def of_pod(snapshot: Snapshot, pod: Ref, message: str, *evidence: str, rule: Rule = ERROR_ANSWER) -> Finding:
+    """Return the finding of a workload whose ready pod gives the wrong answer itself, with the error that it logs."""
+    logged = errors.last_logged(snapshot, pod)
+    advice = f"Read its log: `{pod.kubectl('logs')}`" if rule is ERROR_ANSWER else None
+    quotes = (*evidence, *(logged.evidence if logged else ()))
+    return Finding.of(rule, snapshot.derived(Pods).top(pod), message, *quotes, remediation=advice)
+
+
 def _blame_pod(snapshot: Snapshot, pod: Ref, answer: Response | NetworkFailure, direct: Evidence) -> Finding:
     message = f"its ready pod itself {_describe_response(answer)}"
     logged = errors.last_logged(snapshot, pod)
@@ -66,17 +75,9 @@ def _blame_pod(snapshot: Snapshot, pod: Ref, answer: Response | NetworkFailure, 
         # The failed request is the second fact beside the log.
         evidence = (*logged.evidence, direct)
         return replace(logged, message=f"{message}; {logged.message}", evidence=evidence, level="problem")
-    workload = snapshot.derived(Pods).top(pod)
-    return Finding.of(
-        ERROR_ANSWER,
-        workload,
-        message,
-        direct,
-        *(logged.evidence if logged else ()),
-        remediation=f"Read its log: `{pod.kubectl('logs')}`",
-        # Any program answers 404 to what was meant for another one.
-        suspect=not isinstance(answer, Response) or answer.status == HTTPStatus.NOT_FOUND,
-    )
+    # Any program answers 404 to what was meant for another one.
+    doubtful = not isinstance(answer, Response) or answer.status == HTTPStatus.NOT_FOUND
+    return replace(of_pod(snapshot, pod, message, direct), suspect=doubtful)
 
 
 def _describe_response(answer: Response | NetworkFailure) -> str:

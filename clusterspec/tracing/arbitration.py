@@ -13,7 +13,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from clusterspec.diagnosis import facts, signs
+from clusterspec.diagnosis import facts, signatures
 from clusterspec.diagnosis.causes import Naming, discover
 from clusterspec.diagnosis.known_issue import EACH, filled, never
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
@@ -21,7 +21,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.health.references.missing import KEY_NOT_FOUND, covers
 from clusterspec.reports.causes import cause_of, finding_of, headline
 from clusterspec.reports.model import Cause, Scenario
-from clusterspec.tracing import starts
+from clusterspec.tracing import failed_step
 
 _MOST_PLACES = 20
 _KINDS_OF_ONE_WEBSITE = ("Ingress", "Certificate")
@@ -37,7 +37,7 @@ def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None
     if not slugs and _cannot_be_named_again(scenario):
         return scenario
     traced = [finding_of(cause) for cause in scenario.diagnosis if not cause.blamed] or failed_by(scenario)
-    traced = [replace(cause, slug=signs.slug_of(cause)) for cause in traced]
+    traced = [replace(cause, slug=signatures.slug_of(cause)) for cause in traced]
     root = "" if slugs else naming.root(scenario)
     issues = naming.issues(scenario, [root] if root and traced else slugs, settings)
     issues = [issue for issue in issues if not _is_of_another_website(issue, scenario)]
@@ -52,7 +52,7 @@ def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None
         causes=tuple(dict.fromkeys(names)),
         root=names[0] if names else root,
         diagnosis=tuple(causes),
-        tls_failed_at=starts.hosts_of_a_tls_failure(scenario),
+        tls_failed_at=failed_step.hosts_of_a_tls_failure(scenario),
     )
 
 

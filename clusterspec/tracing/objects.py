@@ -12,13 +12,13 @@ from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.probes.jsonobjects import part
-from clusterspec.tracing import starts
-from clusterspec.tracing.starts import Failure
+from clusterspec.tracing import failed_step
+from clusterspec.tracing.failed_step import Failure
 
 
 def behind_named_objects(failure: Failure, snapshot: Snapshot) -> Iterator[health.Cause]:
     """Yield the causes behind the objects that the failed step names."""
-    for ref in starts.objects(failure, snapshot):
+    for ref in failed_step.objects(failure, snapshot):
         if snapshot.lacks(ref):
             missing = Finding.of(
                 NOT_FOUND, ref, "it does not exist", remediation="Create it, or correct its name."

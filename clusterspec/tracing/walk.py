@@ -14,8 +14,8 @@ from clusterspec.health import Ref, Snapshot
 from clusterspec.health.operators.reconciliation import NOT_RECONCILED
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.probes.together import at_once
-from clusterspec.tracing import objects, starts, websites
-from clusterspec.tracing.starts import Failure
+from clusterspec.tracing import failed_step, objects, websites
+from clusterspec.tracing.failed_step import Failure
 from clusterspec.tracing.websites import Network
 
 _CLIENT_IS_MISREGISTERED = re.compile(
@@ -36,7 +36,7 @@ def trace(
     """
     found = [*_refused_logins(failure)]
     if network is not None:
-        urls = starts.urls(failure, snapshot)
+        urls = failed_step.urls(failure, snapshot)
         by_url = at_once(lambda url: websites.causes(url, failure, snapshot, network), urls)
         found += (cause for behind in by_url.values() for cause in behind)
     if snapshot is not None:
@@ -100,11 +100,11 @@ def for_good(failure: Failure, snapshot: Snapshot, needed: Sequence[str], within
         *objects.behind_named_objects(failure, snapshot),
     ]
     if failure.asked == "page" and not failure.signs_in:
-        for url in starts.urls(failure, snapshot):
+        for url in failed_step.urls(failure, snapshot):
             found += objects.flattened(health.trace(snapshot, url, "http"))
     for cause in found:
         # The scenario's own objects may be meant to fail.
-        ours = any(map(starts.is_ours, cause.path))
+        ours = any(map(failed_step.is_ours, cause.path))
         if (
             cause.finding
             and cause.certainty == "cause"
@@ -140,10 +140,10 @@ def _of_objects(failure: Failure, snapshot: Snapshot, needed: Sequence[str]) -> 
 
 def _refused_logins(failure: Failure) -> Iterator[Finding]:
     """Yield the error that an application or the identity provider has shown at a login."""
-    for party, page in starts.refusals(failure):
+    for party, page in failed_step.refusals(failure):
         # A page's first line may be a mere heading, and a summary shows only that line.
         message = " ".join(page.split())
-        if party == starts.THE_PROVIDER:
+        if party == failed_step.THE_PROVIDER:
             subject = Ref(
                 "IdentityProvider", "", urlsplit(failure.settings.get("identity.issuer", "")).hostname or ""
             )

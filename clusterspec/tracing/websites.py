@@ -25,8 +25,8 @@ from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused
 from clusterspec.tracing import answers, gateways, objects
+from clusterspec.tracing.failed_step import Failure
 from clusterspec.tracing.hops import Trace
-from clusterspec.tracing.starts import Failure
 
 _MOST_PODS = 3
 

@@ -13,9 +13,8 @@ from clusterspec.diagnosis.website_rules import DEFAULT_PAGE, FAILS_SOMETIMES, R
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health import Snapshot
-from clusterspec.health.fields import Pods, desired
+from clusterspec.health.fields import desired
 from clusterspec.health.ingress.hosts import Path, PublishedHost
-from clusterspec.health.logs import errors
 from clusterspec.health.network.services import Service
 from clusterspec.health.workloads import idle
 from clusterspec.probes.network import tcp
@@ -24,7 +23,7 @@ from clusterspec.probes.outcomes import TimedOut, TlsFailed
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
-from clusterspec.tracing import gateways, requests
+from clusterspec.tracing import answers, gateways, requests
 from clusterspec.tracing.requests import FailedRequest, with_way
 from clusterspec.websites.browsing import Answer, alike, described, fails, leads_inside, looks_like_a_proxy
 from clusterspec.websites.outcome import Kept, Result, Undecided
@@ -186,13 +185,10 @@ def _of_error(survey: Survey, failure: FailedRequest, answer: Answer) -> Iterato
     evidence = [f"{pod}, asked directly: {described(direct or pod.front)}"] if pod else []
     rule = REDIRECT_LOOP if misleads else ERROR_ANSWER
     if pod and direct and (direct.status in REDIRECTS if misleads else _has_status(answer, direct.status)):
-        workload = snapshot.derived(Pods).top(pod.ref)
-        logged = errors.last_logged(snapshot, pod.ref)
-        evidence += map(str, logged.evidence if logged else ())
-        cause = Finding.of(rule, workload, f"its ready pod itself answers {failure.seen}", *evidence)
-        advice = cause.remediation if misleads else f"Read its log: `{pod.ref.kubectl('logs')}`"
+        message = f"its ready pod itself answers {failure.seen}"
+        cause = answers.of_pod(snapshot, pod.ref, message, *evidence, rule=rule)
         # Only at its front page must an application answer a plain GET.
-        cause = replace(cause, remediation=advice, level="problem" if path.sample == "/" else "warning")
+        cause = replace(cause, level="problem" if path.sample == "/" else "warning")
         yield with_way(cause, failure, pod.service, pod.ref)
     elif pod and not direct and _has_status(answer, HTTPStatus.BAD_GATEWAY):
         message = f"its ready pods do not answer by HTTP at its targetPort {pod.endpoint.port}"
@@ -280,10 +276,10 @@ def _is_static(pod: Pod, direct: Response) -> bool:
 def _is_shared(survey: Survey, host: PublishedHost, response: Response) -> bool:
     """Whether a host with other Services has the very same page, as a default backend gives it."""
     others = (other for other in survey.hosts.values() if {*other.services}.isdisjoint(host.services))
-    answers = (
+    pages = (
         visit.answer for other in others if other is not host for visit in survey.visits[other.name].values()
     )
     return bool(response.body) and any(
         isinstance(answer, Page) and not answer.asks and answer.response.body == response.body
-        for answer in answers
+        for answer in pages
     )

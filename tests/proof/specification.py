@@ -10,7 +10,7 @@ from functools import cache
 from pytest_bdd.gherkin_parser import get_gherkin_document
 from pytest_bdd.steps import step_function_context_registry
 
-from clusterspec.diagnosis import causes, signs
+from clusterspec.diagnosis import causes, signatures
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults.fault import relation
 from clusterspec.findings.rule import Rule
@@ -58,7 +58,7 @@ def is_supported(name: Name) -> bool:
 
 def of_rule(rule: Rule) -> tuple[set[str], list[str]]:
     """Return the causes that a rule finds, and the scenario that reports its findings."""
-    slugs = {sign.slug for sign in signs.SIGNS if rule in sign.rules}
+    slugs = {sign.slug for sign in signatures.SIGNATURES if rule in sign.rules}
     subject = {**SUBJECTS, **FURTHER}.get(rule.check)
     return {rule.reason, *rule.own_reasons, *slugs}, [subject.id] if subject else []
 

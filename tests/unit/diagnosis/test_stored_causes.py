@@ -2,8 +2,8 @@
 
 import pytest
 
-from clusterspec.diagnosis import named, request_rules
-from clusterspec.diagnosis.signs import SIGNS
+from clusterspec.diagnosis import request_rules, traced_issues
+from clusterspec.diagnosis.signatures import SIGNATURES
 from clusterspec.health import Ref
 from clusterspec.reports.causes import cause_of, finding_of
 from clusterspec.reports.model import Cause, Hop
@@ -40,7 +40,7 @@ def test_a_recorded_cause_has_its_object_and_its_rule():
 
 
 def test_every_sign_has_its_row():
-    assert {sign.slug for sign in SIGNS} <= {issue.slug for issue in named.issues()}
+    assert {sign.slug for sign in SIGNATURES} <= {issue.slug for issue in traced_issues.issues()}
 
 
 @pytest.mark.parametrize(
@@ -72,4 +72,4 @@ def test_every_sign_has_its_row():
     ],
 )
 def test_a_traced_cause_gets_the_name_of_its_sign(cause, slug):
-    assert named.with_slug(cause).slug == slug
+    assert traced_issues.with_slug(cause).slug == slug

@@ -18,6 +18,7 @@ import jsonschema
 import pytest
 
 from clusterspec import paths
+from clusterspec.compat import node_ids
 from clusterspec.faults import former as former_faults
 from clusterspec.faults import journal as fault_journal
 from clusterspec.fixtures import faults, pins
@@ -25,7 +26,7 @@ from clusterspec.inventory import InventoryErrors, load
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning import events
 from clusterspec.provisioning.rebuild.journal import Journal
-from clusterspec.reports import attachments, codec, former, history, results, store
+from clusterspec.reports import attachments, codec, history, results, store
 from clusterspec.reports.__main__ import main
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Verdict
@@ -74,7 +75,7 @@ def test_pins_are_read_and_written_again(tmp_path):
 def test_a_run_loses_no_value_and_has_its_evidence(stored):
     red, green = store.folders(stored / "out")
     for folder in (red, green):
-        recorded = former.results(json.loads((folder / "run.json").read_text()))
+        recorded = node_ids.results(json.loads((folder / "run.json").read_text()))
         read = codec.to_json(store.load(folder))
         for each in (*recorded["scenarios"], *read["scenarios"]):
             each.pop("node", None)
@@ -126,8 +127,8 @@ def test_every_former_id_is_that_of_a_scenario():
         for file in paths.FEATURES.rglob("*.feature")
         for name in re.findall(r"@id:(\S+)", file.read_text())
     }
-    assert len(set(former.ids().values())) == 350
-    assert {each.partition("[")[0] for each in former.ids().values()} <= written
+    assert len(set(node_ids.ids().values())) == 350
+    assert {each.partition("[")[0] for each in node_ids.ids().values()} <= written
 
 
 def test_the_expected_numbers_of_a_run_still_count(tmp_path):

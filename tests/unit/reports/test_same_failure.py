@@ -8,6 +8,7 @@ from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.causes import Naming
 from clusterspec.probes.outcomes import Refused, Untrusted
 from clusterspec.reports.digest import digest
+from clusterspec.reports.findings import compare_findings
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Cause, Observation, Run, Scenario, Step, Verdict
 from clusterspec.tracing.arbitration import named
@@ -85,3 +86,10 @@ def test_only_the_same_failure_on_all_nodes_is_one_problem(known, reasons, count
     assert len(found) == count
     assert found[0].cause.message.startswith("all 3 nodes") is (count == 1)
     assert sum(len(problem.scenarios) for problem in found) == len(rows)
+
+
+@pytest.mark.parametrize(("former", "is_the_same"), [("NoRoute", True), ("NoConnection", False)])
+def test_a_finding_of_an_earlier_release_is_still_there_under_its_new_reason(former, is_the_same):
+    compared = compare_findings([Cause("Tunnel vps", former)], [Cause("Tunnel vps", "TunnelBroken")])
+    assert len(compared.still_there) == is_the_same
+    assert len(compared.new) == len(compared.mended) == (not is_the_same)

@@ -29,8 +29,8 @@ from clusterspec.reports.roots import also_broken, roots
 from clusterspec.runner import asserted
 from clusterspec.runner.causes import named
 from clusterspec.tracing import walk
+from clusterspec.tracing.failed_step import Failure
 from clusterspec.tracing.hops import Trace
-from clusterspec.tracing.starts import Failure
 
 THEN = "2026-01-01T10:00:00Z"
 FAILS = Trace(

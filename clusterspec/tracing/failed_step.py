@@ -204,6 +204,8 @@ def _refs_in_words(failure: Failure, snapshot: Snapshot) -> Iterator[Ref]:
 
 def _refs_in(value: object, depth: int = _DEEPEST_NESTING) -> Iterator[Ref]:
     """Yield the outermost values of probes that name an object."""
+    if depth and isinstance(value, Ref):
+        yield value
     if not depth or isinstance(value, str | bytes | Finding):
         return
     members: Iterable[object] = ()

@@ -14,7 +14,7 @@ from clusterspec.reports.model import Run
 @cache
 def ids() -> Mapping[str, str]:
     """The id of each scenario, by the node id under which such runs have recorded it."""
-    lines = Path(__file__).with_name("former_ids.tsv").read_text(encoding="utf-8").splitlines()
+    lines = Path(__file__).with_suffix(".tsv").read_text(encoding="utf-8").splitlines()
     return {node: name for node, _, name in (line.partition("\t") for line in lines)}
 
 

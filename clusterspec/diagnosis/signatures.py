@@ -1,4 +1,4 @@
-"""Which traced causes have a name in `named.tsv`. The first sign that fits gives it."""
+"""Which traced causes have a slug in `traced_issues.tsv`. The first signature that fits gives it."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _MISSING = (NOT_FOUND, KEY_NOT_FOUND)
 
 
 @dataclass(frozen=True, slots=True)
-class Sign:
+class Signature:
     """What the cause, or an object on its path, must be. An empty field allows anything.
 
     names: patterns with `*`. rules, own_reasons: its finding has one of these rules, or of these reasons of the
@@ -42,7 +42,7 @@ class Sign:
     down: bool = False
 
     def fits(self, cause: Finding) -> bool:
-        """Tell whether the cause has this sign, or one of the objects that fail because of it."""
+        """Tell whether the cause has this signature, or one of the objects that fail because of it."""
         if self.down:
             return any(link.ready == 0 and self._is_about(link.subject) for link in cause.path)
         if self.says:
@@ -68,11 +68,11 @@ class Sign:
         return rule in self.rules or rule_of(reason) in self.rules
 
 
-def _down(slug: str, *names: str) -> Sign:
-    return Sign(slug, WORKLOADS, names=names, down=True)
+def _down(slug: str, *names: str) -> Signature:
+    return Signature(slug, WORKLOADS, names=names, down=True)
 
 
-SIGNS = (
+SIGNATURES = (
     _down("coredns-down", "coredns", "kube-dns"),
     _down("announcement-stopped", "speaker", "metallb-speaker"),
     _down("metrics-api-down", "metrics-server"),
@@ -88,17 +88,17 @@ SIGNS = (
     _down("provisioner-down", "*provisioner", "*csi*controller"),
     _down("registry-down", "registry", "harbor-*"),
     _down("authentik-503", "keycloak", "authentik*"),
-    Sign("gitea-crashloop-10h", ("Secret",), namespace="gitea", rules=_MISSING),
+    Signature("gitea-crashloop-10h", ("Secret",), namespace="gitea", rules=_MISSING),
     # ssh: handshake failed: knownhosts: key mismatch
-    Sign("git-host-key-changed", ("GitRepository",), says=("knownhosts: key", "host key mismatch")),
+    Signature("git-host-key-changed", ("GitRepository",), says=("knownhosts: key", "host key mismatch")),
     # ssh: handshake failed: ssh: unable to authenticate, attempted methods [none publickey]
-    Sign(
+    Signature(
         "git-login-refused",
         ("GitRepository",),
         says=("authenticat", "authorization failed", "invalid credentials"),
     ),
     # dial tcp: lookup git.example.org on 10.96.0.10:53: no such host
-    Sign(
+    Signature(
         "git-server-unreachable",
         ("GitRepository",),
         says=(
@@ -111,36 +111,36 @@ SIGNS = (
         ),
     ),
     # kustomization path not found: stat /tmp/kustomization-1/apps: no such file or directory
-    Sign("kustomization-path-missing", ("Kustomization",), says=("path not found",)),
-    Sign("manifests-not-built", ("Kustomization",), own_reasons=("BuildFailed",)),
-    Sign("dep-name-typo", ("Kustomization",), rules=(NOT_FOUND,)),
-    Sign(
+    Signature("kustomization-path-missing", ("Kustomization",), says=("path not found",)),
+    Signature("manifests-not-built", ("Kustomization",), own_reasons=("BuildFailed",)),
+    Signature("dep-name-typo", ("Kustomization",), rules=(NOT_FOUND,)),
+    Signature(
         "store-unauthenticated",
         ("SecretStore", "ClusterSecretStore"),
         own_reasons=("InvalidProviderConfig", "InvalidStoreConfiguration"),
     ),
-    Sign("secret-not-synced", ("ExternalSecret",), own_reasons=("SecretSyncedError",)),
-    Sign("issuer-missing", ("Issuer", "ClusterIssuer"), rules=(NOT_FOUND,)),
-    Sign("zone-has-wildcard", ("Name",), rules=(WILDCARD_IN_ZONE, WILDCARD_IN_SEARCH_LIST)),
-    Sign("aggregated-api-dead", ("APIService",)),
-    Sign("budget-blocks-drain", ("PodDisruptionBudget",), rules=(BLOCKS_EVICTION,)),
-    Sign("workload-scaled-to-zero", rules=(SCALED_TO_ZERO,)),
-    Sign("out-of-memory", rules=(OOM_KILLED,)),
-    Sign("cilium-bad-value-crash", ("DaemonSet",), names=("cilium",), rules=(CRASH_LOOP_BACK_OFF,)),
-    Sign("workload-crashes", rules=(CRASH_LOOP_BACK_OFF,)),
-    Sign(
+    Signature("secret-not-synced", ("ExternalSecret",), own_reasons=("SecretSyncedError",)),
+    Signature("issuer-missing", ("Issuer", "ClusterIssuer"), rules=(NOT_FOUND,)),
+    Signature("zone-has-wildcard", ("Name",), rules=(WILDCARD_IN_ZONE, WILDCARD_IN_SEARCH_LIST)),
+    Signature("aggregated-api-dead", ("APIService",)),
+    Signature("budget-blocks-drain", ("PodDisruptionBudget",), rules=(BLOCKS_EVICTION,)),
+    Signature("workload-scaled-to-zero", rules=(SCALED_TO_ZERO,)),
+    Signature("out-of-memory", rules=(OOM_KILLED,)),
+    Signature("cilium-bad-value-crash", ("DaemonSet",), names=("cilium",), rules=(CRASH_LOOP_BACK_OFF,)),
+    Signature("workload-crashes", rules=(CRASH_LOOP_BACK_OFF,)),
+    Signature(
         "workload-image-missing",
         rules=(IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME),
         own_reasons=("ErrImagePull",),
     ),
-    Sign("workload-lacks-configuration", ("Secret", "ConfigMap"), rules=_MISSING),
-    Sign("workload-not-ready", rules=(READINESS_PROBE_FAILED,)),
-    Sign("workload-unschedulable", rules=(UNSCHEDULABLE,)),
+    Signature("workload-lacks-configuration", ("Secret", "ConfigMap"), rules=_MISSING),
+    Signature("workload-not-ready", rules=(READINESS_PROBE_FAILED,)),
+    Signature("workload-unschedulable", rules=(UNSCHEDULABLE,)),
 )
 
 
 def slug_of(cause: Finding) -> str:
-    """Return the name of a traced cause; "" for a suspect, and if it has none."""
+    """Return the slug of a traced cause; "" for a suspect, and if it has none."""
     if cause.slug or cause.suspect:
         return cause.slug
-    return next((sign.slug for sign in SIGNS if sign.fits(cause)), "")
+    return next((signature.slug for signature in SIGNATURES if signature.fits(cause)), "")

@@ -1,6 +1,7 @@
-"""Names for causes that need no recognising, in `named.tsv`. Pins, tags and saved runs refer to them.
+"""The known issues that tracing or a rule finds, in `traced_issues.tsv`. Pins, tags and saved runs refer to them.
 
-`signs` says which traced causes get them. The column ``rule`` is the aspect (``*``: any) that a repository violates in
+`signatures` says which traced cause is which.
+The column ``rule`` is the aspect (``*``: any) that a repository violates in
 the scenario ``about``. A row with neither is what no observation shows; only `clusterspec explain` has it.
 """
 
@@ -12,7 +13,7 @@ from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
-from clusterspec.diagnosis import signs
+from clusterspec.diagnosis import signatures
 from clusterspec.diagnosis.known_issue import KnownIssue, contradicted, contradicted_in, never
 from clusterspec.reports.causes import finding_of
 from clusterspec.reports.model import Cause
@@ -41,5 +42,5 @@ def _issue(row: Mapping[str, str]) -> KnownIssue:
 
 
 def with_slug(cause: Cause) -> Cause:
-    """Return a cause of the walk with the first name that fits it."""
-    return replace(cause, slug=signs.slug_of(finding_of(cause)))
+    """Return a cause of the walk with the first slug that fits it."""
+    return replace(cause, slug=signatures.slug_of(finding_of(cause)))
