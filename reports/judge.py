@@ -23,6 +23,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from clusterspec import text
+from clusterspec.findings.catalogue import former_reasons
 from clusterspec.reports import changes, findings, pins, requested, trends
 from clusterspec.reports.changes import Changes
 from clusterspec.reports.judged import Result
@@ -181,7 +182,8 @@ def _as_known(found: Result, pin: Pin | None) -> Result:
         return replace(found, known=True)
     if pin is None or pin.expected != pins.KNOWN_FAILURE or found.verdict is not Verdict.FAIL:
         return found
-    return replace(found, known=pin.why in found.scenario.causes)
+    causes = found.scenario.causes
+    return replace(found, known=any(pin.why in (cause, *former_reasons(cause)) for cause in causes))
 
 
 def _contradiction(scenario: Scenario) -> str:

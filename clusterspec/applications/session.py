@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
@@ -12,7 +12,7 @@ from clusterspec.findings.finding import Finding, Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes.jsonobjects import JsonObject, parsed
-from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.outcomes import NetworkFailure, TlsFailed, Untrusted
 from clusterspec.probes.web import http
 from clusterspec.probes.web.rules import UNANSWERED
 
@@ -98,13 +98,17 @@ class Session:
             body=body if body is None or isinstance(body, bytes) else json.dumps(body).encode(),
             timeout=_TIMEOUT_SECONDS,
         )
-        if isinstance(reply, NetworkFailure) and isinstance(body, bytes):
+        if not isinstance(reply, NetworkFailure):
+            return reply
+        if isinstance(body, bytes):
             # A proxy may close the connection before its 413 can be read.
             said = f"a user cannot {act} of {len(body)} bytes: {reply}"
-            raise self.found(REQUEST_REFUSED, said, "Check the size limit of its proxy.")
-        if isinstance(reply, NetworkFailure):
-            raise self.found(UNANSWERED, f"a user cannot {act}: {reply}")
-        return reply
+            finding = self.finding(REQUEST_REFUSED, said, "Check the size limit of its proxy.")
+        else:
+            finding = self.finding(UNANSWERED, f"a user cannot {act}: {reply}")
+        # By this symptom, the host's broken certificate explains it.
+        is_of_tls = isinstance(reply, Untrusted | TlsFailed)
+        raise Found([replace(finding, symptom="tls", hosts=(self.host,)) if is_of_tls else finding])
 
     def finding(self, rule: Rule, message: str, remediation: str | None = None) -> Finding:
         """Return a finding about the application."""

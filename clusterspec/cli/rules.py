@@ -8,8 +8,8 @@ from clusterspec.cli import reference
 from clusterspec.cli.answer import Answer
 from clusterspec.findings import catalogue
 from clusterspec.findings.rule import Rule
-from clusterspec.health.settings import reasons
 from clusterspec.health.settings.expectations import Expectations
+from clusterspec.health.settings.reasons import QUOTING, may_be_quoted, quoting
 from clusterspec.text import listed as in_a_list
 
 _WIDTH = 110
@@ -32,40 +32,40 @@ def listed(expectations: Expectations) -> Answer:
     return Answer("\n".join(lines[1:]), {"rules": data})
 
 
-def explanation(word: str) -> Answer | None:
+def explanation(reason: str) -> Answer | None:
     """Return all that is declared of each rule whose findings have or had a reason; None if there is none.
 
     Its case does not count, but a word in lower case is the id of something else.
     """
-    if word.islower():
+    if reason.islower():
         return None
-    rules = [*dict.fromkeys((*catalogue.called(word), *_quoting(word)))]
+    rules = [*dict.fromkeys((*catalogue.called(reason), *_quoting(reason)))]
     if not rules:
         return None
     first, *others = rules
-    parts = ["\n".join(filter(None, (_relation(word, rule), *_lines(rule)))) for rule in rules]
+    parts = ["\n".join(filter(None, (_relation(reason, rule), *_lines(rule)))) for rule in rules]
     return Answer("\n\n".join(parts), {**_document(first), "other_rules": [*map(_document, others)]})
 
 
-def if_quoted(word: str) -> str:
+def if_quoted(reason: str) -> str:
     """Return what to add to the error for an unknown word that a product may have written; "" for another."""
-    if not reasons.may_be_quoted(word):
+    if not may_be_quoted(reason):
         return ""
-    rules = in_a_list([*(rule.reason for rule in reasons.QUOTING), "AlertFiring"])
+    rules = in_a_list([*(rule.reason for rule in QUOTING), "AlertFiring"])
     return f"\nA finding may have a product's own word, or the name of an alert. Its rule is one of {rules}."
 
 
-def _quoting(word: str) -> tuple[Rule, ...]:
-    """The general rules come in only for a word that no rule about objects declares."""
-    return () if catalogue.rule_of(word) else reasons.quoting(word)
+def _quoting(reason: str) -> tuple[Rule, ...]:
+    """The general rules come in only for a word that no rule has."""
+    return () if catalogue.rule_of(reason) else quoting(reason)
 
 
-def _relation(word: str, rule: Rule) -> str:
-    if word.lower() == rule.reason.lower():
+def _relation(reason: str, rule: Rule) -> str:
+    if reason.lower() == rule.reason.lower():
         return ""
-    if word.lower() in map(str.lower, rule.former_reasons):
-        return f"Earlier releases printed {word} for this rule:"
-    return f"{word} is a product's own word, which this rule quotes:"
+    if reason.lower() in map(str.lower, rule.former_reasons):
+        return f"Earlier releases printed {reason} for this rule:"
+    return f"{reason} is a product's own word, which this rule quotes:"
 
 
 def _lines(rule: Rule) -> list[str]:

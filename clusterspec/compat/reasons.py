@@ -47,3 +47,8 @@ def rules_about_objects() -> Mapping[str, Rule]:
 def topics_about_objects() -> Mapping[str, tuple[Rule, ...]]:
     """``health.catalogue.by_topic``."""
     return catalogue.by_topic(catalogue.OF_OBJECTS)
+
+
+def reasons_about_objects() -> list[str]:
+    """``cli.rules.reasons``."""
+    return [name for rule in catalogue.about_objects().values() for name in (rule.reason, *rule.own_reasons)]

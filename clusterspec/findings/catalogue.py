@@ -106,6 +106,12 @@ def rule_of(reason: str) -> Rule | None:
     return next((rule for rule in naming if reason in rule.own_reasons), None)
 
 
+def former_reasons(reason: str) -> tuple[str, ...]:
+    """Return the reasons under which releases printed the findings that have this one."""
+    renamed = (declaration for declaration in _declarations() if "former_reasons" in declaration.source)
+    return next((found.rule().former_reasons for found in renamed if found.reason == reason), ())
+
+
 def called(word: str) -> list[Rule]:
     """Return the rules whose findings have or had this reason, in any case; first the one that is named so."""
     word = word.lower()

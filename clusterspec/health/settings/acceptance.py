@@ -90,8 +90,9 @@ def matching(
     rule: by default the one that has this reason.
     """
     entries = [entry for entry in acceptances if _fits(subject, entry.object)]
-    rule = rule or (catalogue.rule_of(reason) if entries else None)
-    reasons = (reason, *rule.former_reasons) if rule else (reason,)
+    if not entries:
+        return []
+    reasons = (reason, *(rule.former_reasons if rule else catalogue.former_reasons(reason)))
     entries = [entry for entry in entries if any(_fits(name, entry.finding) for name in reasons)]
     return sorted(entries, key=lambda entry: entry.expires, reverse=True)
 

@@ -22,7 +22,7 @@ from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.reports.model import NotJudged
 from clusterspec.text import listed, sentence
 
-_SIMILAR, _A_SLIP = 0.75, 0.9
+_SIMILAR = 0.75
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,7 +100,7 @@ def _optional_nodes(snapshot: Snapshot) -> Iterator[_Unmatched]:
 def _disabled_rules(snapshot: Snapshot) -> Iterator[_Unmatched]:
     """A reason may also be an operator's own word, so only a slip of a rule's is named."""
     for reason in sorted(snapshot.expectations.disabled):
-        if not reasons.is_known(reason) and (meant := _meant(reason, catalogue.reasons(), _A_SLIP)):
+        if not reasons.is_known(reason) and (meant := _meant(reason, catalogue.reasons(), reasons.A_SLIP)):
             yield _Unmatched("disabled rule", reason, f"no rule has this name{meant}")
 
 
