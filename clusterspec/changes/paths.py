@@ -10,7 +10,7 @@ from clusterspec.changes.dependencies import CONTROLLING
 from clusterspec.changes.diff import difference
 from clusterspec.changes.model import Difference, Fingerprint, State
 from clusterspec.findings.ref import Ref
-from clusterspec.health.references.index import covers
+from clusterspec.kube.routes import covers
 
 _MOST_CALLS = 2
 """From one program to the next: a proxy and its database. Beyond that, everything reaches everything."""

@@ -14,6 +14,11 @@ def applied(entry: str) -> tuple[str, str, str, str]:
     return found.kind, found.group, found.namespace, found.name
 
 
+def read_ref(name: str) -> Ref:
+    """Return the object of this text."""
+    return Ref.read(name)
+
+
 def source_of(kustomization: JsonObject) -> Ref:
     """Return the repository or artifact that a Kustomization applies."""
     return flux.Kustomization(kustomization).source

@@ -5,13 +5,14 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
 
 from clusterspec.findings.finding import Evidence
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube import selectors
+from clusterspec.kube.conditions import condition
 from clusterspec.kube.objects import kind_of
+from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
 
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController")
@@ -27,16 +28,6 @@ def line(text: object) -> str:
     found = " ".join(str(text or "").split())
     half = _LONGEST_MESSAGE // 2
     return found if len(found) <= _LONGEST_MESSAGE else f"{found[:half]} … {found[-half:]}"
-
-
-def conditions(item: JsonObject) -> list[JsonObject]:
-    """Return the conditions of an object."""
-    return tables(table(item, "status").get("conditions"))
-
-
-def condition(item: JsonObject, name: str) -> JsonObject:
-    """Return a condition; empty if the object lacks it."""
-    return next((entry for entry in conditions(item) if entry.get("type") == name), dict[str, Any]())
 
 
 def of_condition(ref: Ref, said: JsonObject) -> Evidence:
@@ -173,10 +164,7 @@ class Pods:
 
 def desired(ref: Ref, item: JsonObject) -> int:
     """Return how many pods a workload should have."""
-    if ref.kind == "DaemonSet":
-        return part(item, "status").get("desiredNumberScheduled", 0)
-    replicas = table(item, "spec").get("replicas")
-    return replicas if isinstance(replicas, int) else 1
+    return RolloutStatus(ref.kind, item).desired
 
 
 def is_scratch(snapshot: Snapshot, ref: Ref) -> bool:

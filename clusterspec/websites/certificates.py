@@ -14,8 +14,9 @@ from clusterspec.diagnosis.website_rules import (
 from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.ingress.hosts import PublishedHost
-from clusterspec.health.references.index import References, covers
+from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import moment
+from clusterspec.kube.routes import covers
 from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.web.exchange import Endpoint

@@ -15,7 +15,9 @@ from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.patches import EACH, Also, Json, holds, inverse, merged, resolved
 from clusterspec.faults.words import filled, filled_in
+from clusterspec.kube.conditions import is_observed
 from clusterspec.kube.flux import GROUP, OWNER
+from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import refusal
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -296,18 +298,12 @@ def unstarted(name: str, container: Json, replicas: int = 0) -> Json:
 def settled(found: Mapping[str, Any]) -> bool:
     """Return whether an object is not a workload, or a workload with every pod ready, or a HelmRelease that is done."""
     status, spec = found.get("status", {}), found.get("spec", {})
-    if status.get("observedGeneration", 0) < found["metadata"].get("generation", 0) and "template" in spec:
-        return False
-    if found.get("kind") == "HelmRelease":
-        return bool(status.get("observedGeneration") == found["metadata"]["generation"])
     if "desiredNumberScheduled" in status:
-        wanted, have = status["desiredNumberScheduled"], status.get("numberReady", 0)
-        return bool(status.get("updatedNumberScheduled", 0) == wanted == have)
+        return RolloutStatus("DaemonSet", dict(found)).is_complete
     if "template" in spec and "replicas" in spec:
-        return all(
-            status.get(key, 0) == spec["replicas"] for key in ("readyReplicas", "replicas", "updatedReplicas")
-        )
-    return True
+        return RolloutStatus("Deployment", dict(found)).is_complete
+    is_reconciled = "template" in spec or found.get("kind") == "HelmRelease"
+    return not is_reconciled or is_observed(dict(found))
 
 
 def is_settled(target: Target, path: str) -> bool:

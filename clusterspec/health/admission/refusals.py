@@ -9,11 +9,12 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.admission.quotas import QUOTA_EXCEEDED
-from clusterspec.health.fields import Pods, condition, created, desired, line, of_condition, of_event
+from clusterspec.health.fields import Pods, created, desired, line, of_condition, of_event
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import JsonObject, part
 
 FAILED_CREATE = Rule(

@@ -18,9 +18,10 @@ from clusterspec.health.backups.objects import (
     text_at,
     time_at,
 )
-from clusterspec.health.fields import condition, labels
+from clusterspec.health.fields import labels
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 _GROUP = "postgresql.cnpg.io"

@@ -12,14 +12,14 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import Pods, containers, is_ready, labels, selects, template
 from clusterspec.health.gitops.appliers import applied
 from clusterspec.health.ingress.routes import entrances, routes
-from clusterspec.health.network.service_names import published, service_named
+from clusterspec.health.network.service_names import service_named
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import ROUTES, References, covers
+from clusterspec.health.references.index import ROUTES, References
 from clusterspec.health.references.model import SUPPLIERS, Reference
-from clusterspec.health.snapshot import Snapshot
-from clusterspec.kube.routes import hosts
-from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
+from clusterspec.health.snapshot import Snapshot, ref_of
+from clusterspec.kube.routes import certificates, covers, declared_listeners, hosts, published
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 __all__ = ["Edge", "Request", "backends", "edges", "endpoints", "entrances", "hosts", "routes"]
 _HOSTNAME_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"
@@ -192,9 +192,8 @@ def _longest_matching_path(snapshot: Snapshot, request: Request) -> str:
 def _serves_host_with(gateway: JsonObject, host: str, secret: Ref) -> bool:
     return any(
         (not host or covers(listener.get("hostname") or host, host))
-        and secret.name
-        in (named.get("name") for named in tables(table(listener, "tls").get("certificateRefs")))
-        for listener in tables(table(gateway, "spec").get("listeners"))
+        and secret.name in (named.name for named in certificates(ref_of(gateway), listener))
+        for listener in declared_listeners(gateway)
     )
 
 

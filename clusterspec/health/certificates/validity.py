@@ -8,10 +8,11 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods
-from clusterspec.health.references.index import References, covers
+from clusterspec.health.references.index import References
 from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.health.references.model import Reference, Role
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.routes import covers
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 from clusterspec.text import listed
 

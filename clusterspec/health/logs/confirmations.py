@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import condition, is_alive, of_event
+from clusterspec.health.fields import is_alive, of_event
 from clusterspec.health.logs import origins
 from clusterspec.health.network import peers
 from clusterspec.health.network.name_servers import own_name_servers
@@ -15,6 +15,7 @@ from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
 from clusterspec.health.secrets import values
 from clusterspec.health.snapshot import Log, Snapshot, last_seen
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import table
 
 _FAILED_PROBES = 3

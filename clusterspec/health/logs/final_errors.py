@@ -6,7 +6,7 @@ Healthy programs log errors too, so even a warning needs a circumstance beside i
 from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, condition, created, owner
+from clusterspec.health.fields import Pods, created, owner
 from clusterspec.health.logs import lines, origins, signatures
 from clusterspec.health.logs.lines import Line
 from clusterspec.health.logs.rules import JOB_HANGS
@@ -15,6 +15,7 @@ from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.jobs import is_overrun
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import table, tables
 
 _AFTER_ROLLOUT_SECONDS = 3600

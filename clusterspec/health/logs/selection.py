@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, condition, created, is_ready
+from clusterspec.health.fields import Pods, created, is_ready
 from clusterspec.health.logs import reloads
 from clusterspec.health.logs.sources import Run
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition
 from clusterspec.kube.objects import ref_of
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 

@@ -8,20 +8,12 @@ from collections.abc import Iterator, Mapping
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import (
-    conditions,
-    created,
-    is_ready,
-    labels,
-    line,
-    of_condition,
-    of_event,
-    selects,
-)
-from clusterspec.health.network.service_names import published
+from clusterspec.health.fields import created, is_ready, labels, line, of_condition, of_event, selects
 from clusterspec.health.operators import descriptions
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import conditions
+from clusterspec.kube.routes import published
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 

@@ -8,14 +8,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, part, table, tables
-
-
-def published(item: JsonObject) -> list[str]:
-    """Return the addresses in the status of a Service, an Ingress or a Gateway."""
-    status = table(item, "status")
-    entries = (*tables(table(status, "loadBalancer").get("ingress")), *tables(status.get("addresses")))
-    return [str(entry.get("ip") or entry.get("hostname") or entry.get("value")) for entry in entries]
+from clusterspec.kube.routes import published
+from clusterspec.probes.jsonobjects import part
 
 
 def service_named(snapshot: Snapshot, host: str, namespace: str) -> Ref | None:

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, condition, desired, is_alive, is_ready, labels, line, template
+from clusterspec.health.fields import Pods, desired, is_alive, is_ready, labels, line, template
 from clusterspec.health.network import load_balancers
 from clusterspec.health.network.service_ports import Ports
 from clusterspec.health.nodes import absent_pods
@@ -19,6 +19,7 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot, moment
 from clusterspec.health.workloads import idle
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 

@@ -6,10 +6,11 @@ from collections.abc import Collection, Iterator, Sequence
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import conditions, of_condition
+from clusterspec.health.fields import of_condition
 from clusterspec.health.nodes.optional_nodes import is_away, may_be_away
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import conditions
 from clusterspec.probes.jsonobjects import JsonObject
 from clusterspec.text import listed
 

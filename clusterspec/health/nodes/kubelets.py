@@ -7,10 +7,11 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Rule
-from clusterspec.health.fields import condition, line
+from clusterspec.health.fields import line
 from clusterspec.health.logs.sources import Why
 from clusterspec.health.nodes.optional_nodes import may_be_away
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import table
 
 KUBELET_REFUSES = Rule(

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, condition, is_alive, of_condition, of_event
+from clusterspec.health.fields import Pods, is_alive, of_condition, of_event
 from clusterspec.health.logs import crashes
 from clusterspec.health.pods import restarts
 from clusterspec.health.pods.containers import CRASH_LOOP_BACK_OFF, Container
@@ -18,6 +18,7 @@ from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, STARTUP_PROBE_
 from clusterspec.health.references import messages
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import part
 from clusterspec.text import counted
 

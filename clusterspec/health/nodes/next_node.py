@@ -20,7 +20,6 @@ from clusterspec.health.backups.problems import hangs
 from clusterspec.health.causes.walk import findings
 from clusterspec.health.fields import (
     Pods,
-    condition,
     containers,
     desired,
     is_alive,
@@ -40,6 +39,7 @@ from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.scheduling.rescheduling import NEXT_POD_UNSCHEDULABLE, NO_SPARE_CAPACITY
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import redundancy
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import table
 
 SYSTEM_POD_NOT_READY = Rule(

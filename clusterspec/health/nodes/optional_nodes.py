@@ -7,8 +7,9 @@ from collections.abc import Iterable, Mapping
 from fnmatch import fnmatchcase
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import condition, labels
+from clusterspec.health.fields import labels
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import JsonObject, parts
 
 _FORMS = 'a name such as "laptop-*", "label:KEY[=VALUE]" or "taint:KEY[=VALUE]"'

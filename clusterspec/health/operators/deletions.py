@@ -7,12 +7,13 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, conditions, of_condition, of_event
+from clusterspec.health.fields import Pods, of_condition, of_event
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.references.index import References
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.health.storage.binding import claim_of
+from clusterspec.kube.conditions import conditions
 from clusterspec.probes.jsonobjects import part
 from clusterspec.text import listed
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import WORKLOADS, Pods, conditions
+from clusterspec.health.fields import WORKLOADS, Pods
 from clusterspec.health.gitops.appliers import applied
 from clusterspec.health.operators import descriptions, polarity, reconciliation
 from clusterspec.health.operators.status_parts import SUMMARIES
@@ -15,6 +15,7 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.references.model import SUPPLIERS
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import conditions
 from clusterspec.probes.jsonobjects import table
 
 _BUILT_IN = frozenset({*WORKLOADS, "Pod", "Job", "CronJob", "PodDisruptionBudget", "Secret"})

@@ -8,10 +8,12 @@ from collections.abc import Collection, Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import WORKLOADS, condition, line, of_event
+from clusterspec.health.fields import WORKLOADS, line, of_event
 from clusterspec.health.operators import suspensions
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.kube.conditions import condition
+from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 EVENT_REPEATS = Rule(
@@ -91,8 +93,7 @@ def _goes_on(snapshot: Snapshot, ref: Ref, event: JsonObject, since: str) -> boo
 
 def _not_updated(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     """Its retries become rare, so the pods that are still outdated show that it goes on."""
-    status = table(snapshot.get(ref), "status")
-    outdated = status.get("updatedReplicas", 0) < status.get("replicas", 0)
+    outdated = RolloutStatus(ref.kind, snapshot.get(ref)).old
     for event in snapshot.events(ref, "FailedUpdate", "FailedDelete")[:1]:
         if outdated and _count(event) >= _FEWEST_REPEATS:
             yield Finding.of(

@@ -8,9 +8,10 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import WORKLOADS, Pods, conditions, created
+from clusterspec.health.fields import WORKLOADS, Pods, created
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import conditions
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 from clusterspec.text import listed
 

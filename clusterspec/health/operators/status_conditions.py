@@ -10,13 +10,14 @@ from clusterspec.durations import duration
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Level, Rule
-from clusterspec.health.fields import Pods, condition, created, line, of_condition, of_event
+from clusterspec.health.fields import Pods, created, line, of_condition, of_event
 from clusterspec.health.gitops.appliers import applied
 from clusterspec.health.operators import polarity, reconciliation, tasks
 from clusterspec.health.operators.failure_words import names_failure
 from clusterspec.health.operators.status_parts import Part, Status, truth_of, type_of
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 CONDITION_FAILED = Rule(

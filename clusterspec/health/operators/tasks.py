@@ -7,11 +7,12 @@ from collections import defaultdict
 from collections.abc import Hashable
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import condition, conditions, created, labels, owner
+from clusterspec.health.fields import created, labels, owner
 from clusterspec.health.operators import overdue
 from clusterspec.health.operators.polarity import has_failed_reason
 from clusterspec.health.operators.status_parts import Part, Status
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition, conditions
 from clusterspec.kube.flux import applier
 from clusterspec.probes.jsonobjects import JsonObject, table
 

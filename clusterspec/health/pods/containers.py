@@ -13,7 +13,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.access import rights
-from clusterspec.health.fields import condition, containers, created, is_ready, line, of_event
+from clusterspec.health.fields import containers, created, is_ready, line, of_event
 from clusterspec.health.logs import causes, crashes
 from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS, ContainerLog
 from clusterspec.health.logs.lines import FULL
@@ -32,6 +32,7 @@ from clusterspec.health.pods.probes import (
 from clusterspec.health.references import messages
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import counted
 

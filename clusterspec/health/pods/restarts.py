@@ -7,9 +7,10 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import condition, is_alive
+from clusterspec.health.fields import is_alive
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 SIGNALLED = (137, 143)

@@ -11,8 +11,6 @@ from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.fields import (
     Pods,
-    condition,
-    conditions,
     containers,
     created,
     desired,
@@ -26,6 +24,7 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition, conditions
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 CONTAINER_CREATING = Rule(

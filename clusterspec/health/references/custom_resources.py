@@ -7,12 +7,13 @@ from collections.abc import Iterator
 from typing import Any, cast
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import condition, template
+from clusterspec.health.fields import template
 from clusterspec.health.ingress import route_backends
 from clusterspec.health.network.service_names import called_in
 from clusterspec.health.references.model import Need, Reference, Role
 from clusterspec.health.references.pods import of_pod, of_present_pods
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition
 from clusterspec.kube.objects import kind_of
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 

@@ -15,6 +15,7 @@ from clusterspec.health.references.custom_resources import of_custom
 from clusterspec.health.references.model import Reference
 from clusterspec.health.references.pods import of_workload
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube import routes
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table
 
 ROUTES = ("Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute", "IngressRoute")
@@ -51,11 +52,6 @@ class References:
                 self.makers[Ref("Secret", ref.namespace, name)].append(ref)
 
 
-def covers(pattern: str, host: str) -> bool:
-    """Whether a name, which may begin with a wildcard, stands for a host."""
-    return pattern == host or (pattern.startswith("*.") and host.partition(".")[2] == pattern[2:])
-
-
 def _secret_written_by(ref: Ref, item: JsonObject) -> str:
     """Return the name of the Secret that a Certificate, an ExternalSecret, a SealedSecret or the like writes."""
     spec = table(item, "spec")
@@ -71,7 +67,7 @@ def _references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Refe
     if ref.kind in _WITH_PODS:
         yield from of_workload(snapshot, ref, item)
     elif ref.kind == "Ingress":
-        yield from _of_ingress(ref, spec, has_secrets=serves_its_secrets(snapshot, item))
+        yield from _of_ingress(ref, item, has_secrets=serves_its_secrets(snapshot, item))
         yield from _of_annotations(snapshot, ref, part(item, "metadata", "annotations"))
     elif ref.kind in WEBHOOKS:
         for webhook in parts(item, "webhooks"):
@@ -110,23 +106,17 @@ def _of_server(service: JsonObject, where: str) -> Iterator[Reference]:
         )
 
 
-def _of_ingress(ingress: Ref, spec: JsonObject, *, has_secrets: bool) -> Iterator[Reference]:
-    rules = [
-        (rule.get("host", ""), path) for rule in parts(spec, "rules") for path in parts(rule, "http", "paths")
-    ]
-    for host, rule in (*rules, ("", {"backend": spec.get("defaultBackend")})):
-        service, path = part(rule, "backend", "service"), rule.get("path") or "/"
-        port = part(service, "port").get("number") or part(service, "port").get("name") or 0
-        # The AWS controller's word for a backend that is no Service.
-        if service and port != "use-annotation":
-            target = Ref("Service", ingress.namespace, service["name"])
-            yield Reference(target, f"the backend of {host or '*'}{path}", port=port, host=host, path=path)
-    if spec.get("ingressClassName"):
-        yield Reference(Ref("IngressClass", "", spec["ingressClassName"]), "its class")
-    for tls in parts(spec, "tls") if has_secrets else ():
-        if tls.get("secretName"):
-            secret = Ref("Secret", ingress.namespace, tls["secretName"])
-            for host in tls.get("hosts") or [""]:
+def _of_ingress(ingress: Ref, item: JsonObject, *, has_secrets: bool) -> Iterator[Reference]:
+    for entry in (*routes.ingress_paths(item), routes.IngressPath("", backend=routes.default_backend(item))):
+        if backend := entry.backend:
+            where = f"the backend of {entry.host or '*'}{entry.path}"
+            yield Reference(backend.service, where, port=backend.port, host=entry.host, path=entry.path)
+    if name := routes.declared_class(item):
+        yield Reference(Ref("IngressClass", "", name), "its class")
+    for tls in routes.tls(item) if has_secrets else ():
+        if tls.secret:
+            secret = Ref("Secret", ingress.namespace, tls.secret)
+            for host in tls.hosts or [""]:
                 yield Reference(secret, "its certificate", host=host, role="certificate")
 
 

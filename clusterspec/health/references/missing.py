@@ -9,10 +9,12 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.health.fields import Pods, condition, created, desired, is_ready, owner
-from clusterspec.health.references.index import References, covers
+from clusterspec.health.fields import Pods, created, desired, is_ready, owner
+from clusterspec.health.references.index import References
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition
+from clusterspec.kube.routes import covers
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import counted, listed
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, condition, containers, desired, template
+from clusterspec.health.fields import Pods, containers, desired, template
 from clusterspec.health.network.service_names import called_in
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import JsonObject, part, table, tables
 from clusterspec.probes.recovery.templates import Reading, readings
 

@@ -12,7 +12,7 @@ from clusterspec.health.access import grants
 from clusterspec.health.backups.problems import concerns_a_backup
 from clusterspec.health.causes.walk import findings
 from clusterspec.health.certificates.validity import NOT_RENEWED
-from clusterspec.health.fields import condition, is_scratch
+from clusterspec.health.fields import is_scratch
 from clusterspec.health.gitops.ownership_conflicts import WRITTEN_TWICE
 from clusterspec.health.nodes import failure_domains, next_node
 from clusterspec.health.operators.deletions import STUCK_TERMINATING
@@ -24,6 +24,7 @@ from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.scheduling.listing import pod_templates
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import next_pods, stalled_rollouts
+from clusterspec.kube.conditions import condition
 
 _IN_TEMPLATES = frozenset(
     {"ConfigMap", "PersistentVolumeClaim", "PriorityClass", "RuntimeClass", "ServiceAccount", "StorageClass"}

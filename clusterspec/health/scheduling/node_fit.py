@@ -6,11 +6,11 @@ import re
 from contextlib import suppress
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import condition
 from clusterspec.health.nodes.roles import (
     reserves,
 )
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition
 from clusterspec.kube.quantities import quantity
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.recovery.scheduler import objections

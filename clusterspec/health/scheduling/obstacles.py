@@ -9,10 +9,11 @@ from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import condition, labels
+from clusterspec.health.fields import labels
 from clusterspec.health.nodes import roles
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 

@@ -7,12 +7,13 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, condition, created, line, of_condition
+from clusterspec.health.fields import Pods, created, line, of_condition
 from clusterspec.health.scheduling import node_fit, obstacles
 from clusterspec.health.scheduling.node_fit import homes
 from clusterspec.health.scheduling.obstacles import VOLUME_NODE_CONFLICT
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.claims import adrift
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 

@@ -6,9 +6,10 @@ from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import condition, created
+from clusterspec.health.fields import created
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition
 
 STORE_NOT_VALIDATED = Rule(
     "StoreNotValidated",

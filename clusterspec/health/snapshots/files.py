@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import conditions, created
+from clusterspec.health.fields import created
 from clusterspec.health.logs import excerpts as log_excerpts
 from clusterspec.health.logs.files import FileLogs
 from clusterspec.health.logs.sources import Run
@@ -22,6 +22,7 @@ from clusterspec.health.snapshots.archives import LARGEST, Unreadable
 from clusterspec.health.snapshots.documents import Partial
 from clusterspec.health.snapshots.omissions import LeftOut, Omissions, Omitted
 from clusterspec.health.snapshots.scrubbing import REDACTED, Scrubber
+from clusterspec.kube.conditions import conditions
 from clusterspec.kube.objects import EVERYWHERE, ref_of
 from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.redaction import shapes

@@ -6,8 +6,9 @@ from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import condition, of_condition
+from clusterspec.health.fields import of_condition
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 from clusterspec.text import listed
 

@@ -10,17 +10,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.admission.refusals import refused, refusers
-from clusterspec.health.fields import (
-    WORKLOADS,
-    Pods,
-    condition,
-    conditions,
-    desired,
-    is_ready,
-    labels,
-    line,
-    of_condition,
-)
+from clusterspec.health.fields import WORKLOADS, Pods, desired, is_ready, line, of_condition
 from clusterspec.health.nodes import absent_pods, memory_pressure
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.pods import starts
@@ -39,6 +29,8 @@ from clusterspec.health.scheduling.pending_pods import unscheduled
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle, pod_revisions, rollouts, shared_servers
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
+from clusterspec.kube.conditions import condition, conditions
+from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.jsonobjects import JsonObject, part
 
 UNAVAILABLE = Rule(
@@ -152,18 +144,14 @@ def _with_counts(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iter
 def _with_outdated_pod(snapshot: Snapshot, found: Finding) -> Finding:
     """A StatefulSet replaces no pod that is not ready, so a corrected template does not reach it."""
     item = snapshot.get(found.object)
-    wanted = part(item, "status").get("updateRevision")
+    rollout = RolloutStatus("StatefulSet", item)
     in_order = part(item, "spec").get("podManagementPolicy") != "Parallel"
     # Deleting helps no pod that is merely starting, or whose kubelet is gone.
-    if not wanted or not in_order or found.young or found.rule in {NODE_NOT_READY, EVICTED}:
+    if not in_order or found.young or found.rule in {NODE_NOT_READY, EVICTED}:
         return found
     for ref in found.related:
         pod = snapshot.get(ref)
-        if (
-            ref.kind == "Pod"
-            and not is_ready(pod)
-            and labels(pod).get("controller-revision-hash", wanted) != wanted
-        ):
+        if ref.kind == "Pod" and not is_ready(pod) and rollout.is_outdated(pod):
             message = found.message.removeprefix(_OUTDATED)
             return replace(
                 found,

@@ -7,9 +7,10 @@ from collections import defaultdict
 from fnmatch import fnmatchcase
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import WORKLOADS, condition, conditions, owner
+from clusterspec.health.fields import WORKLOADS, owner
 from clusterspec.health.operators import descriptions
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition, conditions
 from clusterspec.kube.objects import kind_of
 from clusterspec.probes.jsonobjects import JsonObject, table
 

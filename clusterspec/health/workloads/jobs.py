@@ -12,16 +12,7 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Rule
 from clusterspec.health.admission.refusals import refused
-from clusterspec.health.fields import (
-    Pods,
-    condition,
-    containers,
-    created,
-    labels,
-    line,
-    of_condition,
-    of_event,
-)
+from clusterspec.health.fields import Pods, containers, created, labels, line, of_condition, of_event
 from clusterspec.health.logs.lines import OMITTED
 from clusterspec.health.nodes import absent_pods
 from clusterspec.health.operators.rules import SUSPENDED
@@ -30,6 +21,8 @@ from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.snapshot import Log, Snapshot
 from clusterspec.health.workloads import schedules
 from clusterspec.health.workloads.availability import of_pods
+from clusterspec.kube import argocd, flux
+from clusterspec.kube.conditions import condition
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 JOB_FAILED = Rule(
@@ -87,14 +80,7 @@ _PREVENTED_STARTS = 5
 _BACKUP = re.compile(r"back[- ]?up|dump|snapshot|restic|borg|kopia")
 # migrate-x7k2p, migrate-20260301, migrate-v1.4
 _GENERATED_SUFFIX = re.compile(r"-(?:[b-df-hj-np-tv-xz]{5}|[a-z]*\d[\w.]*)$")
-_GITOPS_MARKS = frozenset(
-    {
-        "kustomize.toolkit.fluxcd.io/name",
-        "helm.toolkit.fluxcd.io/name",
-        "argocd.argoproj.io/instance",
-        "argocd.argoproj.io/tracking-id",
-    }
-)
+_GITOPS_MARKS = frozenset({flux.OWNER, flux.RELEASE, *argocd.MARKS})
 _HOOK_MARKS = frozenset({"helm.sh/hook", "argocd.argoproj.io/hook"})
 
 

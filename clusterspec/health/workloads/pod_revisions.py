@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, containers, created, labels, owner, template
+from clusterspec.health.fields import Pods, containers, created, owner, template
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table
-
-_REVISION = "deployment.kubernetes.io/revision"
-_GENERATION = "deprecated.daemonset.template.generation"
+from clusterspec.kube.rollouts import RolloutStatus
+from clusterspec.probes.jsonobjects import JsonObject
 
 
 def outdated(snapshot: Snapshot, workload: Ref) -> set[Ref]:
@@ -28,18 +26,10 @@ def newest_first(snapshot: Snapshot, pods: list[Ref]) -> list[Ref]:
     return sorted(pods, key=lambda ref: created(snapshot.get(ref)), reverse=True)
 
 
-def _revisions(snapshot: Snapshot, workload: Ref, pod: Ref) -> tuple[object, object]:
-    """Return the revision of a pod, and that which its workload wants; None where the objects do not say."""
-    item, own = snapshot.get(workload), labels(snapshot.get(pod))
-    annotations, status = table(item, "metadata", "annotations"), table(item, "status")
-    if workload.kind == "Deployment":
-        replica_set = snapshot.get(owner(snapshot, pod) or pod)
-        return table(replica_set, "metadata", "annotations").get(_REVISION), annotations.get(_REVISION)
-    if workload.kind == "DaemonSet":
-        return own.get("pod-template-generation"), annotations.get(_GENERATION)
-    if workload.kind == "Rollout":
-        return own.get("rollouts-pod-template-hash"), status.get("currentPodHash")
-    return own.get("controller-revision-hash"), status.get("updateRevision")
+def _revisions(snapshot: Snapshot, workload: Ref, pod: Ref) -> tuple[str, str]:
+    """Return the revision of a pod, and that which its workload wants; "" where the objects do not say."""
+    rollout = RolloutStatus(workload.kind, snapshot.get(workload))
+    return rollout.revision_of(snapshot.get(pod), snapshot.get(owner(snapshot, pod) or pod)), rollout.revision
 
 
 def _images(pod: JsonObject) -> set[tuple[object, object]]:

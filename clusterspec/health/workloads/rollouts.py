@@ -8,10 +8,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, condition, is_alive, is_ready, template
+from clusterspec.health.fields import Pods, is_alive, is_ready, template
 from clusterspec.health.nodes import absent_pods
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.conditions import condition
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.text import counted, listed

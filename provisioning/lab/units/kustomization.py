@@ -14,8 +14,7 @@ from typing import TYPE_CHECKING
 
 import yaml
 
-from clusterspec.kube.flux import GROUP
-from clusterspec.probes.gitops import flux
+from clusterspec.kube import flux
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
@@ -93,8 +92,8 @@ def lacking(lab: Lab, name: str) -> tuple[str, ...]:
     if why := readiness.why_not(found):
         # While Flux waits for the health of what it has applied, its condition names no object.
         return (f"{name}: {why}", *(_incomplete(lab, found) if found and _is_late(found) else ()))
-    applied, newest = part(found or {}, "status").get("lastAppliedRevision", ""), git_server.head(lab)
-    if not str(applied).endswith(newest):
+    applied, newest = flux.Kustomization(found or {}).applied, git_server.head(lab)
+    if not applied.endswith(newest):
         return (f"{name}: {applied} is applied, but the Git server has {newest}",)
     return tuple(_incomplete(lab, found or {}))
 
@@ -110,12 +109,12 @@ def _is_late(found: JsonObject) -> bool:
 def _incomplete(lab: Lab, found: JsonObject) -> Iterator[str]:
     """Yield what the workloads and HelmReleases in the inventory of a Kustomization or HelmRelease lack."""
     workloads: dict[str, list[str]] = defaultdict(list)
-    for entry in parts(found, "status", "inventory", "entries"):
-        kind, _, namespace, name = flux.applied(entry["id"])
+    for entry in flux.inventory(found):
+        kind, namespace, name = entry.kind, entry.namespace, entry.name
         if kind in _WORKLOADS:
             workloads[namespace or found["metadata"]["namespace"]].append(f"{kind.lower()}/{name}")
         elif kind == "HelmRelease":
-            what, group = f"HelmRelease {namespace}/{name}", f"/apis/helm.{GROUP}/v2"
+            what, group = f"HelmRelease {namespace}/{name}", f"/apis/helm.{flux.GROUP}/v2"
             release = lab.api().get(
                 what, f"{group}/namespaces/{namespace}/helmreleases/{name}", optional=True
             )
