@@ -11,9 +11,9 @@ from pytest_bdd import given, parsers, scenarios, then
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.operators import suspensions
 from clusterspec.health.operators.status_conditions import CONDITION_FAILED
-from clusterspec.health.pods.containers import NOT_READY
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.probes.gitops import custom_resources, flux_history, git
 from clusterspec.probes.gitops import flux as probe
