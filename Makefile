@@ -55,12 +55,13 @@ lab-purge: ## remove every lab of this machine, with layer 00 and the cache
 lab-up: setup-lab ## build the lab and keep it running
 	$(RUN) -m provisioning up
 
-lint: setup ## check style, types, spelling, imports between packages, and dead code
+lint: setup ## check style, types, spelling, imports, and dead code
 	$(VENV)/bin/ruff check .
 	$(VENV)/bin/ruff format --check .
 	$(VENV)/bin/pyright
 	$(VENV)/bin/codespell
 	$(VENV)/bin/lint-imports >/dev/null || $(VENV)/bin/lint-imports
+	$(VENV)/bin/python -m tests.architecture.imports
 	$(VENV)/bin/vulture
 
 lock: setup ## pin the dependencies of pyproject.toml in requirements.lock; UPGRADE=1: to their newest versions

@@ -11,6 +11,7 @@ from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
 from clusterspec.provisioning.lab.artifacts import tools
+from tests import unfinished
 
 pytest_plugins = ["pytester"]
 
@@ -67,3 +68,10 @@ class KeepingLibraries(pytester.SysModulesSnapshot):
 
 
 pytester.SysModulesSnapshot = KeepingLibraries
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    """Say what is left to do on a lab; `-q` would only count it."""
+    for report in terminalreporter.stats.get("xfailed", ()):
+        if unfinished.OPEN in report.wasxfail:
+            terminalreporter.write_line(report.wasxfail.removeprefix("reason: "), yellow=True)

@@ -17,7 +17,7 @@ from clusterspec.cli.answer import Answer, Failure
 from clusterspec.diagnosis import causes
 from clusterspec.diagnosis.known_issue import KnownIssue
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults import fault
+from clusterspec.faults import catalogue, fault
 from clusterspec.runner import feature_files
 from clusterspec.suites import Suite
 
@@ -88,7 +88,7 @@ def scenario(written: Written, inventory: Path | None) -> Answer:
     found, name = written.template, written.name
     whys = (found.description, found.rule.description if found.rule else "", found.feature.description)
     why = [" ".join(each.split()) for each in whys if each and each.strip()]
-    proofs = [each for each in fault.discover().values() if _turns(each, name)]
+    proofs = [each for each in catalogue.discover().values() if _turns(each, name)]
     facts: dict[str, Sequence[str]] = {
         "Profiles": [each for each in _PROFILES if each in written.tags],
         "Needs": written.tagged("needs"),
@@ -172,7 +172,7 @@ def others() -> dict[str, Callable[[], Answer]]:
     """What explains each fault and known cause, by its name."""
     return {
         **{slug: partial(_cause, each) for slug, each in causes.discover().items()},
-        **{slug: partial(_fault, each) for slug, each in fault.discover().items()},
+        **{slug: partial(_fault, each) for slug, each in catalogue.discover().items()},
     }
 
 

@@ -30,7 +30,7 @@ def add(commands: parsing.Commands) -> None:
 
 def listed(_given: argparse.Namespace) -> Answer:
     """All faults."""
-    from clusterspec.faults.fault import discover
+    from clusterspec.faults.catalogue import discover
 
     faults = discover().values()
     lines = [

@@ -4,3 +4,4 @@ from pathlib import Path
 
 RECORDED = Path("tests/recorded")
 ALONE = Path("tests/products/pins.toml")
+THEN = "CLUSTERSPEC_THEN"

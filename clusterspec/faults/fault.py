@@ -1,14 +1,12 @@
 """The definition of a fault: its effect, the scenarios that must fail, and how it is injected and reverted.
 
-A fault has one of the kinds in `faults.kinds` and is a value in `faults.catalogue`, where `discover` finds it.
+A fault has one of the kinds in `faults.kinds`, and is a constant in `faults.catalogue`.
 `faults.injection` injects and reverts faults, and records each one before it is injected.
 """
 
 from __future__ import annotations
 
-import importlib
-import pkgutil
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Protocol
 
@@ -129,39 +127,3 @@ class Fault:
 
 def _is_id(pattern: str) -> bool:
     return not {"/", "*"} & set(pattern.partition("[")[0])
-
-
-def discover() -> Mapping[str, Fault]:
-    """Return all faults of the catalogue by their slugs, sorted.
-
-    Raises:
-        ValueError: two faults have the same slug.
-
-    """
-    found: dict[str, Fault] = {}
-    for fault in _catalogue():
-        if fault.slug in found:
-            raise ValueError(f"two faults are called {fault.slug!r}")
-        found[fault.slug] = fault
-    return dict(sorted(found.items()))
-
-
-def relation() -> Mapping[str, tuple[str, ...]]:
-    """Return the patterns of scenarios that may fail, by the slug of the cause."""
-    found: dict[str, tuple[str, ...]] = {}
-    for fault in discover().values():
-        found[fault.cause] = (*found.get(fault.cause, ()), *fault.must_fail, *fault.may_fail)
-    return found
-
-
-def causes(scenario: Name) -> tuple[str, ...]:
-    """Return the causes of the faults with which a scenario must fail."""
-    return tuple(dict.fromkeys(each.cause for each in discover().values() if each.turns(scenario)))
-
-
-def _catalogue() -> Iterator[Fault]:
-    from clusterspec.faults import catalogue  # noqa: PLC0415 - its modules import this one
-
-    for module in sorted(pkgutil.iter_modules(catalogue.__path__), key=lambda each: each.name):
-        held = vars(importlib.import_module(f"{catalogue.__name__}.{module.name}"))
-        yield from (value for value in held.values() if isinstance(value, Fault))

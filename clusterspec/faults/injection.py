@@ -13,7 +13,8 @@ from typing import TypeVar
 from clusterspec.compat.keywords import method
 from clusterspec.faults import former, reach
 from clusterspec.faults import journal as journals
-from clusterspec.faults.fault import Fault, SavedState, discover
+from clusterspec.faults.catalogue import discover
+from clusterspec.faults.fault import Fault, SavedState
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.together import Together
 from clusterspec.inventory.problem import Problem

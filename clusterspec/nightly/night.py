@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from datetime import date
 
 from clusterspec import text
-from clusterspec.faults.fault import discover
+from clusterspec.faults.catalogue import discover
 from clusterspec.inventory.problem import Problem
 from clusterspec.nightly import bucket, news, planting, session, shards
 from clusterspec.nightly.judgement import Judgement, Shelf, specification

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from clusterspec.diagnosis.causes import Naming, discover
-from clusterspec.faults.fault import relation
+from clusterspec.faults.catalogue import relation
 from clusterspec.reports import attachments
 from clusterspec.reports.causes import finding_of
 from clusterspec.reports.model import Attachment, Cause, Incident, Run, Scenario

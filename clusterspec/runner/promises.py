@@ -23,7 +23,7 @@ from clusterspec.changes.model import Fingerprint
 from clusterspec.changes.paths import Start
 from clusterspec.diagnosis import causes
 from clusterspec.diagnosis.known_issue import filled
-from clusterspec.faults import fault
+from clusterspec.faults import catalogue, fault
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import needs
 from clusterspec.reports.model import Scenario
@@ -225,7 +225,7 @@ def _outages() -> Sequence[tuple[fault.Fault, str]]:
     issues = causes.discover()
     return [
         (outage, outage.object or (issues[outage.cause].object if outage.cause in issues else ""))
-        for outage in fault.discover().values()
+        for outage in catalogue.discover().values()
     ]
 
 

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Self, TextIO
 
 from clusterspec.provisioning.terminal.forecast import Outlook, Stage, in_words
+from clusterspec.provisioning.terminal.status import Row, Status, minutes
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.terminal.live import Screen
@@ -26,30 +27,6 @@ _FORECAST_IN_A_LOG = 15.0
 _STALE = 7.0
 """A wait reports at least every five seconds; after so many without a report it is over."""
 _LONGEST = 200
-
-
-@dataclass(frozen=True, slots=True)
-class Row:
-    """Work in progress, its seconds so far, and what it waits for."""
-
-    what: str
-    seconds: float
-    detail: str
-
-
-@dataclass(frozen=True, slots=True)
-class Status:
-    """The state at one moment. done: from 0 to 1, None if it is not known. rows: the oldest first."""
-
-    stage: str
-    count: str
-    elapsed: float
-    left: str
-    done: float | None
-    rows: tuple[Row, ...]
-
-    def __str__(self) -> str:
-        return f"{self.stage}: {', '.join(filter(None, (self.count, self.left)))}".removesuffix(": ")
 
 
 @dataclass(slots=True)
@@ -73,11 +50,6 @@ def is_watched(stream: TextIO) -> bool:
 def plain(text: str) -> str:
     """The text with every character escaped that a terminal would obey, except for the ends of lines."""
     return "".join(each if each.isprintable() or each == "\n" else ascii(each)[1:-1] for each in text)
-
-
-def minutes(seconds: float) -> str:
-    """``12:05``."""
-    return "{}:{:02d}".format(*divmod(int(seconds), 60))
 
 
 class Display:

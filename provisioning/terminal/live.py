@@ -11,7 +11,7 @@ from rich.progress_bar import ProgressBar
 from rich.table import Table
 from rich.text import Text
 
-from clusterspec.provisioning.terminal.display import Status, minutes
+from clusterspec.provisioning.terminal.status import Status, minutes
 
 _ROWS = 6
 _BAR = 8

@@ -11,7 +11,9 @@ import pytest
 from tests.architecture.code import modules
 
 JUDGES = (
+    "findings/*",
     "health/*",
+    "kube/*",
     "tracing/*",
     "diagnosis/causes.py",
     "diagnosis/*_issues.py",

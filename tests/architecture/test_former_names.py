@@ -16,9 +16,9 @@ import sys
 
 import pytest
 
+from clusterspec.compat import foreseen, reads
 from clusterspec.compat import table as former
 from clusterspec.compat.keywords import formerly
-from clusterspec.fixtures.former import foreseen, reads
 from clusterspec.inventory import Planned, load
 from tests import warm
 from tests.architecture.code import ROOT

@@ -13,6 +13,7 @@ from clusterspec import rbac as rights
 from clusterspec.inventory import load
 from clusterspec.inventory.write import flattened
 from tests.architecture.code import ROOT, features
+from tests.unfinished import allow_until_ci
 
 SECRETS = rights.secrets(flattened(load(ROOT / "inventories/lab.toml")))
 
@@ -65,4 +66,6 @@ def test_scenarios_are_tagged_readonly_if_and_only_if_they_were_recorded_so() ->
     found = {name: needed for name, needed in rights.committed()["conformance"].items() if name in tags}
     assert found
     reading = {name for name, needed in found.items() if rights.only_reads(needed, tags[name])}
-    assert {name for name, each in tags.items() if "readonly" in each} == reading
+    tagged = {name for name, each in tags.items() if "readonly" in each}
+    assert tagged & found.keys() == reading
+    allow_until_ci(tagged - found.keys(), "rights not yet recorded; run it on a lab, then `make rights`")

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, cast
 
-import clusterspec.faults.fault
+import clusterspec.faults.catalogue
 from clusterspec.faults.fault import Fault
 from clusterspec.provisioning.target import Target
 
@@ -44,4 +44,4 @@ FAULT = Fault(
     must_fail=("water/kettle",),
     harmless=True,
 )
-clusterspec.faults.fault._catalogue = lambda: iter((FAULT,))
+clusterspec.faults.catalogue._constants = lambda: iter((FAULT,))

@@ -11,7 +11,7 @@ import tomllib
 import pytest
 import tomli_w
 
-from clusterspec.faults.fault import discover
+from clusterspec.faults.catalogue import discover
 from tests import shared_lab as labs
 from tests.products.variant import VariantLab, red, unnamed
 

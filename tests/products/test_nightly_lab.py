@@ -6,7 +6,7 @@ import tomllib
 import tomli_w
 
 from clusterspec import suites
-from clusterspec.faults.fault import discover
+from clusterspec.faults.catalogue import discover
 from clusterspec.faults.injection import injected, journal_of
 from clusterspec.provisioning.lab.lab import HOME
 from clusterspec.provisioning.lab.network import NETNS

@@ -9,7 +9,7 @@ import sys
 from contextlib import contextmanager
 from fnmatch import fnmatchcase
 
-from clusterspec.faults.fault import discover
+from clusterspec.faults.catalogue import discover
 from clusterspec.faults.words import filled
 from clusterspec.provisioning.lab import machine
 from clusterspec.provisioning.lab.lab import HOME

@@ -12,7 +12,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults.fault import Fault, discover
+from clusterspec.faults.catalogue import discover
+from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds.files import FileChanged
 from clusterspec.faults.symptoms import API_SILENT
 

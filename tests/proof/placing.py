@@ -25,6 +25,11 @@ from tests.unit.faults.test_catalogue import FAULTS, ROOT
 MATRIX = "tests/proof/test_matrix.py"
 _PRODUCT = ("clusterspec", "fixtures", "provisioning", "reports", "steps")
 _PROOF = ("tests/proof/", "tests/products/")
+_FOLLOWED_FURTHER = (
+    *("steps/", "tests/"),
+    *(f"clusterspec/{package}/" for package in ("applications", "drills", "probes", "resources")),
+)
+"""A rule of these has no scenario of its own: the steps that use it tell which."""
 _DOCUMENTS = re.compile(r"docs/.*|LICENSE|([^/]+/)?[^/]+\.md")
 _VARIANT = re.compile(r"provisioning/lab/variants/([^/]+)/.*")
 _COMMAND = re.compile(r"clusterspec/cli/(\w+)\.py:add|(?:clusterspec/)?(\w+)/__main__\.py:")
@@ -153,7 +158,7 @@ class Placing:
             users, ended = self._users(place), self._end(place, way)
             if ended is not None:
                 yield from ended
-                if not place.path.startswith(("steps/", "tests/")) and not _VARIANT.fullmatch(place.path):
+                if not place.path.startswith(_FOLLOWED_FURTHER) and not _VARIANT.fullmatch(place.path):
                     continue
             elif self._is_loaded(place) or (not users and self._is_looked_up(place, self.uses[place])):
                 yield from self._unplaced(place, way)
@@ -238,10 +243,10 @@ class Placing:
 
     def _diagnosis(self, place: Place, way: str) -> Iterable[Selected] | None:
         path, name = place
-        if path.startswith("clusterspec/health/rules/"):
+        if name.isupper() and f"\n{name} = Rule(" in _text(path):
             rule = getattr(importlib.import_module(module_of(path)), name, None)
             return self._causes(*spec.of_rule(rule), way) if isinstance(rule, Rule) else None
-        if path.startswith("clusterspec/health/") and name == "analyze":
+        if path.startswith("clusterspec/health/") and name in {"analyze", "analyze_further"}:
             return self._causes(*spec.of_the_walk(), way)
         if path.startswith("clusterspec/diagnosis/chapters/") and name == "KNOWN_ISSUES":
             return self._causes(*spec.of_issues(PurePosixPath(path).stem), way)
@@ -323,6 +328,10 @@ def _files(folders: Iterable[str], pattern: str = "*.py") -> list[str]:
     """Links to folders are not followed."""
     found = (file for folder in folders for file in (ROOT / folder).rglob(pattern))
     return sorted(file.relative_to(ROOT).as_posix() for file in found)
+
+
+def _text(path: str) -> str:
+    return (ROOT / path).read_text(encoding="utf-8") if (ROOT / path).exists() else ""
 
 
 def _code(module: dict[str, Definition], name: str) -> tuple[str, ...] | None:

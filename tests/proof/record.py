@@ -20,7 +20,8 @@ from typing import Any
 
 from clusterspec.diagnosis import chapters, facts, snapshot
 from clusterspec.diagnosis.causes import evidence_of, looks_of, name_of, tables
-from clusterspec.faults.fault import Fault, discover
+from clusterspec.faults.catalogue import discover
+from clusterspec.faults.fault import Fault
 from clusterspec.reports import attachments, store
 from clusterspec.reports.model import Attachment, Run, Scenario
 

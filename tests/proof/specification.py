@@ -12,7 +12,7 @@ from pytest_bdd.steps import step_function_context_registry
 
 from clusterspec.diagnosis import causes, signatures
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults.fault import relation
+from clusterspec.faults.catalogue import relation
 from clusterspec.findings.rule import Rule
 from clusterspec.fixtures import pins
 from clusterspec.health.scenarios.definitions import FURTHER

@@ -15,7 +15,8 @@ from typing import Any
 import pytest
 
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults.fault import Fault, discover
+from clusterspec.faults.catalogue import discover
+from clusterspec.faults.fault import Fault
 from clusterspec.faults.injection import CannotInject, journal_of, revert_leftovers, shows
 from clusterspec.faults.symptoms import API_SILENT
 from clusterspec.faults.words import filled

@@ -13,7 +13,7 @@ import pytest
 
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.causes import tables
-from clusterspec.faults.fault import discover
+from clusterspec.faults.catalogue import discover
 from clusterspec.inventory import load
 from clusterspec.probes.pki.certificates import private_key
 from clusterspec.probes.pki.tls import trusting

@@ -20,7 +20,7 @@ from pytest_bdd.parser import FeatureParser
 
 from clusterspec.diagnosis import causes
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults.fault import relation
+from clusterspec.faults.catalogue import relation
 from clusterspec.fixtures.repository import FEATURES, decisions
 from clusterspec.provisioning.lab.lab import REPOSITORY
 from clusterspec.repository import settings

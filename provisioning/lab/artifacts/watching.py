@@ -5,7 +5,6 @@ from __future__ import annotations
 import bisect
 import contextlib
 import json
-import os
 import re
 import sys
 import time
@@ -16,12 +15,11 @@ from pathlib import Path
 from clusterspec.provisioning.lab.artifacts import build, cache, progress, system, tools
 from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Tick
 from clusterspec.provisioning.terminal import reference
-from clusterspec.provisioning.terminal.display import Display, minutes
-from clusterspec.provisioning.terminal.forecast import Outlook, Span, Stage
+from clusterspec.provisioning.terminal.display import Display
+from clusterspec.provisioning.terminal.forecast import Outlook, Stage
 from clusterspec.provisioning.terminal.reference import Artifact
+from clusterspec.provisioning.terminal.status import minutes
 
-THEN = "CLUSTERSPEC_THEN"
-"""The variable with the make target that follows the artifacts, so that the time left includes it."""
 _PACKAGES = re.compile(r"(\d+) packages")
 _STEPS = 20
 
@@ -198,10 +196,8 @@ def _cached() -> list[str]:
 def shown(only: str | None = None) -> Generator[Progress]:
     """Show the build of all artifacts, or of one, on the standard error."""
     root, known = cache.default_root(), reference.load()
-    then = os.environ.get(THEN, "")
-    after = [Span(then, known.commands[then], idle=0.4)] if then in known.commands else []
     details = emptied("progress.log")
-    display = Display(sys.stderr, Outlook(after, reference.slowness()), details=details)
+    display = Display(sys.stderr, Outlook([], reference.slowness()), details=details)
     watch = Watch(display, lambda: to_build(known.artifacts.keys() - {only} if only else _cached()), root)
     with display:
         yield watch

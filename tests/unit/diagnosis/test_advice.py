@@ -12,7 +12,7 @@ from clusterspec.diagnosis.causes import FACTS, Naming, discover, known
 from clusterspec.diagnosis.chapters import control_plane, nodes, public_path
 from clusterspec.diagnosis.known_issue import CHAPTER, _breadth, always, never
 from clusterspec.diagnosis.snapshot import Unavailable
-from clusterspec.faults.fault import relation
+from clusterspec.faults.catalogue import relation
 from clusterspec.probes.cluster.apiserver import ApiHealth, HttpStatus
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, Refused, TimedOut

@@ -18,7 +18,7 @@ from clusterspec.diagnosis.chapters import storage
 from clusterspec.diagnosis.known_issue import KnownIssue
 from clusterspec.diagnosis.snapshot import Collector, Context, Unavailable, value_or
 from clusterspec.faults import context
-from clusterspec.faults.fault import discover, relation
+from clusterspec.faults.catalogue import discover, relation
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.storage import StorageClass
 from clusterspec.reports.model import Attachment, Observation, Scenario, Step, Verdict

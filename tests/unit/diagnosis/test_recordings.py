@@ -17,7 +17,7 @@ from clusterspec.diagnosis.causes import discover, known, tables
 from clusterspec.diagnosis.chapters import certificates
 from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, contradicted, never
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults import fault
+from clusterspec.faults import catalogue
 from clusterspec.faults.words import filled
 from clusterspec.inventory.write import flattened
 from clusterspec.reports.model import Finding
@@ -33,7 +33,7 @@ from tests.unit.faults.test_catalogue import LAB, TARGET
 PLACE = Path(__file__).parent / "recordings"
 HAND = (by_hand_gitops, by_hand_identity, by_hand_names, by_hand_nodes, by_hand_platform)
 HEALTHY = "healthy"
-FAULTS = fault.discover()
+FAULTS = catalogue.discover()
 KNOWN_ISSUES = [each for name, table in tables().items() if name != "named" for each in table]
 WRITTEN = {each.slug for each in KNOWN_ISSUES}
 SETTINGS = flattened(LAB)
@@ -133,7 +133,7 @@ def test_the_cause_of_a_recording_has_the_object_of_its_fault() -> None:
 @pytest.mark.parametrize("recording", [each for each in EVERY if each not in RECORDINGS])
 def test_what_an_object_shows_is_taken_for_no_known_issue(recording: str) -> None:
     beside = {FAULTS[slug].cause for slug in RECORDED.get(recording, {}).get("beside", ())}
-    issues = [each for each in known(fault.relation()).values() if each.slug in WRITTEN - beside]
+    issues = [each for each in known(catalogue.relation()).values() if each.slug in WRITTEN - beside]
     for each in evidence(recording):
         assert [one.slug for one in issues if one.explains(each.scenario) and one.matches(each)] == []
 

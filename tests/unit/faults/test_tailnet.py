@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from clusterspec.faults.fault import discover
+from clusterspec.faults.catalogue import discover
 from clusterspec.faults.kinds import tailnet
 from clusterspec.inventory import Capabilities, Credential, Vps, needs
 from clusterspec.inventory.tailnet import API_KEY, Tailnet

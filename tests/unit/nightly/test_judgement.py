@@ -9,7 +9,8 @@ from typing import Any, cast
 
 import pytest
 
-from clusterspec.faults.fault import Fault, discover
+from clusterspec.faults.catalogue import discover
+from clusterspec.faults.fault import Fault
 from clusterspec.nightly import planting, session
 from clusterspec.nightly.judgement import Shelf, concluded, judged
 from clusterspec.nightly.outcome import Outcome

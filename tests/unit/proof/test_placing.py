@@ -101,7 +101,7 @@ def test_a_witness_selects_every_fault_of_the_lab(placing):
 
 
 def test_a_rule_selects_the_faults_with_its_cause(placing):
-    found = _changed(placing, "clusterspec/health/rules/references.py", '"KeyNotFound"', '"Other"')
+    found = _changed(placing, "clusterspec/health/references/missing.py", '"KeyNotFound"', '"Other"')
     assert "next_pod_lacks_key" in found.faults
     assert "glue_missing" not in found.faults
 

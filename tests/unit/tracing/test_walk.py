@@ -11,7 +11,7 @@ from clusterspec import health
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.causes import Naming, discover
 from clusterspec.diagnosis.request_rules import TUNNEL_BROKEN
-from clusterspec.faults.fault import relation
+from clusterspec.faults.catalogue import relation
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.path import Link
 from clusterspec.findings.ref import Ref
