@@ -101,5 +101,3 @@ INTERNAL_HOST_PUBLIC = Rule(
     failing="The Gateways `internal` and `external` share one port of one proxy, which has a public address.",
     harmless="Its name is in public DNS, with a private address.",
 )
-
-ALL = tuple(rule for rule in tuple(globals().values()) if isinstance(rule, Rule))

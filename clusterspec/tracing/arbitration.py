@@ -112,7 +112,14 @@ def _as_issue(finding: Finding, issue: Finding | None) -> Finding:
         return issue  # the key is optional, and an issue of its object does not make it needed
     if discover()[issue.slug].is_structural:
         return replace(issue, affects=finding.affects).quoting(headline(finding))
-    return replace(finding, slug=issue.slug, remediation=issue.remediation, suspect=False)
+    return replace(
+        finding,
+        slug=issue.slug,
+        remediation=issue.remediation,
+        suspect=False,
+        symptom=finding.symptom or issue.symptom,
+        hosts=issue.hosts or finding.hosts,
+    )
 
 
 def _explanation(symptom: Finding, symptoms: Sequence[Finding], issues: Sequence[Finding]) -> Finding | None:

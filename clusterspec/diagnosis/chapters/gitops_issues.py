@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+
 from clusterspec.diagnosis.chapters.gitops import Snapshot
 from clusterspec.diagnosis.known_issue import (
     Evidence,
@@ -14,10 +16,28 @@ from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.gitops import flux_troubles as troubles
 from clusterspec.probes.gitops.flux import Download, HelmRelease, Source
 from clusterspec.probes.gitops.flux_history import AppliedCommit
-from clusterspec.probes.gitops.ownership import Holdings
+from clusterspec.probes.gitops.ownership import Held, Holdings
 
 _PENDING = frozenset({"pending-install", "pending-rollback", "pending-upgrade"})
 _OF_FLUX = frozenset(f"{each}-controller" for each in ("source", "kustomize", "helm", "notification"))
+
+
+@dataclass(frozen=True, slots=True)
+class _IssuedSecret:
+    name: str
+    hosts: tuple[str, ...]
+    how: str
+
+    def __str__(self) -> str:
+        return self.how
+
+
+def _edited(evidence: Evidence) -> list[Held]:
+    return [held for holdings in evidence.facts(Holdings) for held in holdings.edited]
+
+
+def _issued_secrets(evidence: Evidence) -> list[_IssuedSecret]:
+    return [_IssuedSecret(held.key, held.hosts, str(held)) for held in _edited(evidence) if held.certificate]
 
 
 def _wrong_branch(snapshot: Snapshot) -> list[Source]:
@@ -129,7 +149,8 @@ KNOWN_ISSUES = of(
         slug="object-not-in-git",
         symptom="A component is missing after a rebuild.",
         cause="It was installed by hand, or its deletion failed after it had been removed from Git.",
-        remediation="Commit it, or list it in gitops.unowned. Delete it only if nothing uses it.",
+        remediation="Declare it in Git, a Secret only by a SealedSecret or an ExternalSecret; or list it in "
+        "gitops.unowned. Delete it only if nothing uses it.",
         finds=lambda evidence: [
             one.key for each in evidence.facts(Holdings) for one in each.unowned if not one.pruned
         ],
@@ -139,9 +160,19 @@ KNOWN_ISSUES = of(
         slug="object-edited",
         symptom="A component works, and breaks after a rebuild.",
         cause="It was repaired in the cluster and not in Git.",
-        remediation="Commit the change, or remove it from the object.",
-        finds=lambda evidence: [one.key for each in evidence.facts(Holdings) for one in each.edited],
+        remediation="Make the change in Git, but commit no plain value of a Secret; or remove it from the object.",
+        finds=lambda evidence: [held.key for held in _edited(evidence) if not held.certificate],
         reproduce="clusterspec lab run --profile conformance --fault object_edited",
+    ),
+    KnownIssue(
+        slug="issued-secret-edited",
+        symptom="Clients reject the certificate of a website, although its Certificate is ready.",
+        cause="The Secret of a Certificate was edited by hand.",
+        remediation="Let cert-manager write it again: renew its Certificate with `cmctl renew`.",
+        finds=_issued_secrets,
+        breaks_tls=True,
+        about=("no-edit-beside-git",),
+        unproven="No fault of the lab edits such a Secret with a person's tool.",
     ),
     KnownIssue(
         slug="helm-release-pending",

@@ -46,6 +46,7 @@ class Held:
     key: as of `probes.gitops.flux.object_key`. owner: the Kustomization that its labels name, "NAMESPACE/NAME", or "".
     tools: with which a person wrote fields of it. tracked: its owner has it in its inventory.
     pruned: its owner has deleted it, and a finalizer keeps it.
+    certificate, hosts: of a Secret that cert-manager writes and a person has edited, its Certificate and their names.
     """
 
     key: str
@@ -53,8 +54,12 @@ class Held:
     tools: tuple[str, ...] = ()
     tracked: bool = False
     pruned: bool = False
+    certificate: str = ""
+    hosts: tuple[str, ...] = ()
 
     def __str__(self) -> str:
+        if self.certificate:
+            return f"{self.key} of the Certificate {self.certificate}, edited with {', '.join(self.tools)}"
         whose = f"of {self.owner}" if self.owner else "of no Kustomization"
         lost = "" if self.tracked or not self.owner else ", which does not have it in its inventory"
         by = f", written with {', '.join(self.tools)}" if self.tools else ""
@@ -87,12 +92,12 @@ class Holdings:
     @property
     def unowned(self) -> tuple[Held, ...]:
         """Those that no Kustomization has applied."""
-        return tuple(one for one in self.found if not one.tracked)
+        return tuple(one for one in self.found if not (one.tracked or one.certificate))
 
     @property
     def edited(self) -> tuple[Held, ...]:
-        """Those of a Kustomization with fields that a person wrote."""
-        return tuple(one for one in self.found if one.tracked)
+        """Those of a Kustomization or a Certificate with fields that a person wrote."""
+        return tuple(one for one in self.found if one.tracked or one.certificate)
 
     def __str__(self) -> str:
         return f"{self.objects} objects; beside Git: {'; '.join(map(str, self.found)) or 'none'}"
@@ -176,9 +181,22 @@ def _held(every: Collection[tuple[Kind, JsonObject]], owners: dict[str, str]) ->
         release = part(metadata, "annotations").get("meta.helm.sh/release-name", "")
         if not named and tools == ("helm",) and _OF_A_CNI.fullmatch(release):
             continue
-        if tools or (named and key not in owners):
+        if tools and key not in owners and (issued := _issued(key, metadata, tools)):
+            yield issued
+        elif tools or (named and key not in owners):
             pruned = bool(named) and key not in owners and "deletionTimestamp" in metadata
             yield Held(key, owners.get(key, named), tools, tracked=key in owners, pruned=pruned)
+
+
+def _issued(key: str, metadata: JsonObject, tools: tuple[str, ...]) -> Held | None:
+    """Return a Secret that cert-manager writes. A copy of one has its annotations too, but not this manager."""
+    annotations = part(metadata, "annotations")
+    certificate = annotations.get("cert-manager.io/certificate-name", "")
+    managers = (each.get("manager") for each in parts(metadata, "managedFields"))
+    if not certificate or "cert-manager-certificates-issuing" not in managers:
+        return None
+    hosts = tuple(filter(None, annotations.get("cert-manager.io/alt-names", "").split(",")))
+    return Held(key, tools=tools, certificate=certificate, hosts=hosts)
 
 
 def _tools(metadata: JsonObject) -> Iterator[str]:

@@ -11,6 +11,7 @@ import tomli_w
 
 from clusterspec.cli import main
 from clusterspec.diagnosis import website_rules
+from clusterspec.findings.catalogue import all_rules
 from clusterspec.health.settings.acceptance import matching
 from clusterspec.inventory.cluster import Accepted
 
@@ -178,7 +179,7 @@ def test_other_keys_that_match_nothing_are_named(run, key, right, wrong, said):
 
 
 def test_a_disabled_rule_about_websites_is_no_slip(run):
-    reasons = [rule.reason for rule in website_rules.ALL]
+    reasons = [rule.reason for rule in all_rules().values() if rule in vars(website_rules).values()]
     assert (
         "matches nothing" not in run("check", [GAME], inventory={"cluster": {"disabled_rules": reasons}})[1]
     )

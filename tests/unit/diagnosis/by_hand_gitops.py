@@ -52,6 +52,7 @@ LOOK = gitops.Snapshot(
     alerts=(Alert(SPACE, "all", failed=False),),
     workloads=(*CONTROLLERS, RELOADER),
 )
+ISSUED = Held("Secret chat/tls", tools=("kubectl-patch",), certificate="chat", hosts=("chat.example.org",))
 HEALTHY: Sequence[object] = (LOOK,)
 HEALTHY_FACTS: Sequence[object] = (Download("flux-system/flux-system"), Holdings(900))
 
@@ -91,6 +92,7 @@ LOOKS: Mapping[str, Sequence[object]] = {
     "kustomization_suspended": (_kustomization("", suspended=True),),
     "kustomize_controller_absent": (_without("kustomize-controller"),),
     "notification_controller_absent": (_without("source-controller"),),
+    "issued-secret-edited": HEALTHY,
     "object_beside_git": HEALTHY,
     "object_edited": HEALTHY,
     "owners_fighting": HEALTHY,
@@ -100,6 +102,7 @@ LOOKS: Mapping[str, Sequence[object]] = {
 """By fault: the snapshots that the known issues of its chapter match on."""
 FACTS: Mapping[str, Sequence[object]] = {
     "artifacts_unavailable": (Download("flux-system/flux-system", "error (503): no endpoints available"),),
+    "issued-secret-edited": (Holdings(900, (ISSUED,)),),
     "object_beside_git": (
         Holdings(900, (Held("ConfigMap flux-system/by-hand", tools=("kubectl-create",)),)),
     ),

@@ -217,6 +217,24 @@ def test_finds_what_differs_from_git(api: Api, web: WebServer) -> None:
     assert ownership.place(api, "ConfigMap a/edited") == "/api/v1/namespaces/a/configmaps/edited"
 
 
+def test_an_edited_secret_of_a_certificate_is_not_one_that_was_made_by_hand(api: Api, web: WebServer) -> None:
+    web.replies["/apis"] = 200, {"groups": []}
+    web.replies["/api/v1"] = 200, {"resources": [{"name": "secrets", "kind": "Secret", "verbs": ["list"]}]}
+    has(web, "/apis/apiregistration.k8s.io/v1/apiservices", [])
+    issued = {"cert-manager.io/certificate-name": "chat", "cert-manager.io/alt-names": "a.example,b.example"}
+    edited, untouched = (
+        _object(name, "cert-manager-certificates-issuing", annotations=issued)
+        for name in ("edited", "untouched")
+    )
+    edited["metadata"]["managedFields"].append({"manager": "kubectl-patch"})
+    has(web, "/api/v1/secrets", [edited, untouched, _object("copy", "kubectl-create", annotations=issued)])
+    found = ownership.beside_git(api, [])
+    assert [(held.key, held.hosts) for held in found.edited] == [
+        ("Secret a/edited", ("a.example", "b.example"))
+    ]
+    assert [held.key for held in found.unowned] == ["Secret a/copy"]
+
+
 def test_reads_the_messages_that_a_website_got(api: Api, web: WebServer) -> None:
     path = f"/api/v1/namespaces/apps/pods/website:{applied.PORT}/proxy/received"
     web.replies[path] = 200, f"{json.dumps(FLUX['a message to a generic provider'].json)}\n\n".encode()

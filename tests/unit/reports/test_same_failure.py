@@ -6,12 +6,14 @@ import pytest
 
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.causes import Naming
+from clusterspec.probes.gitops.ownership import Holdings
 from clusterspec.probes.outcomes import Refused, Untrusted
 from clusterspec.reports.digest import digest
 from clusterspec.reports.findings import compare_findings
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Cause, Observation, Run, Scenario, Step, Verdict
 from clusterspec.tracing.arbitration import named
+from tests.unit.diagnosis.by_hand_gitops import ISSUED
 
 CHAT, WIKI = "chat.example.org", "wiki.example.org"
 CUT = Cause(f"Host {CHAT}", "ServedCertificateInvalid", "no issuer", affects=(CHAT,), symptom="tls")
@@ -37,11 +39,15 @@ def test_a_missing_intermediate_certificate_is_one_problem():
         red("pages", ERROR, blamed=replace(BLAMED, reason="PageFails")),
         red("room", seen=NOT_TRUSTED),
         red("login", seen=NOT_TRUSTED, blamed=BLAMED),
-        red("git", EDITED),
+        red("no-edit-beside-git", seen=Holdings(900, (ISSUED,))),
         red("certificates", CUT),
     )
-    assert (problem.cause.reason, problem.cause.change) == (CUT.reason, "Secret chat/tls: It was edited.")
-    assert sorted(problem.scenarios) == ["certificates", "git", "login", "pages", "room"]
+    assert problem.cause.reason == CUT.reason
+    assert problem.cause.change == "Secret chat/tls: The Secret of a Certificate was edited by hand."
+        CUT.reason,
+        "Secret chat/tls: The Secret of a Certificate was edited by hand.",
+    )
+    assert sorted(problem.scenarios) == ["certificates", "login", "no-edit-beside-git", "pages", "room"]
     assert [result.scenario.id for result in problem.root.shown] == ["certificates"]
 
 
