@@ -113,7 +113,7 @@ def another_cluster(rebuilt: Api, before: OldCluster, record: Recorder) -> None:
 
 def _config_maps(api: Api) -> list[str]:
     found = api.list("the ConfigMaps", f"/api/v1/namespaces/{NAMESPACE}/configmaps")
-    return [one["metadata"]["name"] for one in found]
+    return [config_map["metadata"]["name"] for config_map in found]
 
 
 @then("every SealedSecret of the old cluster is decrypted to the same values")

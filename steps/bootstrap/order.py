@@ -81,7 +81,9 @@ def _later(earlier: Phase | None, then: Phase | None) -> float:
 @then("no pod of Vault, the identity provider or an application lacked a Secret or ConfigMap")
 def nothing_was_missing(api: Api, inventory: Planned, namespaces_of: NamespacesOf, record: Recorder) -> None:
     namespaces = _with_pods(api, set(namespaces_of("identity", "vault", *inventory.relying_parties).values()))
-    waited = record("what pods lacked", {one: restarts.waited_for(api, one) for one in namespaces})
+    waited = record(
+        "what pods lacked", {namespace: restarts.waited_for(api, namespace) for namespace in namespaces}
+    )
     with blaming(START_NOT_CLEAN, first_named("Namespace", (name for name in waited if waited[name]))):
         assert waited == dict.fromkeys(namespaces, ())
 
@@ -105,7 +107,7 @@ def no_container_restarted(api: Api, record: Recorder) -> None:
             "Pod", (f"{container.namespace}/{container.pod}" for container in found if container.restarts)
         ),
     ):
-        assert [str(one) for one in found if one.restarts] == []
+        assert [str(container) for container in found if container.restarts] == []
 
 
 @then("no pod has failed or had a BackOff event")

@@ -67,7 +67,7 @@ def state_of_the_platform(
 
 def _of_the_platform(api: Api) -> Mapping[str, Object]:
     """What a scenario has put into another namespace is collected some time after its own is gone."""
-    return {key: one for key, one in objects.everything(api).items() if RUN not in one.labels}
+    return {key: item for key, item in objects.everything(api).items() if RUN not in item.labels}
 
 
 @when("the platform is bootstrapped again")

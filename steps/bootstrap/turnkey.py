@@ -92,7 +92,10 @@ def _reachable(party: Party, eventually: Wait) -> Party:
 @then("no service of a node has died")
 def no_service_died(inventory: Planned, services_on: ServicesOn, record: Recorder) -> None:
     services = record("the nodes' services", {node.name: services_on(node.name) for node in inventory.nodes})
-    died = {name: [one for one in found if one.restarts or not one.well] for name, found in services.items()}
+    died = {
+        name: [service for service in found if service.restarts or not service.well]
+        for name, found in services.items()
+    }
     with blaming(START_NOT_CLEAN, first_named("Node", (name for name in died if died[name]))):
         assert died == {name: [] for name in services}
 

@@ -27,7 +27,7 @@ CNI = re.compile(
 @given("the CNI objects in the cluster", target_fixture="cni_objects")
 def objects_of_the_cni(api: Api, record: Recorder) -> tuple[Object, ...]:
     found = objects.everything(api).values()
-    return record("the CNI objects", tuple(one for one in found if CNI.fullmatch(one.name)))
+    return record("the CNI objects", tuple(item for item in found if CNI.fullmatch(item.name)))
 
 
 @then("at least one exists, and GitOps tracks none of them by a label or annotation")
@@ -35,4 +35,4 @@ def none_is_owned_by_gitops(cni_objects: tuple[Object, ...]) -> None:
     with blaming(NONE_EXISTS, Ref("CNI", "", ""), "Install one of these CNIs, or leave out this scenario."):
         assert cni_objects != (), "no object has the name of Calico, Cilium or flannel"
     with blaming(CNI_MANAGED_BY_GITOPS, first("Object", (item for item in cni_objects if item.gitops))):
-        assert {one.key: one.gitops for one in cni_objects if one.gitops} == {}
+        assert {item.key: item.gitops for item in cni_objects if item.gitops} == {}

@@ -80,10 +80,10 @@ def documents_are_requested(as_client: GetClient, inventory: Planned) -> Descrip
 def _all_described(
     found: Mapping[str, Discovery | Response | NetworkFailure], inventory: Planned
 ) -> Descriptions:
-    described = {name: one for name, one in found.items() if isinstance(one, Discovery)}
+    described = {name: answer for name, answer in found.items() if isinstance(answer, Discovery)}
     issuers = (inventory.identity.issuer_of(party.client_id) for party in inventory.relying_parties.values())
     with blaming(PROVIDER_ENDPOINT_FAILS, first_named("IdentityProvider", map(host_of, issuers))):
-        assert {name: str(one) for name, one in found.items() if name not in described} == {}
+        assert {name: str(answer) for name, answer in found.items() if name not in described} == {}
     return described
 
 
@@ -95,12 +95,16 @@ def _provider(described: Descriptions) -> Ref:
 @then("each has the required metadata")
 def documents_are_complete(described: Descriptions) -> None:
     with blaming(DISCOVERY_UNUSABLE, _provider(described)):
-        assert {name: one.missing for name, one in described.items() if one.missing} == {}
+        assert {name: document.missing for name, document in described.items() if document.missing} == {}
 
 
 @then("each names the requested issuer")
 def issuers_are_equal(described: Descriptions) -> None:
-    wrong = {name: (one.asked, one.issuer) for name, one in described.items() if one.issuer != one.asked}
+    wrong = {
+        name: (document.asked, document.issuer)
+        for name, document in described.items()
+        if document.issuer != document.asked
+    }
     with blaming(DISCOVERY_UNUSABLE, _provider(described)):
         assert wrong == {}
 
@@ -109,10 +113,10 @@ def issuers_are_equal(described: Descriptions) -> None:
 def codes_are_supported(described: Descriptions) -> None:
     supported = {
         name: (
-            "code" in one.listed("response_types_supported"),
-            "S256" in one.listed("code_challenge_methods_supported"),
+            "code" in document.listed("response_types_supported"),
+            "S256" in document.listed("code_challenge_methods_supported"),
         )
-        for name, one in described.items()
+        for name, document in described.items()
     }
     with blaming(DISCOVERY_UNUSABLE, _provider(described)):
         assert supported == dict.fromkeys(described, (True, True))
@@ -122,9 +126,9 @@ def codes_are_supported(described: Descriptions) -> None:
 def endpoints_are_public(described: Descriptions) -> None:
     elsewhere = {
         f"{name}'s {endpoint}": url
-        for name, one in described.items()
-        for endpoint, url in one.endpoints.items()
-        if urlsplit(url)[:2] != ("https", urlsplit(one.asked).netloc)
+        for name, document in described.items()
+        for endpoint, url in document.endpoints.items()
+        if urlsplit(url)[:2] != ("https", urlsplit(document.asked).netloc)
     }
     with blaming(DISCOVERY_UNUSABLE, _provider(described)):
         assert elsewhere == {}
@@ -132,7 +136,7 @@ def endpoints_are_public(described: Descriptions) -> None:
 
 @then("the host has a certificate of the configured ACME environment")
 def certificate_is_trusted(described: Descriptions, internet: Vantage, acme: Acme, record: Recorder) -> None:
-    hosts = {urlsplit(one.asked).hostname or "" for one in described.values()}
+    hosts = {urlsplit(document.asked).hostname or "" for document in described.values()}
     found = {host: tls.handshake(internet, host, PORT, host, acme.chosen.roots) for host in sorted(hosts)}
     with blaming(
         UNEXPECTED_CERTIFICATE, first_named("Host", (host for host in found if not verified(found[host])))

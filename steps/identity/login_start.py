@@ -93,7 +93,7 @@ def two_clients_start_login(relying_party: GetParty, name: str, record: Recorder
 
 @then(parsers.parse("their states differ, and have at least {size:d} characters"))
 def states_differ(both: tuple[Begun, Begun], size: int) -> None:
-    states = {each.start.state for each in both}
+    states = {begun.start.state for begun in both}
     # Only lengths are compared, so that a failure shows no state.
     with blaming(STATE_PREDICTABLE, both[0].party.ref):
         assert (len(states), min(map(len, states)) >= size) == (2, True)

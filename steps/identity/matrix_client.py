@@ -61,7 +61,9 @@ def provider_is_offered(offered: Offered, relying_party: GetParty) -> None:
 def signs_in_by_client(sign_in: SignIn, relying_party: GetParty, person: Person) -> Client:
     party = relying_party(MATRIX)
     once = partial(_client, sign_in, party, person)
-    return admitted(once(), once, party.eventually, lambda one: next(reversed(one.exchanges), None), logins=2)
+    return admitted(
+        once(), once, party.eventually, lambda client: next(reversed(client.exchanges), None), logins=2
+    )
 
 
 def _client(sign_in: SignIn, party: Party, person: Person) -> Client:

@@ -85,8 +85,11 @@ def api_is_ready(
         lambda found: first_named("Host", (address for address in found if not found[address].answering)),
     ):
         eventually(
-            lambda: {one: kubernetes.api_health(workstation, target.kubeconfig, one) for one in addresses},
-            lambda found: all(one.answering for one in found.values()),
+            lambda: {
+                address: kubernetes.api_health(workstation, target.kubeconfig, address)
+                for address in addresses
+            },
+            lambda found: all(health.answering for health in found.values()),
             expected=f"the API is ready at {', '.join(addresses)}",
             timeouts="service_answers",
             vantage=workstation.name,
@@ -124,7 +127,10 @@ def _urls(inventory: Planned, endpoint: str) -> Mapping[str, str]:
 def only_the_operator_is_authorized(
     eventually: Wait, workstation: Vantage, target: Target, requested: Requested, status: int, ok: int
 ) -> None:
-    got = {name: one.status if isinstance(one, Response) else one for name, one in requested.answers.items()}
+    got = {
+        name: answer.status if isinstance(answer, Response) else answer
+        for name, answer in requested.answers.items()
+    }
     with blaming(
         ACCESS_DIFFERS, first_differing(requested.kind, got, _refusals(got, status, target.inventory))
     ):
@@ -218,7 +224,7 @@ def only_the_operator_may(api: Api, account_answer: Allowed | Denied, status: in
 def kubelets_have_no_port(
     api: Api, workstation: Vantage, inventory: Planned, record: Recorder, some: Some, port: int
 ) -> None:
-    found = {one.name: tcp.connect(workstation, str(one.address), port) for one in inventory.nodes}
+    found = {node.name: tcp.connect(workstation, str(node.address), port) for node in inventory.nodes}
     some(
         f"way to port {port} of every node",
         _is_decided(record(f"connections to port {port}", found, workstation)),

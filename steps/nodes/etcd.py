@@ -45,11 +45,11 @@ def clients_need_a_certificate(
     operator = etcd.states(workstation, inventory, etcd_certificates)
     with blaming(ACCESS_DIFFERS, etcd.ETCD):
         assert {
-            name: (isinstance(each, Response), isinstance(operator[name], Status))
-            for name, each in answers.items()
+            name: (isinstance(answer, Response), isinstance(operator[name], Status))
+            for name, answer in answers.items()
         } == dict.fromkeys(operator, (False, True))
 
 
 def _anonymous(workstation: Vantage, inventory: Planned) -> Mapping[str, Response | NetworkFailure]:
-    urls = {one.name: f"{endpoint(one.address)}/version" for one in inventory.controlplanes}
+    urls = {node.name: f"{endpoint(node.address)}/version" for node in inventory.controlplanes}
     return {name: anonymous.get(workstation, url) for name, url in urls.items()}

@@ -132,7 +132,7 @@ def quorum_is_lost(
 
 def _leaders(found: etcd.States) -> list[str]:
     """Return the leader that each answering member names; "" where it names none."""
-    return [one.leader for one in found.values() if isinstance(one, Status)]
+    return [status.leader for status in found.values() if isinstance(status, Status)]
 
 
 @then("no API server accepts a write")

@@ -41,7 +41,7 @@ Setting = tuple[str, str]
 def pods_set_sysctls(
     scratch: Scratch, inventory: Planned, pod_image: str, one: str, value: str, other: str, its_value: str
 ) -> tuple[Setting, Setting]:
-    nodes = [each.name for each in inventory.nodes]
+    nodes = [machine.name for machine in inventory.nodes]
     for key, wanted in ((one, value), (other, its_value)):
         scratch.apply("greeters.yaml", name=_name(key), nodes=nodes, image=pod_image, sysctls={key: wanted})
     return (one, value), (other, its_value)
@@ -81,7 +81,8 @@ def first_runs(
         pods = eventually(
             lambda: _pods(api, scratch, sysctl),
             lambda found: (
-                {name for name, pod in found.items() if pod.ready} == {one.name for one in inventory.nodes}
+                {name for name, pod in found.items() if pod.ready}
+                == {machine.name for machine in inventory.nodes}
             ),
             expected=f"a ready pod with {sysctl} on every node",
             timeouts="pod_ready",
@@ -108,7 +109,7 @@ def other_fails(
     reason: str,
 ) -> None:
     sysctl, _ = settings[1]
-    refused = {one.name: ("Failed", reason) for one in inventory.nodes}
+    refused = {machine.name: ("Failed", reason) for machine in inventory.nodes}
     with blaming_last(SYSCTLS_DIFFER, lambda found: first_differing("Node", _phases(found), refused)):
         eventually(
             lambda: _pods(api, scratch, sysctl),
@@ -124,7 +125,7 @@ def _phases(pods: Mapping[str, Pod]) -> dict[str, tuple[str, str]]:
 
 @then("every kubelet allows exactly the planned unsafe sysctls")
 def sysctls_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
-    allowed = {one.name: node.unsafe_sysctls(api, one.name) for one in inventory.nodes}
+    allowed = {machine.name: node.unsafe_sysctls(api, machine.name) for machine in inventory.nodes}
     planned = dict.fromkeys(allowed, frozenset(inventory.node.unsafe_sysctls))
     with blaming(SYSCTLS_DIFFER, first_differing("Node", allowed, planned)):
         assert record("the unsafe sysctls that the kubelets allow", allowed) == planned
@@ -147,8 +148,8 @@ def clocks_agree(eventually: Wait, inventory: Planned, api: Api, seconds: int) -
 
 def _offsets(inventory: Planned, api: Api, seconds: int) -> Mapping[str, ClockOffset]:
     """Return the offset of each node's clock. Raises CannotObserve if one may be on either side of `seconds`."""
-    found = {one.name: node.clock(api, one.name) for one in inventory.nodes}
-    slow = [f"{name}: {one}" for name, one in found.items() if undecided(one, seconds)]
+    found = {machine.name: node.clock(api, machine.name) for machine in inventory.nodes}
+    slow = [f"{name}: {offset}" for name, offset in found.items() if undecided(offset, seconds)]
     if slow:
         because = f"they answer too slowly: {', '.join(slow)}"
         raise CannotObserve("the clocks of the nodes", "the operator's workstation", because)
@@ -162,7 +163,9 @@ def undecided(offset: ClockOffset, seconds: int) -> bool:
 
 @then("containerd, the kubelet and all other services run on every node")
 def services_run(inventory: Planned, services_on: ServicesOn, record: Recorder) -> None:
-    services = record("the nodes' services", {one.name: services_on(one.name) for one in inventory.nodes})
+    services = record(
+        "the nodes' services", {machine.name: services_on(machine.name) for machine in inventory.nodes}
+    )
     with blaming(NODE_SERVICE_DOWN, first_named("Node", _ailing(services, inventory.node.services))):
         assert {
             name: _without(found, inventory.node.services) for name, found in services.items()
@@ -181,7 +184,7 @@ def _ailing(services: Mapping[str, tuple[NodeService, ...]], init: str) -> Itera
 
 def _without(services: tuple[NodeService, ...], init: str) -> frozenset[str]:
     """Return the vital services that do not run."""
-    return VITAL[init] - {one.name for one in services if one.state is ServiceState.RUNNING}
+    return VITAL[init] - {service.name for service in services if service.state is ServiceState.RUNNING}
 
 
 @then("the interface of every node has only its planned IPv4 address, besides the API VIP")
@@ -202,4 +205,10 @@ def _own_addresses(inventory: Planned, on_node: OnNode) -> dict[str, tuple[str, 
 
 def addresses_of(interfaces: tuple[Interface, ...], name: str, *, but: str) -> tuple[str, ...]:
     """Return the IPv4 addresses of one interface without `but`. Others have their own: lo on Talos, kube-ipvs0."""
-    return tuple(each for one in interfaces if one.name == name for each in one.ipv4 if each != but)
+    return tuple(
+        address
+        for interface in interfaces
+        if interface.name == name
+        for address in interface.ipv4
+        if address != but
+    )

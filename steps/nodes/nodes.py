@@ -80,8 +80,8 @@ def _hold(holds: Wait, api: Api, inventory: Planned, snapshot: Snapshot) -> None
 @then("every pod says its own name")
 def pods_say_their_names(greeters: Greeters, in_pod: InPod, record: Recorder) -> None:
     hostnames = {
-        one.name: in_pod(one.namespace, one.name).run(["hostname"]).stdout.strip()
-        for one in greeters.pods.values()
+        pod.name: in_pod(pod.namespace, pod.name).run(["hostname"]).stdout.strip()
+        for pod in greeters.pods.values()
     }
     with blaming(
         POD_HOSTNAME_DIFFERS,
@@ -92,7 +92,7 @@ def pods_say_their_names(greeters: Greeters, in_pod: InPod, record: Recorder) ->
 
 @then("every node has the planned InternalIP", target_fixture="addresses")
 def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> Addresses:
-    found = record("the nodes' addresses", {one.name: one.ipv4 for one in present_nodes(api, inventory)})
+    found = record("the nodes' addresses", {node.name: node.ipv4 for node in present_nodes(api, inventory)})
     with blaming(
         NODE_ADDRESS_DIFFERS,
         first_differing("Node", _with_planned_address(found, inventory), _all(inventory)),
@@ -106,8 +106,8 @@ def _all(inventory: Planned) -> dict[str, bool]:
 
 
 def _with_planned_address(addresses: Addresses, inventory: Planned) -> Mapping[str, bool]:
-    planned = {one.name: str(one.address) for one in inventory.nodes}
-    return {name: planned.get(name) in has for name, has in addresses.items()}
+    planned = {machine.name: str(machine.address) for machine in inventory.nodes}
+    return {name: planned.get(name) in own for name, own in addresses.items()}
 
 
 @then("on the roadmap's platform, no node has a second IPv4 InternalIP")
@@ -129,7 +129,7 @@ def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record:
             lambda: _more(_cards(inventory, on_node), inventory),
             lambda more: (
                 list(more.values()) == [{str(inventory.vips.api)}]
-                and more.keys() <= {one.name for one in inventory.controlplanes}
+                and more.keys() <= {node.name for node in inventory.controlplanes}
             ),
             expected=f"one control-plane node also has {inventory.vips.api}, and there is no other address",
             timeouts="leader",
@@ -138,9 +138,9 @@ def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record:
 
 def _cards(inventory: Planned, on_node: OnNode) -> Mapping[str, tuple[str, ...]]:
     """Return the IPv4 addresses of each node's network card; none where there is no such card."""
-    interfaces = {one.name: node.interfaces(on_node(one.name)) for one in inventory.nodes}
+    interfaces = {machine.name: node.interfaces(on_node(machine.name)) for machine in inventory.nodes}
     return {
-        name: next((one.ipv4 for one in found if one.name == inventory.node.interface), ())
+        name: next((resolver.ipv4 for resolver in found if resolver.name == inventory.node.interface), ())
         for name, found in interfaces.items()
     }
 
@@ -156,7 +156,7 @@ def _with_stray_address(more: Mapping[str, set[str]], vip: str) -> Ref:
 
 def _more(cards: Mapping[str, tuple[str, ...]], inventory: Planned) -> Mapping[str, set[str]]:
     """Return the addresses beside the planned ones, of the nodes that have any."""
-    more = {one.name: {*cards[one.name]} - {str(one.address)} for one in inventory.nodes}
+    more = {machine.name: {*cards[machine.name]} - {str(machine.address)} for machine in inventory.nodes}
     return {name: addresses for name, addresses in more.items() if addresses}
 
 
@@ -164,7 +164,7 @@ def _more(cards: Mapping[str, tuple[str, ...]], inventory: Planned) -> Mapping[s
 def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
     nodes = record(
         "the nodes' roles and taints",
-        {one.name: (one.roles, one.taints) for one in present_nodes(api, inventory)},
+        {node.name: (node.roles, node.taints) for node in present_nodes(api, inventory)},
     )
     found = {name: (CONTROL_PLANE in roles, taints) for name, (roles, taints) in nodes.items()}
     with blaming(NODE_ROLE_DIFFERS, first_differing("Node", found, _roles(inventory))):
@@ -194,7 +194,7 @@ def planned_versions(api: Api, inventory: Planned, record: Recorder) -> Mapping[
 
 def _versions(api: Api, inventory: Planned) -> Mapping[str, str]:
     server = str((api.get("the API's version", "/version") or {}).get("gitVersion"))
-    return {API: server, **{one.name: one.kubelet_version for one in present_nodes(api, inventory)}}
+    return {API: server, **{node.name: node.kubelet_version for node in present_nodes(api, inventory)}}
 
 
 def _other_version(versions: Mapping[str, str], planned: str, kubelets: Iterable[str]) -> Ref:
@@ -237,11 +237,11 @@ def _given(cidrs: Mapping[str, tuple[str, ...]]) -> Mapping[str, tuple[str, ...]
 
 def _inside(cidrs: tuple[str, ...], inventory: Planned) -> bool:
     """Tell whether a node has pod CIDRs, and whether they are part of the pod network."""
-    return bool(cidrs) and all(inventory.cluster.pod_network.supernet_of(IPv4Network(one)) for one in cidrs)
+    return bool(cidrs) and all(inventory.cluster.pod_network.supernet_of(IPv4Network(cidr)) for cidr in cidrs)
 
 
 def _overlapping(cidrs: Mapping[str, tuple[str, ...]]) -> list[tuple[tuple[str, str], ...]]:
-    every = [(name, one) for name, each in cidrs.items() for one in each]
+    every = [(name, cidr) for name, ranges in cidrs.items() for cidr in ranges]
     return [
         pair for pair in combinations(every, 2) if IPv4Network(pair[0][1]).overlaps(IPv4Network(pair[1][1]))
     ]
@@ -254,12 +254,12 @@ def nodes_report_no_problem(unhealthy: Unhealthy) -> None:
 
 @then("no worker has a label that excludes it from load balancing")
 def workers_announce_addresses(api: Api, inventory: Planned, record: Recorder) -> None:
-    workers = {one.name for one in inventory.workers}
-    found = [one for one in record("the nodes", present_nodes(api, inventory)) if one.name in workers]
+    workers = {node.name for node in inventory.workers}
+    found = [node for node in record("the nodes", present_nodes(api, inventory)) if node.name in workers]
     with blaming(
         NODE_ROLE_DIFFERS, first_named("Node", (worker.name for worker in found if not worker.balanced))
     ):
-        assert [one.name for one in existing("worker", found) if not one.balanced] == []
+        assert [node.name for node in existing("worker", found) if not node.balanced] == []
 
 
 @pytest.fixture
@@ -273,19 +273,22 @@ def node_resolvers(
 ) -> Resolvers:
     on_talos = as_written(inventory).node.services == "talos"
     found = {
-        one.name: resolvers.resolvers(
-            at_node(one.name),
+        machine.name: resolvers.resolvers(
+            at_node(machine.name),
             acme.chosen.host,
-            talos.dns_servers(workstation, str(one.address), talosconfig) if on_talos else None,
+            talos.dns_servers(workstation, str(machine.address), talosconfig) if on_talos else None,
         )
-        for one in inventory.nodes
+        for machine in inventory.nodes
     }
     return record(f"the answers for {acme.chosen.host}", found, "every node")
 
 
 @then("every resolver of every node resolves the ACME directory's host")
 def nodes_resolve_public_names(node_resolvers: Resolvers) -> None:
-    works = {name: bool(each) and all(one.works for one in each) for name, each in node_resolvers.items()}
+    works = {
+        name: bool(configured) and all(resolver.works for resolver in configured)
+        for name, configured in node_resolvers.items()
+    }
     with blaming(NODE_RESOLVER_UNFIT, first_named("Node", (name for name in works if not works[name]))):
         assert works == dict.fromkeys(node_resolvers, True)
 
@@ -300,7 +303,7 @@ def resolvers_are_outside(node_resolvers: Resolvers, inventory: Planned) -> None
 
 def only_in(networks: tuple[IPv4Network, ...], name: str, found: tuple[resolvers.Resolver, ...]) -> bool:
     """A cache on the node itself is no resolver outside the cluster: those behind it count."""
-    behind, what = [one for one in found if not one.is_local], "the resolvers"
+    behind, what = [resolver for resolver in found if not resolver.is_local], "the resolvers"
     if found and not behind:
         raise CannotObserve(what, name, f"those behind {found[0].address} are not known")
-    return all(one.is_in(networks) for one in behind)
+    return all(resolver.is_in(networks) for resolver in behind)

@@ -68,14 +68,14 @@ class Machines:
                 return error
 
         seen = at_once(tried, self.nodes)
-        self.record(what, {node.name: one for node, one in seen.items()})
+        self.record(what, {node.name: result for node, result in seen.items()})
         found = [
-            each
-            for node, one in seen.items()
-            if not isinstance(one, CannotObserve)
-            for each in judge(node, one)
+            finding
+            for node, result in seen.items()
+            if not isinstance(result, CannotObserve)
+            for finding in judge(node, result)
         ]
-        unknown = [one for one in seen.values() if isinstance(one, CannotObserve)]
+        unknown = [result for result in seen.values() if isinstance(result, CannotObserve)]
         if unknown and not found:
             raise unknown[0]
         return found
@@ -114,13 +114,15 @@ def own_checks_pass(
     workstation: Vantage, talosconfig: Path | None, inventory: Planned, record: Recorder
 ) -> None:
     planes, workers = (
-        [str(one.address) for one in role] for role in (inventory.controlplanes, inventory.workers)
+        [str(machine.address) for machine in role] for role in (inventory.controlplanes, inventory.workers)
     )
     found = talos_health.health(
         workstation, planes, talosconfig, workers, inventory.timeouts["talos_healthy"].within
     )
     no_findings(
-        record("talosctl health", found).findings({one.name: str(one.address) for one in inventory.nodes})
+        record("talosctl health", found).findings(
+            {machine.name: str(machine.address) for machine in inventory.nodes}
+        )
     )
 
 
@@ -260,12 +262,14 @@ def _not_back(api: Api, rebooted: Rebooted) -> list[Finding]:
     node = rebooted.node
     if boots.boot_id(api, node.name) == rebooted.boot:
         return [Finding.of(NO_NEW_BOOT, _ref(node), "its kubelet has reported no boot since the request")]
-    now = [one for one in kubernetes.nodes(api) if one.name == node.name]
-    if (addresses := [each for one in now for each in one.ipv4]) != [str(node.address)]:
+    now = [reported for reported in kubernetes.nodes(api) if reported.name == node.name]
+    if (addresses := [address for reported in now for address in reported.ipv4]) != [str(node.address)]:
         message = f"it has returned at {', '.join(addresses) or 'no address'}, not at {node.address}"
         return [Finding.of(NODE_ADDRESS_CHANGED, _ref(node), message)]
     # Otherwise the next scenario would see dead pods with the condition Ready.
-    waits = [one.reason for one in now if not one.ready] or stale_status.of(api, node.name, rebooted.asked)
+    waits = [reported.reason for reported in now if not reported.ready] or stale_status.of(
+        api, node.name, rebooted.asked
+    )
     return [Finding.of(NODE_UNHEALTHY, _ref(node), "; ".join(waits), reason="NotReady")] if waits else []
 
 

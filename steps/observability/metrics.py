@@ -118,7 +118,9 @@ def rules_evaluate(settles: Settles, monitoring: Monitoring, api: Api, requires:
 @then("the last reload of every Prometheus succeeded")
 def prometheus_has_reloaded(settles: Settles, monitoring: Monitoring) -> None:
     settles(
-        lambda: (found for one in monitoring.metrics.servers() for found in prometheus.not_reloaded(one)),
+        lambda: (
+            found for server in monitoring.metrics.servers() for found in prometheus.not_reloaded(server)
+        ),
         "no reload has failed",
         timeouts=SETTING,
     )

@@ -29,7 +29,7 @@ def nodes_have_metrics(
         eventually(
             lambda: kubernetes.node_metrics(api),
             lambda found: (
-                [one.name for one in found if one.cpu_cores > 0 and one.memory_bytes > 0] == planned
+                [use.name for use in found if use.cpu_cores > 0 and use.memory_bytes > 0] == planned
             ),
             expected=f"CPU and memory use of {', '.join(planned)}",
             timeouts="metrics",
@@ -50,7 +50,7 @@ def pods_have_metrics(eventually: Wait, api: Api, greeters: Greeters) -> None:
     with blaming(USAGE_NOT_REPORTED, METRICS_API):
         eventually(
             lambda: usage.of_pods(api, greeters.namespace),
-            lambda found: {one.name for one in found if one.memory_bytes > 0} >= started,
+            lambda found: {use.name for use in found if use.memory_bytes > 0} >= started,
             expected=f"memory use of {', '.join(sorted(started))}",
             timeouts="metrics",
         )

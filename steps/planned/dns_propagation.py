@@ -55,7 +55,7 @@ def refresh_is_short(names: Names, record: Recorder, least: int, most: int) -> N
 def is_the_primary(api: Api, names: Names, record: Recorder, running: tuple[Running, ...]) -> None:
     pod = record("the pod behind the DNS VIP", powerdns.pod(api, running[0].namespace, names.primary))
     with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
-        assert pod.name in {each.name for each in running}, str(pod)
+        assert pod.name in {pod.name for pod in running}, str(pod)
 
 
 @then("the VPS has the primary's serial")

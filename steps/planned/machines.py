@@ -35,12 +35,16 @@ def has_extension(
     with blaming(NOT_YET_BUILT, CLUSTER):
         assert inventory.node.services == "talos", "the nodes do not run Talos"
     found = {
-        one.name: talos.extensions(workstation, str(one.address), talosconfig) for one in inventory.workers
+        node.name: talos.extensions(workstation, str(node.address), talosconfig) for node in inventory.workers
     }
     with blaming(
         NOT_YET_BUILT, first_named("Node", (name for name in found if extension not in found[name]))
     ):
-        assert [name for name, has in record("the extensions", found).items() if extension not in has] == []
+        assert [
+            name
+            for name, extensions in record("the extensions", found).items()
+            if extension not in extensions
+        ] == []
 
 
 @given("the volumes on the hypervisor", target_fixture="disks")
@@ -73,6 +77,6 @@ def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Re
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
         assert [
             port
-            for port, one in record("the handshakes", shown, internet).items()
-            if isinstance(one, Handshake)
+            for port, handshake in record("the handshakes", shown, internet).items()
+            if isinstance(handshake, Handshake)
         ] == [PORT]

@@ -35,6 +35,8 @@ def no_generator(synced: tuple[ExternalSecret, ...]) -> None:
 
 @then("each of them is Ready and refreshed at least once a day")
 def refreshed_daily(synced: tuple[ExternalSecret, ...]) -> None:
-    behind = [each for each in synced if not each.ready or each.refresh is None or each.refresh > DAY]
+    behind = [
+        secret for secret in synced if not secret.ready or secret.refresh is None or secret.refresh > DAY
+    ]
     with blaming(NOT_YET_BUILT, first("ExternalSecret", behind)):
-        assert [f"{each.namespace}/{each.name}" for each in behind] == []
+        assert [f"{secret.namespace}/{secret.name}" for secret in behind] == []

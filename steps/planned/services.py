@@ -60,7 +60,7 @@ def own_website_is_in_cluster(
     }
     with blaming(UNEXPECTED_CERTIFICATE, Ref("Host", "", host)):
         assert _same(*record(f"the certificates of {host}", shown).values()), "; ".join(
-            f"{place}: {one}" for place, one in shown.items()
+            f"{place}: {handshake}" for place, handshake in shown.items()
         )
 
 

@@ -30,8 +30,10 @@ def nfs_storage_class(api: Api, record: Recorder) -> StorageClass:
     with blaming(
         NONE_EXISTS, Ref("StorageClass", "", ""), "Install an NFS provisioner, with a StorageClass."
     ):
-        assert any("nfs" in one.provisioner for one in found), "no StorageClass has an NFS provisioner"
-    return next(one for one in found if "nfs" in one.provisioner)
+        assert any("nfs" in storage_class.provisioner for storage_class in found), (
+            "no StorageClass has an NFS provisioner"
+        )
+    return next(storage_class for storage_class in found if "nfs" in storage_class.provisioner)
 
 
 @when("a pod on every worker mounts one volume of it", target_fixture="sharers")

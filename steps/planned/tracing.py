@@ -30,7 +30,9 @@ def collector_of_the_cluster(api: Api, record: Recorder) -> Service:
 
 def _listening(api: Api, port: int) -> list[Service]:
     """Return the services with a port."""
-    return [one for one in kubernetes.services(api) if port in {each.port for each in one.ports}]
+    return [
+        service for service in kubernetes.services(api) if port in {offered.port for offered in service.ports}
+    ]
 
 
 @when("a pod sends it a span", target_fixture="reply")

@@ -58,13 +58,13 @@ class ColdStart:
 
     def pending(self, namespaces: Collection[str] = ()) -> list[str]:
         """Return what has not started again; of the workloads, only those in these namespaces, if there are any."""
-        workloads = [one for one in kubernetes.workloads(self.api) if not one.complete]
-        chosen = (one for one in workloads if not namespaces or one.namespace in namespaces)
+        workloads = [workload for workload in kubernetes.workloads(self.api) if not workload.complete]
+        chosen = (workload for workload in workloads if not namespaces or workload.namespace in namespaces)
         return [*self.power.outdated(), *map(str, chosen)]
 
     def order(self) -> Mapping[str, int]:
         """Return the seconds until the last pod of each namespace was ready, the first namespace first."""
-        found = sorted(stale_status.ready_since(self.api).items(), key=lambda each: each[1])
+        found = sorted(stale_status.ready_since(self.api).items(), key=lambda entry: entry[1])
         return {namespace: self.seconds(since) for namespace, since in found}
 
     def sign_in(self, party: Party, kind: str, person: Person) -> object:
@@ -139,8 +139,8 @@ def user_signs_in(
     parties = [relying_party(name) for name in inventory.relying_parties]
     with blaming_last(NOT_STARTED_AFTER_POWER_CUT, partial(_without_login, parties)):
         eventually(
-            lambda: {one.name: cold.sign_in(one, inventory.identity.kind, person) for one in parties},
-            lambda found: bool(found) and all(isinstance(each, SignedIn) for each in found.values()),
+            lambda: {party.name: cold.sign_in(party, inventory.identity.kind, person) for party in parties},
+            lambda found: bool(found) and all(isinstance(ended, SignedIn) for ended in found.values()),
             expected="the user has signed in to every application",
             timeouts=cold.left(timeouts["cold_start"]),
             vantage="the public internet",
@@ -182,7 +182,7 @@ def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
     with blaming(NOT_STARTED_AFTER_POWER_CUT, Ref("GitRepository", *own_flux.place(SOURCE))):
         eventually(
             lambda: called(flux.sources(own_flux.platform.api, OURS), *own_flux.place(SOURCE)),
-            lambda found: any(one.ready for one in found),
+            lambda found: any(source.ready for source in found),
             expected="a new GitRepository of the platform's branch is Ready",
             timeouts=within(INTERVAL),
         )

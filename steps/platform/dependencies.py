@@ -43,8 +43,8 @@ def applications_need_vault(
 
 def _needed(needs: Needs, namespace: str, of: str) -> list[str]:
     """Return the objects of one namespace that the workloads of another one need, directly or not."""
-    found = {one for name in needs.workloads(namespace) for one in needs.reach(name)}
-    return sorted(one for one in found if f" {of}/" in one)
+    found = {needed for name in needs.workloads(namespace) for needed in needs.reach(name)}
+    return sorted(needed for needed in found if f" {of}/" in needed)
 
 
 @then("no dependency leads back to itself")

@@ -46,10 +46,10 @@ def worker_pulls(scratch: Scratch, api: Api, inventory: Planned, eventually: Wai
 
 def _unpulled(api: Api, namespace: str, node: str) -> tuple[Finding, ...]:
     pod = api.get(f"the pod {PULLER}", f"/api/v1/namespaces/{namespace}/pods/{PULLER}") or {}
-    if any(each.get("imageID") for each in parts(pod, "status", "containerStatuses")):
+    if any(status.get("imageID") for status in parts(pod, "status", "containerStatuses")):
         return ()
     events = kubernetes.events(api, namespace)
-    failures = (each.message for each in events if each.message.startswith("Failed to pull"))
+    failures = (event.message for event in events if event.message.startswith("Failed to pull"))
     return (
         Finding.of(IMAGE_NOT_PULLED, Ref("Node", "", node), next(failures, "its kubelet reports no pull")),
     )

@@ -49,7 +49,7 @@ def _lacking(found: Mirrors, inventory: Planned) -> list[str]:
 
 
 def _missing(found: tuple[Mirror, ...], inventory: Planned) -> set[str]:
-    return {*existing("planned mirror", inventory.registry.mirrored)} - {one.registry for one in found}
+    return {*existing("planned mirror", inventory.registry.mirrored)} - {mirror.registry for mirror in found}
 
 
 @then("each mirror tries the cache first and the upstream registry last")

@@ -39,8 +39,8 @@ def running_out(inventory: Planned, remembered: Remembered, attach: Attach) -> R
     """Add levels to the history, and judge them. Of several with one name, the fullest counts."""
 
     def judged(found: Iterable[Level]) -> list[Finding]:
-        now, ranked = time.time(), sorted(found, key=lambda one: one.used / (one.limit or 1))
-        fullest = list({one.name: one for one in ranked}.values())
+        now, ranked = time.time(), sorted(found, key=lambda level: level.used / (level.limit or 1))
+        fullest = list({level.name: level for level in ranked}.values())
         attach("the levels", "\n".join(sorted(map(str, fullest))) or "none")
         history = remembered(list[tuple[float, float]], lambda before: levels.extended(before, fullest, now))
         return levels.running_out(fullest, history, now, inventory.cluster.days_left)
@@ -53,7 +53,7 @@ def ending(inventory: Planned, record: Recorder) -> Ending:
     """Record the next ends, and judge all."""
 
     def judged(found: Iterable[Expiry]) -> list[Finding]:
-        every = sorted(found, key=lambda one: one.ends)
+        every = sorted(found, key=lambda expiry: expiry.ends)
         record(f"the next of {len(every)} ends", list(map(str, every[:5])))
         return levels.ending(every, datetime.now(UTC), inventory.cluster.days_left)
 

@@ -50,7 +50,9 @@ def applications_are_closed(
 
 def _of_each(look: Callable[[str], Iterable[Finding]], names: Iterable[str]) -> list[Finding]:
     return [
-        each for found in at_once(lambda name: list(look(name)), names, most=4).values() for each in found
+        finding
+        for found in at_once(lambda name: list(look(name)), names, most=4).values()
+        for finding in found
     ]
 
 
@@ -79,7 +81,7 @@ def provider_is_closed(
 def internals_are_private(
     inventory: Planned, internet: Vantage, record: Recorder, some: Some, unaccepted: Unaccepted
 ) -> None:
-    hosts = some("website", sorted({each.host for each in inventory.services.values() if each.host}))
+    hosts = some("website", sorted({service.host for service in inventory.services.values() if service.host}))
     no_findings(
         unaccepted(
             _of_each(

@@ -76,7 +76,7 @@ def pods_have_controllers(unhealthy: Unhealthy) -> None:
 def registries(target: Target, inventory: Planned, workstation: Vantage, at_node: At) -> images.Registries:
     """Registries are asked from the workstation, and those that do not answer there from a node."""
     on_node = not lacking(inventory, ["probe", "pod-nodes=1"])
-    places = (workstation, *(at_node(each.name) for each in (inventory.pod_nodes[:1] if on_node else ())))
+    places = (workstation, *(at_node(node.name) for node in (inventory.pod_nodes[:1] if on_node else ())))
     own = f".{target.inventory.cluster.domain}"
     return images.Registries(
         places, lambda host: inventory.public_roots if f".{host}".endswith(own) else None
@@ -152,7 +152,9 @@ def passwords_open(
     found = databases.logins(listing) or unsupported("no database has its password from a Secret")
     record("the logins", list(map(str, found)))
     no_findings(
-        unaccepted(databases.refused(found, lambda one: in_pod(one.namespace, one.pod, one.container)))
+        unaccepted(
+            databases.refused(found, lambda login: in_pod(login.namespace, login.pod, login.container))
+        )
     )
 
 

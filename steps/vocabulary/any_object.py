@@ -49,7 +49,7 @@ def _resource(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Re
         if not known:
             return f"the cluster has no kind {kind}"
         if known[1:]:
-            raise ValueError(f"write {' or '.join(f'{each.kind}.{each.group}' for each in known)}")
+            raise ValueError(f"write {' or '.join(f'{served.kind}.{served.group}' for served in known)}")
         if known[0].namespaced != bool(namespace):
             raise ValueError(f'write the name of a {kind} as "{"NAMESPACE/" * known[0].namespaced}{name}"')
         if known[0].plural == "secrets" and not known[0].group:
@@ -87,7 +87,7 @@ def every_workload_is_available(
     with blaming(WORKLOAD_INCOMPLETE, Ref("Namespace", "", sentence.text(namespace))):
         eventually(
             lambda: kubernetes.workloads(api, sentence.text(namespace)),
-            lambda found: any(map(_available, found)) and all(each.complete for each in found),
+            lambda found: any(map(_available, found)) and all(workload.complete for workload in found),
             expected=f"{sentence.text(namespace)} has a workload with pods, and each has all its pods",
             timeouts=sentence.timeouts(within, "workload"),
         )

@@ -59,7 +59,7 @@ def _redirects(page: Page | NetworkFailure, location: str) -> bool:
     """Whether one of its redirects is to this URL, whatever its query, unless the URL has one."""
     found = page.redirects if isinstance(page, Page) else ()
     return location.rstrip("/") in {
-        text.rstrip("/") for each in found for text in (each, each.partition("?")[0])
+        text.rstrip("/") for redirect in found for text in (redirect, redirect.partition("?")[0])
     }
 
 
@@ -82,8 +82,11 @@ def _resolves(found: tuple[str, ...] | NetworkFailure, wanted: str) -> bool:
     if not isinstance(found, tuple):
         return False
     named = set(map(ip_address, wanted.replace(",", " ").split()))
-    versions = {each.version for each in named}
-    return bool(found) and {each for each in map(ip_address, found) if each.version in versions} == named
+    versions = {address.version for address in named}
+    return (
+        bool(found)
+        and {address for address in map(ip_address, found) if address.version in versions} == named
+    )
 
 
 def _lasts(shown: Handshake | NetworkFailure, days: int) -> bool:

@@ -37,9 +37,9 @@ def troubles(bootstrap: Bootstrap) -> list[str]:
     names, planned = {unit for _, unit in ran}, set(bootstrap.planned)
     return [
         *(
-            f"{one.unit} {one.outcome}: {one.detail}"
-            for one in bootstrap.phases
-            if str(one.outcome) != "ready"
+            f"{phase.unit} {phase.outcome}: {phase.detail}"
+            for phase in bootstrap.phases
+            if str(phase.outcome) != "ready"
         ),
         *(f"{unit} ran {times} times" for (_, unit), times in ran.items() if times > 1),
         *(f"{unit} never ran" for unit in sorted(planned - names)),

@@ -59,7 +59,11 @@ def address(member: Member) -> str:
 def healthy(found: States) -> bool:
     """Tell whether all are voting members without errors, and name one of them as the leader."""
     members = [
-        one for one in found.values() if isinstance(one, Status) and not one.learner and not one.errors
+        status
+        for status in found.values()
+        if isinstance(status, Status) and not status.learner and not status.errors
     ]
-    leaders = {one.leader for one in members}
-    return len(members) == len(found) and len(leaders) == 1 and leaders <= {one.member for one in members}
+    leaders = {member.leader for member in members}
+    return (
+        len(members) == len(found) and len(leaders) == 1 and leaders <= {member.member for member in members}
+    )

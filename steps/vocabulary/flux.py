@@ -80,7 +80,7 @@ class Flux:
     def source(self) -> Source:
         """Return the GitRepository with the platform's manifests."""
         space, name = self.planned.namespace, self.planned.source
-        found = [one for one in flux.sources(self.api) if one.kind == "GitRepository"]
+        found = [source for source in flux.sources(self.api) if source.kind == "GitRepository"]
         source = Ref("GitRepository", space, name)
         return existing(str(source), called(found, space, name), source)[0]
 
@@ -96,8 +96,8 @@ class Flux:
             if found[-1].blocked:
                 releases = flux.helm_releases(self.api) if self.planned.helm else ()
                 return [
-                    Download(f"{one.kind} {one.key}", one.said if one.trouble == NO_ARTIFACT else "")
-                    for one in (*self.kustomizations(), *releases)
+                    Download(f"{item.kind} {item.key}", item.said if item.trouble == NO_ARTIFACT else "")
+                    for item in (*self.kustomizations(), *releases)
                 ]
         return found
 
@@ -174,7 +174,7 @@ class OwnFlux:
             found = called(flux.kustomizations(self.platform.api, OURS), self.scratch.namespace, name)
         else:
             found = called(flux.sources(self.platform.api, OURS), *self.place(name))
-        return tuple(one.trouble for one in found if not one.ready)
+        return tuple(item.trouble for item in found if not item.ready)
 
     def _unknown_login(self, source: Source) -> Mapping[str, str]:
         if source.url.startswith("http"):
@@ -208,7 +208,7 @@ def own_flux(flux: Flux, git_remote: Remote, scratch: Scratch) -> Iterator[OwnFl
 
 def called(found: Iterable[R], namespace: str, name: str) -> tuple[R, ...]:
     """Return those with this name."""
-    return tuple(one for one in found if (one.namespace, one.name) == (namespace, name))
+    return tuple(item for item in found if (item.namespace, item.name) == (namespace, name))
 
 
 def _written(interval: timedelta) -> str:

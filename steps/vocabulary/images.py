@@ -89,7 +89,7 @@ def cache(workstation: Vantage, inventory: Planned, at_node: At, acme: Acme) -> 
 def unseen_image(cache: Cache, inventory: Planned, api: Api, eventually: Wait) -> Image:
     """Return the first such image of the inventory's list."""
     present = workload_images.on_nodes(api)
-    unseen = [one for one in map(Image, inventory.registry.unseen) if one.reference not in present]
+    unseen = [image for image in map(Image, inventory.registry.unseen) if image.reference not in present]
     # The cache is behind the ingress VIP, which may still be moving when all pods are ready.
     return eventually(
         lambda: cache.first_without(unseen),
@@ -118,7 +118,7 @@ def image_is_pulled(eventually: Wait, api: Api, scratch: Scratch, image: Image) 
         # The kubelet may send the event after the pod is ready.
         eventually(
             lambda: _pulls(kubernetes.events(api, scratch.namespace)),
-            lambda messages: any(ALREADY_PRESENT not in each for each in messages),
+            lambda messages: any(ALREADY_PRESENT not in message for message in messages),
             expected=f"an event of the kubelet that it has pulled {image}",
             timeouts="service_answers",
         )
@@ -129,4 +129,4 @@ def _invalid(pods: tuple[Pod, ...]) -> str | None:
 
 
 def _pulls(events: tuple[Event, ...]) -> tuple[str, ...]:
-    return tuple(each.message for each in events if each.reason == PULLED)
+    return tuple(event.message for event in events if event.reason == PULLED)

@@ -25,7 +25,7 @@ def spread_as_planned(pods: Collection[Pod], inventory: Planned) -> bool:
 def ingress_service(api: Api, inventory: Planned) -> Service:
     """Return the Service that has the ingress VIP."""
     vip = str(inventory.vips.ingress)
-    holders = [one for one in kubernetes.services(api) if vip in one.external_addresses]
+    holders = [service for service in kubernetes.services(api) if vip in service.external_addresses]
     advice = "Give the ingress controller's Service this address, or correct vips.ingress in the inventory."
     with blaming(NONE_EXISTS, Ref("Host", "", vip), advice):
         assert holders, f"no Service has {vip}"

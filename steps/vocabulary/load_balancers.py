@@ -61,11 +61,13 @@ class Balanced:
 def balanced(done: Completed) -> Balanced:
     """Return the answers that `REPEATED` printed, one a line."""
     found = [greeting.parse(HTTPStatus.OK, line.encode()) for line in done.stdout.splitlines() if line]
-    failures: list[NetworkFailure] = [one for one in found if isinstance(one, NetworkFailure)]
+    failures: list[NetworkFailure] = [answer for answer in found if isinstance(answer, NetworkFailure)]
     if done.returncode:
         late = done.returncode == _TERMINATED
         failures.append(TimedOut(_SECONDS) if late else Unreachable(done.stderr.strip()))
-    return Balanced(frozenset(one for one in found if isinstance(one, Greeting)), next(iter(failures), None))
+    return Balanced(
+        frozenset(answer for answer in found if isinstance(answer, Greeting)), next(iter(failures), None)
+    )
 
 
 def call(vantage: Vantage, host: str, greeters: Greeters) -> Balanced:
@@ -148,15 +150,17 @@ class LoadBalancers:
     def holders(self, pool: str) -> Mapping[str, Holder]:
         """Return the Service of any namespace that has each assigned address of a pool."""
         found = address_requests.holders(self.api)
-        return {each: holder for holder in found for each in holder.assigned if self.contains(pool, each)}
+        return {
+            address: holder for holder in found for address in holder.assigned if self.contains(pool, address)
+        }
 
     def contains(self, pool: str, address: str) -> bool:
         """Return whether a planned pool contains an address."""
-        return any(IPv4Address(address) in each for each in self._planned(pool).addresses)
+        return any(IPv4Address(address) in span for span in self._planned(pool).addresses)
 
     def exhaust(self, pool: str) -> tuple[str, ...]:
         """Create Services until a pool has no free address; return their names."""
-        size = sum(int(each.last) - int(each.first) + 1 for each in self._planned(pool).addresses)
+        size = sum(int(span.last) - int(span.first) + 1 for span in self._planned(pool).addresses)
         # The Services of an earlier scenario may still be terminating, and would free their addresses later.
         with blaming(TEST_OBJECTS_REMAIN, CLUSTER):
             self.eventually(

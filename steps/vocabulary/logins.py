@@ -24,15 +24,15 @@ def visits_of(vantage: Vantage, planned: Mapping[str, Paths], ingresses: tuple[I
     """Request the paths of these websites at once, without a cookie. planned: by host."""
     places = [(host, path) for host, paths in planned.items() for path in requested(host, paths, ingresses)]
     found = at_once(lambda place: exposure.visit(vantage, *place), places)
-    return {host: {path: one for (at, path), one in found.items() if at == host} for host in planned}
+    return {host: {path: answer for (at, path), answer in found.items() if at == host} for host in planned}
 
 
 def answers_of(visits: Visits) -> list[str]:
     """Return each answer as text."""
     return [
-        str(one) if isinstance(one, Visit) else f"{host}{path}: {one}"
+        str(answer) if isinstance(answer, Visit) else f"{host}{path}: {answer}"
         for host, found in visits.items()
-        for path, one in found.items()
+        for path, answer in found.items()
     ]
 
 
@@ -47,15 +47,18 @@ def requested(host: str, planned: Paths, ingresses: Iterable[Ingress]) -> tuple[
     Below a path that needs a login, and beside a public one: an exception that is too wide covers it.
     """
     routed = {
-        each.removeprefix(host) for one in ingresses for each in one.paths if each.startswith(f"{host}/")
+        path.removeprefix(host)
+        for ingress in ingresses
+        for path in ingress.paths
+        if path.startswith(f"{host}/")
     }
-    near = {_unknown(one if login else one.rpartition("/")[0]) for one, login in planned.planned.items()}
-    return tuple(sorted({*planned.planned, *near, *(_PATTERN.split(one)[0] for one in routed)}))
+    near = {_unknown(path if login else path.rpartition("/")[0]) for path, login in planned.planned.items()}
+    return tuple(sorted({*planned.planned, *near, *(_PATTERN.split(path)[0] for path in routed)}))
 
 
 def unprotected(planned: Mapping[str, Paths], visits: Visits) -> list[Visit]:
     """Return the answers without a login at paths that need one. planned: by host."""
-    return [one for host, paths in planned.items() for one in _unprotected(paths, visits[host])]
+    return [visit for host, paths in planned.items() for visit in _unprotected(paths, visits[host])]
 
 
 def _unprotected(planned: Paths, visits: Mapping[str, Visit | NetworkFailure]) -> Iterator[Visit]:
@@ -63,11 +66,11 @@ def _unprotected(planned: Paths, visits: Mapping[str, Visit | NetworkFailure]) -
 
     An application that answers an unknown path by itself has its own login, and only its planned paths are compared.
     """
-    served = {path: one for path, one in visits.items() if isinstance(one, Visit) and one.served}
-    for path, one in served.items():
+    served = {path: answer for path, answer in visits.items() if isinstance(answer, Visit) and answer.served}
+    for path, answer in served.items():
         by_itself = _unknown(planned.above(path)) in served
         if planned.need_login(path) and (path in planned.planned or not by_itself):
-            yield one
+            yield answer
 
 
 def _unknown(path: str) -> str:

@@ -168,7 +168,7 @@ class PublishedIngress:
         """Return the ownership TXT records that name this Ingress as the owner of one of its hosts."""
         owned = Host(host, self.namespace, self.name)
         found = published.ownership_records(records)
-        return tuple(one for one in found if owned.owned_by(one) and one.owner == self.owner)
+        return tuple(record for record in found if owned.owned_by(record) and record.owner == self.owner)
 
 
 class PublishIngress:
@@ -239,7 +239,7 @@ def _some(hosts: Collection[str]) -> str:
 def lacking(client: Vantage, server: str, hosts: Collection[str], address: str) -> Mapping[str, str]:
     """Return the hosts that do not resolve to exactly this address, each with its answer."""
     answers = dns.queries(client, server, ((host, "A") for host in hosts))
-    return {host: str(one) for (host, _), one in answers.items() if not given_only(one, address)}
+    return {host: str(answer) for (host, _), answer in answers.items() if not given_only(answer, address)}
 
 
 def given_only(answer: Answer | NetworkFailure, address: str) -> bool:

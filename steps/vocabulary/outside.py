@@ -50,7 +50,7 @@ class Clients:
 def _addresses(node: Vantage, host: str) -> tuple[str, ...]:
     answers = (resolver.answer for resolver in resolvers.resolvers(node, host))
     return tuple(
-        sorted({one for answer in answers if isinstance(answer, Answer) for one in answer.data("A")})
+        sorted({address for answer in answers if isinstance(answer, Answer) for address in answer.data("A")})
     )
 
 

@@ -48,7 +48,7 @@ def every_node_is_ready_again(eventually: Wait, api: Api, inventory: Planned, po
 def every_workload_is_complete(eventually: Wait, api: Api) -> None:
     with blaming(WORKLOAD_INCOMPLETE, CLUSTER):
         eventually(
-            lambda: [str(each) for each in kubernetes.workloads(api) if not each.complete],
+            lambda: [str(workload) for workload in kubernetes.workloads(api) if not workload.complete],
             lambda incomplete: not incomplete,
             expected="every Deployment, DaemonSet and StatefulSet has all its pods",
             timeouts="workload",

@@ -19,6 +19,6 @@ def of_the_platform(api: Api) -> tuple[SealedSecret, ...]:
 def opened(api: Api) -> Mapping[str, SecretDigests | None]:
     """Return the Secret of each SealedSecret by "NAMESPACE/NAME"; None where it does not exist."""
     return {
-        f"{one.namespace}/{one.name}": secrets.read(api, one.namespace, one.name)
-        for one in of_the_platform(api)
+        f"{sealed.namespace}/{sealed.name}": secrets.read(api, sealed.namespace, sealed.name)
+        for sealed in of_the_platform(api)
     }

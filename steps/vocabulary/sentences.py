@@ -62,7 +62,7 @@ class Sentence:
             return values[key]
         if not key.startswith("extra.") and (lacks := needs.lacking(as_written(self.inventory), [key])):
             raise LeftOut(lacks.removeprefix("the inventory has no "))
-        if not (others := [each for each in values if each.startswith(f"{table}.")]):
+        if not (others := [other for other in values if other.startswith(f"{table}.")]):
             raise LeftOut(f"[{table}]")
         near = difflib.get_close_matches(key, others, n=1)
         raise LookupError(f"the inventory has no key {key}{f'; did you mean {near[0]}?' if near else ''}")

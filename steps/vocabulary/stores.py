@@ -38,7 +38,9 @@ class FromVault:
 def vault_store(api: Api, scratch_kv: ScratchKv) -> Store:
     """The ClusterSecretStore for the engine in which scenarios write."""
     wanted = ("ClusterSecretStore", "vault", scratch_kv.mount)
-    found = [one for one in external_secrets.stores(api) if (one.kind, one.provider, one.mount) == wanted]
+    found = [
+        store for store in external_secrets.stores(api) if (store.kind, store.provider, store.mount) == wanted
+    ]
     advice = "Create one for this engine, or correct the engine's name in the inventory."
     with blaming(NONE_EXISTS, Ref("ClusterSecretStore", "", ""), advice):
         assert found, f"no ClusterSecretStore reads Vault's engine {scratch_kv.mount}/"

@@ -66,25 +66,30 @@ class Cluster:
     def active(self) -> tuple[Member, ...]:
         """Return the servers that report to be active."""
         return tuple(
-            one for one in self.members.values() if isinstance(one, Member) and one.state is State.ACTIVE
+            member
+            for member in self.members.values()
+            if isinstance(member, Member) and member.state is State.ACTIVE
         )
 
     @property
     def voters(self) -> tuple[Peer, ...]:
         """Return the peers that vote."""
-        return () if isinstance(self.peers, NetworkFailure) else tuple(one for one in self.peers if one.voter)
+        return (
+            () if isinstance(self.peers, NetworkFailure) else tuple(peer for peer in self.peers if peer.voter)
+        )
 
     @property
     def leader(self) -> Member | None:
         """Return the one active server if the voters follow it, else None."""
-        leading = [one.address for one in self.voters if one.leader]
+        leading = [peer.address for peer in self.voters if peer.leader]
         agreed = len(self.active) == len(leading) == 1 and _is_at(self.active[0].name, leading[0])
         return self.active[0] if agreed else None
 
     def __str__(self) -> str:
         peers = self.peers if isinstance(self.peers, NetworkFailure) else ", ".join(map(str, self.peers))
         members = (
-            str(one) if isinstance(one, Member) else f"{name}: {one}" for name, one in self.members.items()
+            str(member) if isinstance(member, Member) else f"{name}: {member}"
+            for name, member in self.members.items()
         )
         return f"{', '.join(members)}; voters: {peers}"
 
@@ -98,7 +103,11 @@ def members(servers: VaultServers) -> Members:
 def cluster(servers: VaultServers) -> Cluster:
     """Return the state of all servers, with the peers from the active one (from any, if none is active)."""
     found = members(servers)
-    active = [one.name for one in found.values() if isinstance(one, Member) and one.state is State.ACTIVE]
+    active = [
+        member.name
+        for member in found.values()
+        if isinstance(member, Member) and member.state is State.ACTIVE
+    ]
     return Cluster(found, vault.peers(servers.client(*active[:1])))
 
 
@@ -110,9 +119,9 @@ def _is_at(name: str, address: str) -> bool:
 def not_unsealed(found: Members) -> dict[str, str]:
     """Return the servers that do not report to be unsealed, with their state or failure."""
     return {
-        name: one.state.value if isinstance(one, Member) else str(one)
-        for name, one in found.items()
-        if not isinstance(one, Member) or not one.unsealed
+        name: member.state.value if isinstance(member, Member) else str(member)
+        for name, member in found.items()
+        if not isinstance(member, Member) or not member.unsealed
     }
 
 

@@ -65,27 +65,33 @@ class Websites:
     @classmethod
     def of(cls, ingresses: tuple[Ingress, ...], inventory: Planned) -> Websites:
         """Return those of an inventory and of these Ingresses."""
-        services = [one for one in inventory.services.values() if one.host]
-        texts = {str(one.host): one.answer for one in services if one.answer}
+        services = [service for service in inventory.services.values() if service.host]
+        texts = {str(service.host): service.answer for service in services if service.answer}
         browsed = {"test-app", "identity", *inventory.relying_parties} - _WITHOUT_PAGES
-        pages = {one.host: "/" for name, one in inventory.services.items() if one.host and name in browsed}
-        pages |= dict.fromkeys(texts, "/") | {str(one.host): one.path for one in services if one.path}
-        return cls(ingresses, frozenset(str(one.host) for one in services), texts, pages)
+        pages = {
+            service.host: "/"
+            for name, service in inventory.services.items()
+            if service.host and name in browsed
+        }
+        pages |= dict.fromkeys(texts, "/") | {
+            str(service.host): service.path for service in services if service.path
+        }
+        return cls(ingresses, frozenset(str(service.host) for service in services), texts, pages)
 
     def path(self, host: str) -> str:
         """Return where a host is requested: at "/", unless it need not have that, and no Ingress has."""
         own = self._ingresses_of(host)
         rules = {host, f"*.{host.partition('.')[2]}"}
-        if host in self.pages or any(rules.isdisjoint(one.rootless) for one in own):
+        if host in self.pages or any(rules.isdisjoint(ingress.rootless) for ingress in own):
             return self.pages.get(host, "/")
-        paths = [path.partition("/") for one in own for path in one.paths]
+        paths = [path.partition("/") for ingress in own for path in ingress.paths]
         # Of a regular expression, the text before it.
         return next((f"/{re.split(r'[(*?+$^|[]', rest)[0]}" for name, _, rest in paths if name in rules), "/")
 
     @property
     def hosts(self) -> tuple[str, ...]:
         """Every host, once, sorted. A wildcard ("*.shop.example") stands for one host."""
-        published = {askable(host) for one in self.ingresses for host in one.hosts}
+        published = {askable(host) for ingress in self.ingresses for host in ingress.hosts}
         return tuple(sorted(published | self.planned))
 
     def unpublished(self) -> Mapping[str, str]:
@@ -94,15 +100,15 @@ class Websites:
         for host in self.hosts:
             if not (own := self._ingresses_of(host)):
                 found[host] = "no Ingress"
-            elif bare := [str(one) for one in own if not one.covers(host)]:
+            elif bare := [str(ingress) for ingress in own if not ingress.covers(host)]:
                 found[host] = f"no TLS in {', '.join(bare)}"
         return found
 
     def _ingresses_of(self, host: str) -> list[Ingress]:
         """Return the Ingresses with this host; else those with a wildcard for its first label."""
         wildcard = f"*.{host.partition('.')[2]}"
-        return [one for one in self.ingresses if host in one.hosts] or [
-            one for one in self.ingresses if wildcard in one.hosts
+        return [ingress for ingress in self.ingresses if host in ingress.hosts] or [
+            ingress for ingress in self.ingresses if wildcard in ingress.hosts
         ]
 
 
