@@ -15,10 +15,19 @@ from clusterspec.changes.history import Onset, PastRuns
 from clusterspec.changes.model import Difference, Field, generated_name
 from clusterspec.changes.paths import Start
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.reports import findings
 from clusterspec.reports.judge import is_planned
 from clusterspec.reports.model import Cause, Scenario, Verdict
 from clusterspec.reports.past import Past
+
+CHANGED = Rule(
+    "Changed",
+    summary="An object on the path of an unexplained failure has changed since the scenario last passed: a suspect.",
+    remediation="Look at the change, and undo it if it is the cause.",
+    failing="A website fails without any finding, and its ConfigMap was edited last night.",
+    harmless="A ConfigMap was edited that nothing on the website's path uses.",
+)
 
 Starts = Callable[[Scenario], Sequence[Start]]
 """Returns where the path of a scenario begins."""
@@ -140,7 +149,7 @@ class _Finder:
         looking = "" if edited.action == "removed" else f"Look at it: `{edited.object.kubectl('describe')}`"
         suspect = Cause(
             str(edited.object),
-            findings.CHANGED,
+            CHANGED.reason,
             message,
             looking,
             evidence=(

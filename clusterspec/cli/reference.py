@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from clusterspec import paths, text
 from clusterspec.findings import catalogue
 from clusterspec.findings.rule import Rule
@@ -71,13 +73,18 @@ def page() -> str:
     others = [package for package in catalogue.PACKAGES if package not in catalogue.OF_OBJECTS]
     parts = [_INTRODUCTION]
     for title, packages in ((_OF_OBJECTS, catalogue.OF_OBJECTS), (_OF_SCENARIOS, others)):
-        parts.append(f"## {title}\n")
-        for topic, rules in catalogue.by_topic(packages).items():
+        topics = catalogue.by_topic(packages)
+        parts += (f"## {title}\n", "".join(f"* [{topic}](#{_anchor(topic)})\n" for topic in topics))
+        for topic, rules in topics.items():
             parts.append(f"### {topic}\n")
             if brief := [rule for rule in rules if not rule.failing]:
                 parts.append("".join(["| reason | means | to do |\n|---|---|---|\n", *map(_row, brief)]))
             parts += (_section(rule) for rule in rules if rule.failing)
     return "\n".join(parts)
+
+
+def _anchor(heading: str) -> str:
+    return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
 
 
 def _section(rule: Rule) -> str:

@@ -1,1 +1,1 @@
-"""Known causes of failures, and the facts that identify them."""
+"""Requests and known issues: where a request ends, the causes of failures, and the facts that identify them."""

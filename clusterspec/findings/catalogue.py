@@ -21,20 +21,12 @@ OF_OBJECTS = ("findings", "health")
 """The packages whose rules a snapshot decides, without a request or a step."""
 PACKAGES = (
     *OF_OBJECTS,
-    *(
-        "diagnosis",
-        "tracing",
-        "websites",
-        "probes",
-        "applications",
-        "resources",
-        "drills",
-        "steps",
-        "fixtures",
-    ),
+    *("diagnosis", "tracing", "websites", "changes"),
+    *("probes", "applications", "resources", "drills", "steps", "fixtures"),
 )
 """All that may declare rules, in the order of the manual."""
 _DECLARATION = re.compile(r'^([A-Z][A-Z0-9_]*) = Rule\(\s*"(\w+)".*\n(?: .*\n)*', re.MULTILINE)
+_TITLE = re.compile(r"[:.](?:\s|$)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,11 +79,11 @@ def about_objects() -> Mapping[str, Rule]:
 
 
 def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
-    """Return the rules of each folder, under the first line of its docstring."""
+    """Return the rules of each folder, under its docstring up to the first colon or full stop."""
     topics: dict[str, tuple[Rule, ...]] = {}
     for declaration in _declarations(packages):
         folder = importlib.import_module(declaration.module.rpartition(".")[0])
-        title = (folder.__doc__ or folder.__name__).splitlines()[0].removesuffix(".")
+        title = _TITLE.split(folder.__doc__ or folder.__name__)[0]
         topics[title] = (*topics.get(title, ()), declaration.rule())
     return topics
 

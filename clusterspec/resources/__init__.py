@@ -1,1 +1,1 @@
-"""Create and remove what scenarios need: users, namespaces, zones, secrets, restore drills. Independent of pytest."""
+"""What scenarios create and remove: users, namespaces, zones, secrets, restore drills. Independent of pytest."""

@@ -33,6 +33,7 @@ from clusterspec.steps.nodes.rules import (
     NODE_ROLE_DIFFERS,
     POD_HOSTNAME_DIFFERS,
     POD_RANGE_DIFFERS,
+    against_plan,
 )
 from clusterspec.steps.vocabulary.nodes import present_nodes
 from clusterspec.steps.vocabulary.pods import Greeters
@@ -57,7 +58,7 @@ def stay_ready(
     unhealthy: Unhealthy, judged_objects: JudgedObjects, holds: Wait, api: Api, inventory: Planned
 ) -> None:
     planned = [node.name for node in inventory.nodes]
-    no_findings((*unhealthy("nodes"), *node_risks.against_plan(judged_objects(), planned)))
+    no_findings((*unhealthy("nodes"), *against_plan(judged_objects(), planned)))
     _hold(holds, api, inventory, judged_objects())
 
 

@@ -2,7 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterator
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.health.nodes.optional_nodes import may_be_away
+from clusterspec.health.snapshot import Snapshot
 
 ETCD_STATE_DIFFERS = Rule(
     "EtcdStateDiffers",
@@ -127,3 +133,26 @@ NODE_ADDRESS_CHANGED = Rule(
     remediation="Give it a static address without DHCP, and set kubelet.nodeIP.validSubnets.",
     former_reasons=("AddressChanged",),
 )
+NODE_UNPLANNED = Rule(
+    "NodeUnplanned",
+    summary="The cluster has a node that the inventory does not have.",
+    remediation="Add it to [[nodes]], or to cluster.optional_nodes.",
+)
+NODE_MISSING = Rule(
+    "NodeMissing",
+    summary="The inventory has a node that the cluster does not have.",
+    remediation="Join it to the cluster, or remove it from [[nodes]].",
+)
+
+
+def against_plan(snapshot: Snapshot, planned: Collection[str]) -> Iterator[Finding]:
+    """Yield the nodes that only the inventory has, or only the cluster. An optional one may be in either."""
+    present = {node.name for node in snapshot.of("Node")}
+    for name in sorted(present.symmetric_difference(planned)):
+        if may_be_away(snapshot, name):
+            continue
+        node = Ref("Node", "", name)
+        if name in present:
+            yield Finding.of(NODE_UNPLANNED, node, "the inventory does not have this node")
+        else:
+            yield Finding.of(NODE_MISSING, node, "the inventory has this node, and the cluster does not")

@@ -1,1 +1,1 @@
-"""Sentences that several features share, one module a topic, loaded as plugins."""
+"""Shared steps: sentences that several features share, one module a topic, loaded as plugins."""

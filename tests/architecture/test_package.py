@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import subprocess
@@ -19,6 +20,7 @@ from hatchling.builders.wheel import WheelBuilder
 from packaging.requirements import Requirement
 
 from clusterspec import extras
+from clusterspec.findings import catalogue
 from tests import warm
 from tests.architecture.code import PACKAGE, ROOT, tracked
 
@@ -146,6 +148,12 @@ def test_the_base_writes_a_suite_and_collects_it_also_around_its_own_environment
         "clusterspec/steps/nodes/kernel.py",
         *["steps/example.py"] * 2,
     ], done.stdout + done.stderr
+
+
+def test_the_base_lists_every_rule(installed, tmp_path):
+    done = python(installed, tmp_path, "-m", "clusterspec", "check", "--rules", "-o", "json")
+    assert done.returncode == 0, done.stderr
+    assert [rule["reason"] for rule in json.loads(done.stdout)["rules"]] == catalogue.reasons()
 
 
 def test_decisions_name_the_extra_that_they_lack(installed, tmp_path):

@@ -1,13 +1,13 @@
-"""Conditions of nodes that no other rule knows, and nodes that differ from a plan."""
+"""Conditions of nodes that no other rule knows."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import of_condition
-from clusterspec.health.nodes.optional_nodes import is_away, may_be_away
+from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube.conditions import conditions
@@ -47,21 +47,3 @@ def _is_raised(condition: JsonObject) -> bool:
     name = str(condition.get("type"))
     usual = "True" if name.endswith(("Ready", "Healthy")) else "False"
     return name not in NEUTRAL and condition.get("status") != usual
-
-
-def against_plan(snapshot: Snapshot, planned: Collection[str]) -> Iterator[Finding]:
-    """Yield the nodes that only the inventory has, or only the cluster. An optional one may be in either."""
-    present = {node.name for node in snapshot.of("Node")}
-    for name in sorted(present.symmetric_difference(planned)):
-        if may_be_away(snapshot, name):
-            continue
-        if name in present:
-            message = "the inventory does not have this node"
-            yield Finding(
-                f"Node {name}", "NodeUnplanned", message, "Add it to [[nodes]], or to cluster.optional_nodes."
-            )
-        else:
-            message = "the inventory has this node, and the cluster does not"
-            yield Finding(
-                f"Node {name}", "NodeMissing", message, "Join it to the cluster, or remove it from [[nodes]]."
-            )

@@ -30,12 +30,13 @@ DATA_SOURCE_UNHEALTHY = Rule(
     harmless="Its plugin has no health check, and its server answers.",
     former_reasons=("Unhealthy",),
 )
-NODE_MISSING = Rule(
-    "NodeMissing",
+NODE_NOT_OFFERED = Rule(
+    "NodeNotOffered",
     summary="No variable of a dashboard of nodes offers one of the nodes.",
     remediation="Check that its exporter is scraped.",
     failing="The exporter of a new node is not scraped.",
     harmless="The dashboard offers the node by its address.",
+    former_reasons=("NodeMissing",),
 )
 NO_DATA = Rule(
     "NoData",
@@ -95,7 +96,7 @@ def without_data(
         for node, address in nodes.items():
             chosen = board.variables({node, address})
             if chosen is None:
-                yield Finding.of(NODE_MISSING, name, f"no variable offers {node}")
+                yield Finding.of(NODE_NOT_OFFERED, name, f"no variable offers {node}")
             elif empty := board.empty(chosen):
                 yield Finding.of(NO_DATA, name, f"for {node}, no data in: {', '.join(empty)}")
 

@@ -6,9 +6,9 @@ import pytest
 from pytest_bdd.parser import FeatureParser
 
 from clusterspec import health
-from clusterspec.health.nodes.conditions import against_plan
 from clusterspec.health.scenarios import coverage, facts
 from clusterspec.health.scenarios.definitions import FURTHER, SCENARIOS
+from clusterspec.steps.nodes.rules import against_plan
 from tests.apiserver.objects import READY, condition, crashing
 from tests.apiserver.site import Site, ago, said
 from tests.architecture.code import features

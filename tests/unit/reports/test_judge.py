@@ -172,6 +172,11 @@ GREEN_RUNS = {
     "narrowed to another profile that is whole": run(
         HOLDS, selection="-m conformance", pins=pins(HOLDS, x=pin("run", profile="bootstrap"))
     ),
+    "its known failure has a former reason": run(
+        HOLDS,
+        scenario("x", FAIL, causes=("AlertNotRouted",)),
+        pins=pins(HOLDS, x=pin("known-failure", "NoRoute")),
+    ),
     "one fails as it is known to": run(
         HOLDS,
         scenario("x", FAIL, causes=("quorum", "mtu")),

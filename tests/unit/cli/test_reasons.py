@@ -1,0 +1,110 @@
+"""Every reason that is printed can be explained, switched off and accepted, also by its former name."""
+
+import json
+import subprocess
+import sys
+import tomllib
+from datetime import date
+from types import SimpleNamespace
+
+import pytest
+
+from clusterspec import paths
+from clusterspec.cli import main
+from clusterspec.cli.answer import Failure
+from clusterspec.cli.owner import known_reasons
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.order import distinct, in_order
+from clusterspec.findings.ref import Ref
+from clusterspec.health.operators.failure_words import camel_case
+from clusterspec.health.scenarios import results
+from clusterspec.health.settings import acceptance
+from clusterspec.health.settings.expectations import Expectations
+from clusterspec.health.settings.reasons import is_known
+from clusterspec.probes.observability.alertmanager import ALERT_NOT_ROUTED
+
+TODAY = date(2030, 1, 1)
+UNROUTED = Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", "null"), "it sends nothing")
+QUOTING = ["StatusFailed", "ConditionFailed", "EventRepeats"]
+
+
+def entry(finding):
+    return SimpleNamespace(object="Receiver *", finding=finding, reason="meant", expires=TODAY)
+
+
+@pytest.mark.parametrize(
+    ("word", "rules"),
+    [
+        ("TargetDown", ["TargetDown"]),
+        ("RouterSilent", ["RouterSilent"]),
+        ("NotBackedUp", ["NotBackedUp"]),
+        ("Changed", ["Changed"]),
+        ("NoRoute", ["NoRoute", "TunnelBroken", "AlertNotRouted"]),
+        ("ErrImagePull", ["StartRetried"]),
+        ("Failed", QUOTING),
+        ("PartiallyFailed", QUOTING),
+        ("Unhealthy", ["DataSourceUnhealthy", *QUOTING]),
+    ],
+)
+def test_a_word_leads_to_each_rule_whose_findings_have_or_had_it(capsys, word, rules):
+    assert main(["explain", word, "-o", "json"]) == 0
+    first = json.loads(capsys.readouterr().out)
+    assert [rule["reason"] for rule in (first, *first["other_rules"])] == rules
+    assert known_reasons([word]) == {word}
+
+
+def test_a_slip_is_not_taken_for_a_products_word():
+    with pytest.raises(Failure, match="did you mean JobFailed"):
+        known_reasons(["JobsFailed"])
+
+
+def test_an_unknown_word_leads_to_the_rules_that_quote(capsys):
+    assert main(["explain", "KubeCPUOvercommit"]) == 4
+    assert "EventRepeats and AlertFiring" in " ".join(capsys.readouterr().err.split())
+
+
+def test_the_failed_states_of_backup_tools_are_known():
+    kinds = tomllib.loads((paths.PACKAGE / "health/backups/tools.toml").read_text())["kind"]
+    failed = (kind.get("failed", {}) for kind in kinds)
+    states = {
+        state for fields in failed for key in ("phase", "state") for state in fields.get(f"status.{key}", ())
+    }
+    assert "PartiallyFailed" in states
+    assert [state for state in states if not is_known(camel_case(state))] == []
+
+
+@pytest.mark.parametrize(
+    ("name", "matches"), [("AlertNotRouted", True), ("NoRoute", True), ("NoRule", False)]
+)
+def test_a_former_reason_accepts_and_disables(name, matches):
+    assert bool(acceptance.accept([UNROUTED], [entry(name)], TODAY).accepted) is matches
+    assert bool(acceptance.matching("Receiver null", "AlertNotRouted", [entry(name)])) is matches
+    judged = results.sort([UNROUTED], Expectations(disabled=frozenset({name})), (), TODAY)
+    assert (not judged.open) is matches
+
+
+def test_findings_of_one_object_and_reason_keep_their_messages():
+    other = Finding.of(ALERT_NOT_ROUTED, UNROUTED.object, "another alert is lost")
+    kept = in_order(distinct([UNROUTED, other, UNROUTED]))
+    assert [finding.message for finding in kept] == [other.message, UNROUTED.message]
+
+
+def test_the_options_of_a_check_load_no_step_and_no_probe_of_a_product():
+    program = """
+import sys
+from clusterspec.cli.owner import known_reasons
+from clusterspec.findings import catalogue
+known_reasons(["TargetDown", "LoginMissing", "PartiallyFailed"])
+catalogue.rule_of("BuildFailed"), catalogue.rule_of("HealthCheckFailed"), catalogue.rule_of("NotFound")
+print(*sys.modules)
+"""
+    loaded = subprocess.run(
+        [sys.executable, "-c", program], capture_output=True, text=True, check=True
+    ).stdout
+    unneeded = (
+        "clusterspec.steps",
+        "clusterspec.probes.observability",
+        "clusterspec.probes.nodes.talos_health",
+    )
+    assert "clusterspec.findings.rules" in loaded.split()
+    assert [name for name in loaded.split() if name.startswith(unneeded)] == []
