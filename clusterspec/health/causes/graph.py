@@ -17,7 +17,8 @@ from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import ROUTES, References
 from clusterspec.health.references.model import SUPPLIERS, Reference
-from clusterspec.health.snapshot import Snapshot, ref_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.objects import ref_of
 from clusterspec.kube.routes import certificates, covers, declared_listeners, hosts, published
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 

@@ -8,7 +8,7 @@ import pytest
 
 from clusterspec import paths
 from clusterspec.inventory import Gitops
-from clusterspec.kube import flux as kube_flux
+from clusterspec.kube.flux import branch as branch_of
 from clusterspec.probes.gitops import custom_resources, flux, flux_history, git, ownership, settling
 from clusterspec.resources import volumes
 from clusterspec.resources.namespaces import Scratch
@@ -62,7 +62,7 @@ def test_a_scenario_s_sources_copy_no_login(api, server, space, tmp_path):
     ],
 )
 def test_the_branch_is_the_reference_that_flux_prefers(ref, branch):
-    assert kube_flux.branch({"ref": ref}) == branch
+    assert branch_of({"ref": ref}) == branch
 
 
 def test_a_source_of_flux_operator_has_its_history(api, space):
