@@ -7,7 +7,7 @@ import sys
 
 from clusterspec import paths
 from clusterspec.cli import lab, parsing
-from clusterspec.cli.answer import formerly
+from clusterspec.compat.entries import formerly
 
 DEFAULT = paths.LAB_INVENTORY
 

@@ -69,10 +69,11 @@ def table() -> str:
 
 def answered(handler: Handler, given: argparse.Namespace) -> int:
     """Run a command and print its answer or its error; return the exit status."""
-    return int(_answer(handler, given).status)
+    return int(printed(handler, given).status)
 
 
-def _answer(handler: Handler, given: argparse.Namespace) -> Answer:
+def printed(handler: Handler, given: argparse.Namespace) -> Answer:
+    """Like ``answered``, but return the answer."""
     as_json = getattr(given, "output", "") == "json" or getattr(given, "short", False)
     answer = Answer(status=Status.INTERRUPTED)  # if the pipe breaks before there is one
     try:
@@ -87,12 +88,6 @@ def _answer(handler: Handler, given: argparse.Namespace) -> Answer:
         # The reader of our pipe, such as `head`, has ended. The interpreter must not fail when it flushes the rest.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
     return answer
-
-
-def formerly(handler: Handler, given: argparse.Namespace) -> int:
-    """Like ``answered``, with the exit status of a former ``python -m`` entry: 1 after every error."""
-    answer = _answer(handler, given)
-    return 1 if "error" in answer.data and answer.status != Status.INTERRUPTED else int(answer.status)
 
 
 def document(answer: Answer) -> str:

@@ -18,7 +18,7 @@ from clusterspec.inventory import (
     checks_rebuild,
     checks_roadmap,
 )
-from clusterspec.inventory.finding import Finding
+from clusterspec.inventory.finding import Mistake
 
 CHECKS = (
     *checks_access.CHECKS,
@@ -32,7 +32,7 @@ CHECKS = (
 )
 
 
-def run(sections: Mapping[str, Any], known: Collection[Finding]) -> Iterator[Finding]:
+def run(sections: Mapping[str, Any], known: Collection[Mistake]) -> Iterator[Mistake]:
     """Run every check on what was read. `known`: the errors of single sections."""
     whole = sections.keys() - {each.section for each in known}
     for check in CHECKS:

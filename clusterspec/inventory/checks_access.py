@@ -21,7 +21,7 @@ from clusterspec.inventory.cluster import (
     Vips,
     has_conventions,
 )
-from clusterspec.inventory.finding import Check, Finding
+from clusterspec.inventory.finding import Check, Mistake
 from clusterspec.inventory.nightly import LONGEST_WINDOW, Nightly
 from clusterspec.inventory.services import Credential, Dns, Service
 from clusterspec.probes.waiting import Timeouts
@@ -38,59 +38,59 @@ PATIENCE = tuple(timeouts.DEFAULTS)
 _VARIABLE = re.compile(r"[A-Z_][A-Z0-9_]*")
 
 
-def _control_plane(cluster: Cluster, nodes: tuple[Node, ...], node: NodeKind) -> Iterator[Finding]:
+def _control_plane(cluster: Cluster, nodes: tuple[Node, ...], node: NodeKind) -> Iterator[Mistake]:
     """Other distributions may keep their data outside of etcd, or hide their control plane."""
     number = sum(node.role == CONTROLPLANE for node in nodes)
     if nodes and has_conventions(cluster, node) and number % 2 == 0:
-        yield Finding(
+        yield Mistake(
             "nodes",
             f'{number or "no"} nodes with the role "{CONTROLPLANE}"',
             "an odd number of them, because etcd needs a majority",
         )
 
 
-def _hosts(cluster: Cluster, services: Mapping[str, Service]) -> Iterator[Finding]:
+def _hosts(cluster: Cluster, services: Mapping[str, Service]) -> Iterator[Mistake]:
     for name, service in services.items():
         if (
             cluster.domain
             and service.host is not None
             and not f".{service.host}".endswith(f".{cluster.domain}")
         ):
-            yield Finding(
+            yield Mistake(
                 f"services.{name}.host", f'"{service.host}"', f'"{cluster.domain}" or a name under it'
             )
 
 
-def _kubeconfig(cluster: Cluster, credentials: Mapping[str, Credential]) -> Iterator[Finding]:
+def _kubeconfig(cluster: Cluster, credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
     if cluster.kubeconfig is None:
         return
     named = credentials.get(cluster.kubeconfig)
     if named is None:
-        yield Finding(
+        yield Mistake(
             "cluster.kubeconfig",
             f'"{cluster.kubeconfig}"',
             f"a name from [credentials]: {', '.join(credentials) or 'there are none'}",
         )
     elif named.kubernetes_secret is not None:
-        yield Finding(
+        yield Mistake(
             f"credentials.{cluster.kubeconfig}",
             "kubernetes_secret, kept inside the cluster that it opens",
             "file, environment or command, for the credential that cluster.kubeconfig names",
         )
 
 
-def _sources(credentials: Mapping[str, Credential]) -> Iterator[Finding]:
+def _sources(credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
     for name, credential in credentials.items():
         given = [source for source in credential.__slots__ if getattr(credential, source) is not None]
         if len(given) != 1:
-            yield Finding(
+            yield Mistake(
                 f"credentials.{name}",
                 " and ".join(given) if given else "no source",
                 "exactly one of file, environment, kubernetes_secret, command",
             )
         if credential.environment is not None and _VARIABLE.fullmatch(credential.environment) is None:
             # Not shown: anything but a variable's name here is most likely the pasted secret.
-            yield Finding(
+            yield Mistake(
                 f"credentials.{name}.environment",
                 "a string (not shown)",
                 "the name of an environment variable, in capitals",
@@ -105,7 +105,7 @@ _TAKES: Mapping[str, tuple[frozenset[str], frozenset[str]]] = {
 }
 
 
-def _vantages(cluster: Cluster, vantages: Mapping[VantageName, VantageSpec]) -> Iterator[Finding]:
+def _vantages(cluster: Cluster, vantages: Mapping[VantageName, VantageSpec]) -> Iterator[Mistake]:
     for name, vantage in vantages.items():
         key = f"vantages.{name}"
         if cluster.provider == "lab":
@@ -113,14 +113,14 @@ def _vantages(cluster: Cluster, vantages: Mapping[VantageName, VantageSpec]) -> 
             continue
         needs, may = _TAKES[vantage.kind]
         for missing in sorted(key_ for key_ in needs if getattr(vantage, key_) is None):
-            yield Finding(f"{key}.{missing}", "nothing", f'a string, which kind "{vantage.kind}" needs')
+            yield Mistake(f"{key}.{missing}", "nothing", f'a string, which kind "{vantage.kind}" needs')
         for way in WAYS:
             if getattr(vantage, way) and way not in needs | may:
-                yield Finding(
+                yield Mistake(
                     f"{key}.{way}", f'a key of another kind than "{vantage.kind}"', _takes(vantage.kind)
                 )
         if name == "workstation" and vantage.kind == "ssh":
-            yield Finding(f"{key}.kind", '"ssh"', '"local" or "namespace": the suite itself runs there')
+            yield Mistake(f"{key}.kind", '"ssh"', '"local" or "namespace": the suite itself runs there')
 
 
 def _takes(kind: str) -> str:
@@ -129,29 +129,29 @@ def _takes(kind: str) -> str:
     return ", ".join(keys)
 
 
-def _lab_vantage(key: str, vantage: VantageSpec) -> Iterator[Finding]:
+def _lab_vantage(key: str, vantage: VantageSpec) -> Iterator[Mistake]:
     if vantage.kind != "namespace":
-        yield Finding(f"{key}.kind", f'"{vantage.kind}"', '"namespace", for the provider "lab"')
+        yield Mistake(f"{key}.kind", f'"{vantage.kind}"', '"namespace", for the provider "lab"')
     for way in WAYS:
         if getattr(vantage, way) and way not in ("nameservers", "whole"):
-            yield Finding(
+            yield Mistake(
                 f"{key}.{way}", "a value", "nothing: the lab builds this machine and knows the way to it"
             )
 
 
 def _lab(
     cluster: Cluster, nodes: tuple[Node, ...], vantages: Mapping[VantageName, VantageSpec]
-) -> Iterator[Finding]:
+) -> Iterator[Mistake]:
     """The lab needs an address for each machine, and generates what only a build can know."""
     if cluster.provider != "lab":
         return
     for made in ("identity", "kubeconfig", "context"):
         if getattr(cluster, made) is not None:
-            yield Finding(
+            yield Mistake(
                 f"cluster.{made}", "a value", 'nothing: the provider "lab" makes a new one with each build'
             )
     if cluster.gateway is None:
-        yield Finding("cluster.gateway", "nothing", 'an IPv4 address, which the provider "lab" needs')
+        yield Mistake("cluster.gateway", "nothing", 'an IPv4 address, which the provider "lab" needs')
     wanted: dict[VantageName, tuple[str, ...]] = {
         "workstation": ("address",),
         "internet": ("address",),
@@ -161,12 +161,12 @@ def _lab(
     for name, keys in wanted.items():
         present = vantages.get(name, empty)
         for key in (key for key in keys if getattr(present, key) is None):
-            yield Finding(
+            yield Mistake(
                 f"vantages.{name}.{key}", "nothing", 'an IPv4 address, which the provider "lab" needs'
             )
     for each in nodes:
         if each.name in LAB_MACHINES:
-            yield Finding(
+            yield Mistake(
                 f"nodes[{each.name}].name", f'"{each.name}"', f"another name than {', '.join(LAB_MACHINES)}"
             )
 
@@ -178,7 +178,7 @@ def _lab_keys(
     vips: Vips,
     pools: tuple[Pool, ...],
     routes: Routes,
-) -> Iterator[Finding]:
+) -> Iterator[Mistake]:
     """The lab is built from what another inventory may leave out."""
     if cluster.provider != "lab":
         return
@@ -192,89 +192,89 @@ def _lab_keys(
         "routes.advertised": routes.advertised,
     }
     for key in (key for key, value in wanted.items() if not value):
-        yield Finding(key, "nothing", 'a value, which the provider "lab" needs')
+        yield Mistake(key, "nothing", 'a value, which the provider "lab" needs')
 
 
 def _resolvers(
     cluster: Cluster, node: NodeKind, vantages: Mapping[VantageName, VantageSpec]
-) -> Iterator[Finding]:
+) -> Iterator[Mistake]:
     asked_from_outside = has_conventions(cluster, node) and "internet" in vantages
     if not node.resolvers and (cluster.provider == "lab" or asked_from_outside):
         allowed = "at least one IPv4 address, because scenarios query it from the public internet"
-        yield Finding("node.resolvers", "nothing", allowed)
+        yield Mistake("node.resolvers", "nothing", allowed)
 
 
-def _existing(cluster: Cluster) -> Iterator[Finding]:
+def _existing(cluster: Cluster) -> Iterator[Mistake]:
     if cluster.provider == "existing" and cluster.kubeconfig is None and cluster.context is None:
-        yield Finding(
+        yield Mistake(
             "cluster.kubeconfig", "nothing", 'a name from [credentials], which the provider "existing" needs'
         )
 
 
-def _patience_names(patience: Mapping[str, Timeouts], dns: Dns | None) -> Iterator[Finding]:
+def _patience_names(patience: Mapping[str, Timeouts], dns: Dns | None) -> Iterator[Mistake]:
     """Other names are for the lab's units and the user's own steps, unless they look like a misspelt one."""
     usual = timeouts.defaults(dns)
     for name in (name for name in usual if patience.get(name, usual[name]) is usual[name]):
         for near in difflib.get_close_matches(name, patience.keys() - {*PATIENCE}, n=1, cutoff=0.75):
-            yield Finding(
+            yield Mistake(
                 f"patience.{near}",
                 f'an unknown key (did you mean "{name}"?)',
                 f'a duration for "{name}", which steps need',
             )
 
 
-def _patience(patience: Mapping[str, Timeouts]) -> Iterator[Finding]:
+def _patience(patience: Mapping[str, Timeouts]) -> Iterator[Mistake]:
     for name, one in patience.items():
         if one.every > one.within:
-            yield Finding(
+            yield Mistake(
                 f"patience.{name}.every",
                 f"{one.every:g} s",
                 f"at most the {one.within:g} s of within, or nothing is seen",
             )
 
 
-def _capabilities(cluster: Cluster, capabilities: Capabilities) -> Iterator[Finding]:
+def _capabilities(cluster: Cluster, capabilities: Capabilities) -> Iterator[Mistake]:
     if cluster.provider == "lab":
         return
     if cluster.variants:
-        yield Finding("cluster.variants", ", ".join(cluster.variants), "nothing: only the lab has variants")
+        yield Mistake("cluster.variants", ", ".join(cluster.variants), "nothing: only the lab has variants")
     for name in ("rebuild", "processes"):
         if getattr(capabilities, name):
-            yield Finding(
+            yield Mistake(
                 f"capabilities.{name}",
                 "true",
                 f'false: the provider "{cluster.provider}" only attaches to a cluster',
             )
     if capabilities.power and cluster.identity is None:
-        yield Finding(
+        yield Mistake(
             "capabilities.power",
             "true",
             "false, or set cluster.identity as well: consent is given for one cluster, which must be recognised",
         )
 
 
-def _power(cluster: Cluster, capabilities: Capabilities, power: PowerCommands | None) -> Iterator[Finding]:
+def _power(cluster: Cluster, capabilities: Capabilities, power: PowerCommands | None) -> Iterator[Mistake]:
     if power is None:
         if cluster.provider != "lab" and capabilities.power:
-            yield Finding("power", "nothing", "a table with off, on, status, which capabilities.power needs")
+            yield Mistake("power", "nothing", "a table with off, on, status, which capabilities.power needs")
         return
     if cluster.provider == "lab":
-        yield Finding("power", "a table", "nothing: the lab switches its own machines")
+        yield Mistake("power", "a table", "nothing: the lab switches its own machines")
     for name in power.__slots__:
         command: tuple[str, ...] = getattr(power, name)
         if not any("{node}" in word for word in command):
-            yield Finding(
+            yield Mistake(
                 f"power.{name}", "a command that names no node", "a command with {node} in one of its words"
             )
 
 
-def _nightly(cluster: Cluster, credentials: Mapping[str, Credential], nightly: Nightly) -> Iterator[Finding]:
+def _nightly(cluster: Cluster, credentials: Mapping[str, Credential], nightly: Nightly) -> Iterator[Mistake]:
     """A night must be able to report that the cluster is down."""
     for key, name in nightly.credentials.items():
         if name not in credentials:
-            yield Finding(f"nightly.{key}", f'"{name}"', "a name from [credentials]")
+            yield Mistake(f"nightly.{key}", f'"{name}"', "a name from [credentials]")
         elif credentials[name].kubernetes_secret is not None:
-            yield Finding(
+            yield Mistake(
                 f"credentials.{name}",
                 "kubernetes_secret, which cannot be read while the cluster is down",
                 f"file, environment or command, for the credential that nightly.{key} names",
@@ -282,25 +282,25 @@ def _nightly(cluster: Cluster, credentials: Mapping[str, Credential], nightly: N
     for number, window in enumerate(nightly.maintenance):
         if window.end <= window.start or window.end - window.start > LONGEST_WINDOW:
             allowed = f"a time after start, and at most {LONGEST_WINDOW.days} days later: a window must end"
-            yield Finding(f"nightly.maintenance[{number}].end", window.end.isoformat(), allowed)
+            yield Mistake(f"nightly.maintenance[{number}].end", window.end.isoformat(), allowed)
     if nightly.plant_faults and cluster.provider != "lab" and cluster.identity is None:
-        yield Finding(
+        yield Mistake(
             "nightly.plant_faults",
             "true",
             "false, or set cluster.identity as well: consent is given for one cluster, which must be recognised",
         )
 
 
-def _paths(services: Mapping[str, Service]) -> Iterator[Finding]:
+def _paths(services: Mapping[str, Service]) -> Iterator[Mistake]:
     public = {(service.host, path) for service in services.values() for path in service.public_paths}
     for name, service in services.items():
         if service.host is None and (service.public_paths or service.login_paths):
-            yield Finding(
+            yield Mistake(
                 f"services.{name}.host", "nothing", "a name, which public_paths and login_paths need"
             )
         for path in service.login_paths:
             if (service.host, path) in public:
-                yield Finding(
+                yield Mistake(
                     f"services.{name}.login_paths",
                     f'"{path}", which public_paths has too',
                     "one list for each path",

@@ -7,19 +7,19 @@ from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
 from clusterspec.inventory.errors import looks_secret
-from clusterspec.inventory.finding import Check, Finding
+from clusterspec.inventory.finding import Check, Mistake
 
 _NAMES_ONE = re.compile(r"(name|namespace|path|url|file|endpoint|credential)s?$", re.IGNORECASE)
 """The end of a key that only says where a secret is: `secret_name`."""
 _PASSWORD_IN_URL = re.compile(r"://[^/@\s:]*:[^/@\s]+@")
 
 
-def _no_secret(extra: Mapping[str, Any]) -> Iterator[Finding]:
+def _no_secret(extra: Mapping[str, Any]) -> Iterator[Mistake]:
     for key, value in _texts("extra", dict(extra)):
         name = key.rpartition(".")[2]
         if (looks_secret(name) and not _NAMES_ONE.search(name)) or _PASSWORD_IN_URL.search(value):
             allowed = "no secret: refer to it in [credentials]; a key that names one ends in _name"
-            yield Finding(key, "a literal secret (not shown)", allowed)
+            yield Mistake(key, "a literal secret (not shown)", allowed)
 
 
 def _texts(key: str, value: object) -> Iterator[tuple[str, str]]:

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 from clusterspec import applications
 from clusterspec.inventory.cluster import Cluster
-from clusterspec.inventory.finding import Check, Finding
+from clusterspec.inventory.finding import Check, Mistake
 from clusterspec.inventory.services import Credential, Identity, RelyingParty, Service
 from clusterspec.inventory.signin import TEST_ACCOUNT, SignIn, provider_of
 
@@ -16,27 +16,27 @@ LONGEST_CODE = 600.0
 """The maximum lifetime of an authorization code in seconds (RFC 6749, 4.1.2)."""
 
 
-def _provider(identity: Identity | None, services: Mapping[str, Service]) -> Iterator[Finding]:
+def _provider(identity: Identity | None, services: Mapping[str, Service]) -> Iterator[Mistake]:
     if identity is None:
         return
     host, service = urlsplit(identity.issuer).hostname, services.get("identity")
     if service is None:
-        yield Finding("services.identity", "nothing", "a table, which [identity] needs")
+        yield Mistake("services.identity", "nothing", "a table, which [identity] needs")
     elif service.host != host:
-        yield Finding(
+        yield Mistake(
             "identity.issuer", f'"{identity.issuer}"', f"an address of services.identity, {service.host}"
         )
     if identity.code_lifetime > LONGEST_CODE:
-        yield Finding(
+        yield Mistake(
             "identity.code_lifetime",
             f"{identity.code_lifetime:g} s",
             f"at most {LONGEST_CODE:g} s, as RFC 6749 has it in 4.1.2",
         )
 
 
-def _parties(identity: Identity | None, parties: Mapping[str, RelyingParty]) -> Iterator[Finding]:
+def _parties(identity: Identity | None, parties: Mapping[str, RelyingParty]) -> Iterator[Mistake]:
     if parties and identity is None:
-        yield Finding("identity", "nothing", "a table, which [relying_parties] needs")
+        yield Mistake("identity", "nothing", "a table, which [relying_parties] needs")
     owners: dict[str, str] = {}
     for name, party in parties.items():
         key = f"relying_parties.{name}"
@@ -45,44 +45,44 @@ def _parties(identity: Identity | None, parties: Mapping[str, RelyingParty]) -> 
             found = (
                 f'an unknown application (did you mean "{near[0]}"?)' if near else "an unknown application"
             )
-            yield Finding(key, found, "the name of a folder in applications/")
+            yield Mistake(key, found, "the name of a folder in applications/")
         first = owners.setdefault(party.client_id, key)
         if first != key:
-            yield Finding(f"{key}.client_id", f'"{party.client_id}", which {first} has too', "one of its own")
+            yield Mistake(f"{key}.client_id", f'"{party.client_id}", which {first} has too', "one of its own")
         if "openid" not in party.scopes:
-            yield Finding(
+            yield Mistake(
                 f"{key}.scopes", 'no "openid"', "a list with it: OpenID Connect requires this scope"
             )
         host = urlsplit(party.redirect_uri).hostname
         if urlsplit(party.login_start).hostname != host:
-            yield Finding(
+            yield Mistake(
                 f"{key}.login_start", f'"{party.login_start}"', f"an address of {host}, as redirect_uri is"
             )
 
 
 def _sign_in(
     sign_in: SignIn | None, identity: Identity | None, credentials: Mapping[str, Credential]
-) -> Iterator[Finding]:
+) -> Iterator[Mistake]:
     if sign_in is None or sign_in.account is None:
         return
     if TEST_ACCOUNT not in credentials:
-        yield Finding(
+        yield Mistake(
             f"credentials.{TEST_ACCOUNT}", "nothing", "a table with the password of sign_in.account"
         )
     if not provider_of(sign_in, identity):
         allowed = (
             "the provider's issuer, or sign_in.provider: the password of sign_in.account is typed only there"
         )
-        yield Finding("sign_in.issuer", "nothing", allowed)
+        yield Mistake("sign_in.issuer", "nothing", allowed)
 
 
-def _lab(cluster: Cluster, identity: Identity | None) -> Iterator[Finding]:
+def _lab(cluster: Cluster, identity: Identity | None) -> Iterator[Mistake]:
     if cluster.provider != "lab":
         return
     if identity is None:
-        yield Finding("identity", "nothing", 'a table, which the provider "lab" needs')
+        yield Mistake("identity", "nothing", 'a table, which the provider "lab" needs')
     elif identity.kind != "keycloak":
-        yield Finding("identity.kind", f'"{identity.kind}"', '"keycloak", which the provider "lab" builds')
+        yield Mistake("identity.kind", f'"{identity.kind}"', '"keycloak", which the provider "lab" builds')
 
 
 CHECKS = (

@@ -7,12 +7,12 @@ from ipaddress import IPv4Address
 from itertools import combinations
 
 from clusterspec.inventory.cluster import Cluster, Node, Pool, Routes, VantageName, VantageSpec, Vips
-from clusterspec.inventory.finding import Check, Finding
+from clusterspec.inventory.finding import Check, Mistake
 
 
 def _addresses(
     cluster: Cluster, nodes: tuple[Node, ...], vips: Vips, vantages: Mapping[VantageName, VantageSpec]
-) -> Iterator[Finding]:
+) -> Iterator[Mistake]:
     """Every address is unique, and machines on the node network have an address of it."""
     lan: list[tuple[str, IPv4Address]] = [
         *((f"nodes[{node.name}].address", node.address) for node in nodes),
@@ -22,12 +22,12 @@ def _addresses(
         lan.append(("cluster.gateway", cluster.gateway))
     for key, address in lan:
         if cluster.node_network and address not in cluster.node_network:
-            yield Finding(key, f'"{address}"', f"an address of cluster.node_network, {cluster.node_network}")
+            yield Mistake(key, f'"{address}"', f"an address of cluster.node_network, {cluster.node_network}")
     owners: dict[IPv4Address, str] = {}
     for key, address in [*lan, *_vantage_addresses(vantages)]:
         first = owners.setdefault(address, key)
         if first != key:
-            yield Finding(key, f'"{address}", which {first} has too', "an address of its own")
+            yield Mistake(key, f'"{address}", which {first} has too', "an address of its own")
 
 
 def _vantage_addresses(vantages: Mapping[VantageName, VantageSpec]) -> Iterator[tuple[str, IPv4Address]]:
@@ -38,69 +38,69 @@ def _vantage_addresses(vantages: Mapping[VantageName, VantageSpec]) -> Iterator[
                 yield f"vantages.{name}.{key}", address
 
 
-def _networks(cluster: Cluster) -> Iterator[Finding]:
+def _networks(cluster: Cluster) -> Iterator[Mistake]:
     named = {key: getattr(cluster, key) for key in ("node_network", "pod_network", "service_network")}
     for (first, one), (second, two) in combinations(named.items(), 2):
         if one and two and one.overlaps(two):
-            yield Finding(
+            yield Mistake(
                 f"cluster.{second}",
                 f'"{two}", which overlaps cluster.{first} ({one})',
                 "a network of its own",
             )
 
 
-def _route(cluster: Cluster, routes: Routes) -> Iterator[Finding]:
+def _route(cluster: Cluster, routes: Routes) -> Iterator[Mistake]:
     if routes.advertised and cluster.node_network and not routes.advertised.subnet_of(cluster.node_network):
-        yield Finding(
+        yield Mistake(
             "routes.advertised",
             f'"{routes.advertised}"',
             f"a part of cluster.node_network, {cluster.node_network}",
         )
 
 
-def _pools_in_route(pools: tuple[Pool, ...], routes: Routes) -> Iterator[Finding]:
+def _pools_in_route(pools: tuple[Pool, ...], routes: Routes) -> Iterator[Mistake]:
     for pool in pools:
         for addresses in pool.addresses:
             if routes.advertised and not addresses.within(routes.advertised):
-                yield Finding(
+                yield Mistake(
                     f"pools[{pool.name}].addresses",
                     f'"{addresses}"',
                     f"addresses within routes.advertised, {routes.advertised}: the VPS reaches no others",
                 )
 
 
-def _pools_apart(pools: tuple[Pool, ...]) -> Iterator[Finding]:
+def _pools_apart(pools: tuple[Pool, ...]) -> Iterator[Mistake]:
     ranges = [(pool.name, addresses) for pool in pools for addresses in pool.addresses]
     for (first, one), (second, two) in combinations(ranges, 2):
         if one.overlaps(two):
-            yield Finding(
+            yield Mistake(
                 f"pools[{second}].addresses",
                 f'"{two}", which overlaps "{one}" of pools[{first}]',
                 "addresses of its own",
             )
 
 
-def _pools_filled(pools: tuple[Pool, ...]) -> Iterator[Finding]:
+def _pools_filled(pools: tuple[Pool, ...]) -> Iterator[Mistake]:
     for pool in pools:
         if not pool.addresses:
-            yield Finding(f"pools[{pool.name}].addresses", "an empty list", "at least one network or range")
+            yield Mistake(f"pools[{pool.name}].addresses", "an empty list", "at least one network or range")
 
 
-def _pools_and_nodes(cluster: Cluster, nodes: tuple[Node, ...], pools: tuple[Pool, ...]) -> Iterator[Finding]:
+def _pools_and_nodes(cluster: Cluster, nodes: tuple[Node, ...], pools: tuple[Pool, ...]) -> Iterator[Mistake]:
     taken = [(f"nodes[{node.name}].address", node.address) for node in nodes]
     if cluster.gateway is not None:
         taken.append(("cluster.gateway", cluster.gateway))
     for key, address in taken:
         for pool in pools:
             if any(address in addresses for addresses in pool.addresses):
-                yield Finding(
+                yield Mistake(
                     key,
                     f'"{address}", which pools[{pool.name}] may give to a service',
                     "an address in no pool",
                 )
 
 
-def _vips_and_pools(vips: Vips, pools: tuple[Pool, ...]) -> Iterator[Finding]:
+def _vips_and_pools(vips: Vips, pools: tuple[Pool, ...]) -> Iterator[Mistake]:
     """MetalLB assigns the ingress and DNS addresses; the API VIP belongs to the control-plane nodes."""
 
     def pool_of(address: IPv4Address) -> Pool | None:
@@ -110,10 +110,10 @@ def _vips_and_pools(vips: Vips, pools: tuple[Pool, ...]) -> Iterator[Finding]:
         address: IPv4Address | None = getattr(vips, name)
         # Without pools, another load balancer assigns them.
         if address and pools and pool_of(address) is None:
-            yield Finding(f"vips.{name}", f'"{address}"', f"an address of one of the pools: {_ranges(pools)}")
+            yield Mistake(f"vips.{name}", f'"{address}"', f"an address of one of the pools: {_ranges(pools)}")
     pool = pool_of(vips.api) if vips.api else None
     if pool is not None:
-        yield Finding(
+        yield Mistake(
             "vips.api",
             f'"{vips.api}", which pools[{pool.name}] may give to a service',
             "an address in no pool",

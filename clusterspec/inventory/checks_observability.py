@@ -5,23 +5,23 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from clusterspec.inventory.finding import Check, Finding
+from clusterspec.inventory.finding import Check, Mistake
 from clusterspec.inventory.observability import Alerts, Logs, Metrics
 
 
-def _alerts(alerts: Alerts | None, metrics: Metrics | None) -> Iterator[Finding]:
+def _alerts(alerts: Alerts | None, metrics: Metrics | None) -> Iterator[Mistake]:
     if alerts and not metrics:
-        yield Finding("metrics", "nothing", "the section [metrics], which [alerts] needs")
+        yield Mistake("metrics", "nothing", "the section [metrics], which [alerts] needs")
 
 
-def _logs(logs: Logs | None) -> Iterator[Finding]:
+def _logs(logs: Logs | None) -> Iterator[Mistake]:
     if logs is None:
         return
     if logs.kind == "victorialogs" and logs.tenant and not re.fullmatch(r"[0-9]+:[0-9]+", logs.tenant):
-        yield Finding("logs.tenant", f'"{logs.tenant}"', 'two numbers, "ACCOUNT:PROJECT"')
+        yield Mistake("logs.tenant", f'"{logs.tenant}"', 'two numbers, "ACCOUNT:PROJECT"')
     for key in ("namespace_label", "pod_label", "node_label") if logs.kind == "loki" else ():
         if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", label := getattr(logs, key)):
-            yield Finding(f"logs.{key}", f'"{label}"', "a label of Loki: letters, digits and underscores")
+            yield Mistake(f"logs.{key}", f'"{label}"', "a label of Loki: letters, digits and underscores")
 
 
 CHECKS = (Check(_alerts, ("alerts", "metrics")), Check(_logs, ("logs",)))

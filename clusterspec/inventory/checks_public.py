@@ -5,57 +5,57 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.inventory.cluster import Cluster
-from clusterspec.inventory.finding import Check, Finding
+from clusterspec.inventory.finding import Check, Mistake
 from clusterspec.inventory.services import Acme, Dns, Ingress, Registry, Storage, Vps
 
 _SECTIONS = ("dns", "ingress", "storage", "acme", "vps")
 
 
-def _zone(cluster: Cluster, dns: Dns | None) -> Iterator[Finding]:
+def _zone(cluster: Cluster, dns: Dns | None) -> Iterator[Mistake]:
     if dns is None:
         return
     if cluster.domain is None:
-        yield Finding("cluster.domain", "nothing", "the name of the zone, which [dns] needs")
+        yield Mistake("cluster.domain", "nothing", "the name of the zone, which [dns] needs")
     elif not cluster.domain.endswith(f".{dns.parent}"):
-        yield Finding("dns.parent", f'"{dns.parent}"', f'a name above cluster.domain, "{cluster.domain}"')
+        yield Mistake("dns.parent", f'"{dns.parent}"', f'a name above cluster.domain, "{cluster.domain}"')
     if not dns.nameservers:
-        yield Finding("dns.nameservers", "an empty list", "at least one name that the parent delegates to")
+        yield Mistake("dns.nameservers", "an empty list", "at least one name that the parent delegates to")
     if len(set(dns.nameservers)) != len(dns.nameservers):
-        yield Finding("dns.nameservers", "a name that is there twice", "each name once")
+        yield Mistake("dns.nameservers", "a name that is there twice", "each name once")
     if dns.retry > dns.refresh:
-        yield Finding(
+        yield Mistake(
             "dns.retry",
             f"{dns.retry:g} s",
             f"at most the {dns.refresh:g} s of dns.refresh: it is the shorter wait after a failed transfer",
         )
 
 
-def _own_sites(cluster: Cluster, vps: Vps | None) -> Iterator[Finding]:
+def _own_sites(cluster: Cluster, vps: Vps | None) -> Iterator[Mistake]:
     for site in vps.own_sites if vps else ():
         if cluster.domain and f".{site}".endswith(f".{cluster.domain}"):
-            yield Finding(
+            yield Mistake(
                 "vps.own_sites", f'"{site}"', f'names outside of "{cluster.domain}", which the cluster serves'
             )
 
 
-def _registry(registry: Registry | None) -> Iterator[Finding]:
+def _registry(registry: Registry | None) -> Iterator[Mistake]:
     if registry is None:
         return
     for key in ("mirrored", "unseen"):
         if not getattr(registry, key):
-            yield Finding(f"registry.{key}", "an empty list", "at least one name")
+            yield Mistake(f"registry.{key}", "an empty list", "at least one name")
     for image in registry.unseen:
         if image.partition("/")[0] not in registry.mirrored:
-            yield Finding(
+            yield Mistake(
                 "registry.unseen",
                 f'"{image}"',
                 f"images of registry.mirrored: {', '.join(registry.mirrored)}",
             )
 
 
-def _environments(acme: Acme | None) -> Iterator[Finding]:
+def _environments(acme: Acme | None) -> Iterator[Mistake]:
     if acme is not None and acme.production.directory == acme.staging.directory:
-        yield Finding(
+        yield Mistake(
             "acme.staging.directory", f'"{acme.staging.directory}"', "another one than acme.production has"
         )
 
@@ -67,19 +67,19 @@ def _lab(
     storage: Storage | None,
     acme: Acme | None,
     vps: Vps | None,
-) -> Iterator[Finding]:
+) -> Iterator[Mistake]:
     """The lab needs all of these sections."""
     if cluster.provider != "lab":
         return
     for name, section in zip(_SECTIONS, (dns, ingress, storage, acme, vps), strict=True):
         if section is None:
-            yield Finding(name, "nothing", 'a table, which the provider "lab" needs')
+            yield Mistake(name, "nothing", 'a table, which the provider "lab" needs')
     if dns is not None and dns.parent_server is None:
-        yield Finding("dns.parent_server", "nothing", 'an IPv4 address, which the provider "lab" needs')
+        yield Mistake("dns.parent_server", "nothing", 'an IPv4 address, which the provider "lab" needs')
     if acme is not None:
         for name in ("production", "staging"):
             if getattr(acme, name).roots is not None:
-                yield Finding(
+                yield Mistake(
                     f"acme.{name}.roots",
                     "a file",
                     'nothing: the provider "lab" makes new ones with each build',

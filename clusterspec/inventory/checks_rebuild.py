@@ -6,28 +6,28 @@ from collections import Counter
 from collections.abc import Iterator
 
 from clusterspec.inventory.cluster import Cluster
-from clusterspec.inventory.finding import Check, Finding
+from clusterspec.inventory.finding import Check, Mistake
 from clusterspec.inventory.rebuild import Rebuild, RebuildLayer
 
 
-def _rebuild(cluster: Cluster, rebuild: Rebuild | None) -> Iterator[Finding]:
+def _rebuild(cluster: Cluster, rebuild: Rebuild | None) -> Iterator[Mistake]:
     if rebuild is None:
         return
     if cluster.provider == "lab":
-        yield Finding("rebuild", "a table", "nothing: the lab is built by the suite")
+        yield Mistake("rebuild", "a table", "nothing: the lab is built by the suite")
     elif cluster.identity is None:
-        yield Finding("cluster.identity", "nothing", "the UID of the one cluster that [rebuild] destroys")
+        yield Mistake("cluster.identity", "nothing", "the UID of the one cluster that [rebuild] destroys")
     for lifecycle, found in (("persistent", rebuild.persistent), ("ephemeral", rebuild.ephemeral)):
         if not found:
-            yield Finding("rebuild.layers", f"no {lifecycle} layer", "at least one")
+            yield Mistake("rebuild.layers", f"no {lifecycle} layer", "at least one")
     for name, number in Counter(layer.name for layer in rebuild.layers).items():
         if number > 1:
-            yield Finding("rebuild.layers", f'"{name}" {number} times', "a name of its own for each layer")
+            yield Mistake("rebuild.layers", f'"{name}" {number} times', "a name of its own for each layer")
     for layer in rebuild.layers:
         yield from _layer(layer)
 
 
-def _commands(rebuild: Rebuild | None) -> Iterator[Finding]:
+def _commands(rebuild: Rebuild | None) -> Iterator[Mistake]:
     if rebuild is None:
         return
     commands = {
@@ -36,21 +36,21 @@ def _commands(rebuild: Rebuild | None) -> Iterator[Finding]:
         **{f"sentinels.{name}.read": each.read for name, each in rebuild.sentinels.items()},
     }
     for key in (key for key, command in commands.items() if not command):
-        yield Finding(f"rebuild.{key}", "an empty list", "a command and its arguments")
+        yield Mistake(f"rebuild.{key}", "an empty list", "a command and its arguments")
     for name, sentinel in rebuild.sentinels.items():
         if not any("{value}" in word for word in sentinel.plant):
             allowed = "a command with {value} in one of its words"
-            yield Finding(f"rebuild.sentinels.{name}.plant", "a command without the text", allowed)
+            yield Mistake(f"rebuild.sentinels.{name}.plant", "a command without the text", allowed)
 
 
-def _layer(layer: RebuildLayer) -> Iterator[Finding]:
+def _layer(layer: RebuildLayer) -> Iterator[Mistake]:
     place = f"rebuild.layers[{layer.name}]"
     for key in ("deletes", "most", "volatile", "forgets", "refresh"):
         given = bool(getattr(layer, key))
         if given and layer.lifecycle == "persistent":
-            yield Finding(f"{place}.{key}", "a value", "nothing: a persistent layer is only read")
+            yield Mistake(f"{place}.{key}", "a value", "nothing: a persistent layer is only read")
         if not given and layer.lifecycle == "ephemeral" and key in {"deletes", "most"}:
-            yield Finding(f"{place}.{key}", "nothing", "a limit, which an ephemeral layer needs")
+            yield Mistake(f"{place}.{key}", "nothing", "a limit, which an ephemeral layer needs")
 
 
 CHECKS = (Check(_rebuild, ("cluster", "rebuild"), whole=("rebuild",)), Check(_commands, ("rebuild",)))

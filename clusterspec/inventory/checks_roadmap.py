@@ -6,18 +6,18 @@ from collections.abc import Iterator
 
 from clusterspec.inventory import roadmap
 from clusterspec.inventory.cluster import Cluster
-from clusterspec.inventory.finding import Check, Finding
+from clusterspec.inventory.finding import Check, Mistake
 
 
-def _readable(cluster: Cluster) -> Iterator[Finding]:
+def _readable(cluster: Cluster) -> Iterator[Mistake]:
     if cluster.roadmap is None or cluster.roadmap == roadmap.SHIPPED:
         return
     try:
         roadmap.read(cluster.roadmap)
     except roadmap.Invalid as error:
-        for key, found, allowed in error.findings:
+        for key, found, allowed in error.mistakes:
             place = f"{key} of {cluster.roadmap}" if key else cluster.roadmap
-            yield Finding("cluster.roadmap", f"{found} in {place}", allowed)
+            yield Mistake("cluster.roadmap", f"{found} in {place}", allowed)
 
 
 CHECKS = (Check(_readable, ("cluster",)),)

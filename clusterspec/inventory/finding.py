@@ -1,4 +1,4 @@
-"""The type of an inventory check, and of the errors that it finds."""
+"""The type of an inventory check, and of the mistakes that it finds."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 
-class Finding(NamedTuple):
+class Mistake(NamedTuple):
     """One error, without the name of its file."""
 
     key: str
@@ -26,6 +26,6 @@ class Check(NamedTuple):
     and half a list would bring false errors.
     """
 
-    compare: Callable[..., Iterator[Finding]]
+    compare: Callable[..., Iterator[Mistake]]
     sections: tuple[str, ...]
     whole: tuple[str, ...] = ()

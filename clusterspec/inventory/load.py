@@ -13,7 +13,7 @@ from clusterspec import userfiles
 from clusterspec.inventory import checks, expectations, spellings
 from clusterspec.inventory.cluster import Accepted
 from clusterspec.inventory.errors import InventoryError, InventoryErrors
-from clusterspec.inventory.finding import Finding
+from clusterspec.inventory.finding import Mistake
 from clusterspec.inventory.grammar import keys
 from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.model import Inventory
@@ -57,10 +57,10 @@ def checked(document: dict[str, object], path: Path, *, destroyed: bool = False)
     """Return the inventory of a parsed document that is, or will be, at this path. Raises as `load`."""
     _refuse_newer(document, path)
     fields, twice = spellings.as_fields(FORMAT.versioned(document))
-    sections, findings = read(fields, Origin(path.absolute().parent, destroyed))
-    findings += [*twice, *checks.run(sections, findings)]
-    if findings:
-        raise _errors(findings, document, path)
+    sections, mistakes = read(fields, Origin(path.absolute().parent, destroyed))
+    mistakes += [*twice, *checks.run(sections, mistakes)]
+    if mistakes:
+        raise _errors(mistakes, document, path)
     return Inventory(**sections)
 
 
@@ -72,13 +72,13 @@ def _refuse_newer(document: dict[str, object], path: Path) -> None:
         raise InventoryErrors([InventoryError(str(path), KEY, str(version), allowed)])
 
 
-def _errors(findings: list[Finding], document: dict[str, object], path: Path) -> InventoryErrors:
+def _errors(mistakes: list[Mistake], document: dict[str, object], path: Path) -> InventoryErrors:
     order = list(keys(Inventory))
-    findings = sorted(findings, key=lambda each: order.index(each.section) if each.section in order else -1)
-    if len(findings) > MOST:
-        findings[MOST:] = [Finding("", f"more than these {MOST} errors", "an inventory")]
+    mistakes = sorted(mistakes, key=lambda each: order.index(each.section) if each.section in order else -1)
+    if len(mistakes) > MOST:
+        mistakes[MOST:] = [Mistake("", f"more than these {MOST} errors", "an inventory")]
     return InventoryErrors(
-        InventoryError(str(path), *spellings.as_written(each, document)) for each in findings
+        InventoryError(str(path), *spellings.as_written(each, document)) for each in mistakes
     )
 
 
@@ -109,10 +109,10 @@ def for_check(path: Path, *, note: Callable[[str], object] = _tell) -> Inventory
     return checked({"cluster": least, "accepted": document.get("accepted", [])}, path)
 
 
-def _resembles_nothing(finding: Finding, document: dict[str, object]) -> bool:
+def _resembles_nothing(mistake: Mistake, document: dict[str, object]) -> bool:
     """Whether it is an unknown section without a hint, and without a key that a check reads."""
-    inner = _table(document, finding.key).keys()
-    return finding.key in document and finding.found == UNKNOWN_KEY and inner.isdisjoint(_OF_A_CHECK)
+    inner = _table(document, mistake.key).keys()
+    return mistake.key in document and mistake.found == UNKNOWN_KEY and inner.isdisjoint(_OF_A_CHECK)
 
 
 def _name_extra(document: dict[str, object], path: Path, note: Callable[[str], object]) -> None:

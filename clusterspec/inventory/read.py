@@ -15,7 +15,7 @@ from pydantic_core import ErrorDetails
 
 from clusterspec.inventory import misplaced
 from clusterspec.inventory.errors import looks_secret, shown
-from clusterspec.inventory.finding import Finding
+from clusterspec.inventory.finding import Mistake
 from clusterspec.inventory.grammar import (
     REQUIRED,
     Place,
@@ -44,7 +44,7 @@ _NO_TABLE = frozenset({"dataclass_type", "dict_type", "tuple_type"})
 """pydantic's errors for a value where a table or a list belongs."""
 
 
-def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], list[Finding]]:
+def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], list[Mistake]]:
     """Return every section that is at least partly valid, and all errors."""
     try:
         inventory = adapter(Inventory).validate_python(document, context=origin)
@@ -55,11 +55,11 @@ def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], l
     if len(faults) > MOST:
         # To explain each would take minutes, and the checks between sections would only add to them.
         return {}, _explained(document, faults[: MOST + 1])[1]
-    broken, findings = _explained(document, faults)
-    return _sections(_without(document, broken), origin), [*findings, *_same_names(document)]
+    broken, mistakes = _explained(document, faults)
+    return _sections(_without(document, broken), origin), [*mistakes, *_same_names(document)]
 
 
-def slips(document: Mapping[str, Any], origin: Origin) -> list[Finding]:
+def slips(document: Mapping[str, Any], origin: Origin) -> list[Mistake]:
     """Return only the errors of keys that are misspelt or misplaced; values may be wrong or missing."""
     try:
         adapter(Inventory).validate_python(document, context=origin)
@@ -85,18 +85,18 @@ def _sections(document: Mapping[str, Any], origin: Origin) -> dict[str, Any]:
     return read
 
 
-def _explained(document: Mapping[str, Any], faults: list[ErrorDetails]) -> tuple[set[Place], list[Finding]]:
+def _explained(document: Mapping[str, Any], faults: list[ErrorDetails]) -> tuple[set[Place], list[Mistake]]:
     """Return the paths of invalid values, and the errors."""
     broken: set[Place] = set()
     settled: set[Place] = set()
-    findings: list[Finding] = []
+    mistakes: list[Mistake] = []
     for fault in sorted(faults, key=lambda fault: fault["type"] != _UNKNOWN and fault["loc"][-1] != _NAME):
         place = fault["loc"][:-1] if fault["loc"][-1] == _NAME else fault["loc"]
         if any(place[: len(each)] == each for each in settled):
             continue
         if fault["type"] != _UNKNOWN and fault["loc"] == place:
             broken.add(item(place))
-            findings.append(_wrong(document, fault))
+            mistakes.append(_wrong(document, fault))
             continue
         name, allowed = str(place[-1]), names_at(place[:-1])
         hint = misplaced.elsewhere(place, _at(document, place))
@@ -108,36 +108,36 @@ def _explained(document: Mapping[str, Any], faults: list[ErrorDetails]) -> tuple
         hint = f'did you mean "{near[0]}"?' if near else hint
         found = f"{UNKNOWN_KEY} ({hint})" if hint else UNKNOWN_KEY
         key = _key(document, place)
-        findings.append(_literal(key) if secret else Finding(key, found, ", ".join(allowed)))
-    return broken, findings
+        mistakes.append(_literal(key) if secret else Mistake(key, found, ", ".join(allowed)))
+    return broken, mistakes
 
 
-def _wrong(document: Mapping[str, Any], fault: ErrorDetails) -> Finding:
+def _wrong(document: Mapping[str, Any], fault: ErrorDetails) -> Mistake:
     key, raw, hint = _key(document, fault["loc"]), fault["input"], hint_at(fault["loc"])
     said: Mapping[str, str] = fault.get("ctx", {}) if fault["type"] == "wrong" else {}
     if fault["type"] == "missing":
-        return Finding(key, "nothing", describe(hint))
+        return Mistake(key, "nothing", describe(hint))
     if is_table(hint) and isinstance(raw, str) and looks_secret(key):
         return _literal(key)
     if is_list(hint):
         tables = is_table(get_args(bare(hint))[0])
-        return Finding(key, shown(key, raw), f"tables, each under [[{key}]]" if tables else "a list")
+        return Mistake(key, shown(key, raw), f"tables, each under [[{key}]]" if tables else "a list")
     if is_named(hint):
-        return Finding(key, shown(key, raw), f"a table, under [{key}]")
-    return Finding(key, said.get("found") or shown(key, raw), said.get("allowed") or describe(hint))
+        return Mistake(key, shown(key, raw), f"a table, under [{key}]")
+    return Mistake(key, said.get("found") or shown(key, raw), said.get("allowed") or describe(hint))
 
 
-def _literal(key: str) -> Finding:
-    return Finding(key, "a literal secret (not shown)", _REFERENCE)
+def _literal(key: str) -> Mistake:
+    return Mistake(key, "a literal secret (not shown)", _REFERENCE)
 
 
-def _same_names(document: Mapping[str, Any]) -> Iterator[Finding]:
+def _same_names(document: Mapping[str, Any]) -> Iterator[Mistake]:
     for section in ("nodes", "pools"):
         firsts: dict[str, int] = {}
         for number, name in enumerate(_names(document.get(section))):
             if name and firsts.setdefault(name, number) != number:
                 first = f"{section}[{firsts[name]}]"
-                yield Finding(
+                yield Mistake(
                     f"{section}[{number}].name", f'"{name}", which {first} has too', "a name of its own"
                 )
 

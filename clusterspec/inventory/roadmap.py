@@ -9,7 +9,7 @@ from typing import Any, cast
 
 from clusterspec import paths, userfiles
 from clusterspec.inventory.errors import shown
-from clusterspec.inventory.finding import Finding
+from clusterspec.inventory.finding import Mistake
 from clusterspec.reports.model import Roadmap, RoadmapLine
 from clusterspec.state.formats import KEY, Format, Unreadable
 
@@ -24,16 +24,16 @@ _WORDS = "a list of ids, features or chapters; [] if no scenario decides this li
 
 
 class Invalid(ValueError):
-    """A file is no roadmap. The key of each finding is a place in it; empty for the whole file."""
+    """A file is no roadmap. The key of each mistake is a place in it; empty for the whole file."""
 
-    def __init__(self, file: Path, findings: list[Finding]) -> None:
+    def __init__(self, file: Path, mistakes: list[Mistake]) -> None:
         super().__init__(
             "\n".join(
                 f"{file}: {f'{key}: ' if key else ''}found {found}; allowed: {allowed}"
-                for key, found, allowed in findings
+                for key, found, allowed in mistakes
             )
         )
-        self.findings = findings
+        self.mistakes = mistakes
 
 
 def file_of(named: str | Path) -> Path:
@@ -47,67 +47,67 @@ def read(named: str | Path) -> Roadmap:
     try:
         document = FORMAT.current(userfiles.toml(file))
     except userfiles.Unreadable as error:
-        raise Invalid(file, [Finding("", str(error), _ALLOWED)]) from None
+        raise Invalid(file, [Mistake("", str(error), _ALLOWED)]) from None
     except Unreadable as error:
-        raise Invalid(file, [Finding("", f"a file that cannot be read: {error}", _ALLOWED)]) from None
+        raise Invalid(file, [Mistake("", f"a file that cannot be read: {error}", _ALLOWED)]) from None
     except OSError as error:
         raise Invalid(
-            file, [Finding("", f"a file that cannot be read ({error.strerror})", _ALLOWED)]
+            file, [Mistake("", f"a file that cannot be read ({error.strerror})", _ALLOWED)]
         ) from None
-    if findings := list(_errors(document)):
-        raise Invalid(file, findings)
+    if mistakes := list(_errors(document)):
+        raise Invalid(file, mistakes)
     lines = tuple(
         RoadmapLine(section["title"], line["text"], tuple(line["scenarios"]), note=line.get("note", ""))
         for section in document["sections"]
         for line in section["lines"]
     )
     if len(lines) > MOST_LINES:
-        raise Invalid(file, [Finding("", f"{len(lines)} lines", f"at most {MOST_LINES}")])
+        raise Invalid(file, [Mistake("", f"{len(lines)} lines", f"at most {MOST_LINES}")])
     return Roadmap(document.get("title", "Roadmap"), lines)
 
 
-def _errors(document: dict[str, Any]) -> Iterator[Finding]:
+def _errors(document: dict[str, Any]) -> Iterator[Mistake]:
     yield from _keys("", document, (KEY, "title", "sections"))
     yield from _text("title", document.get("title", "Roadmap"))
     sections = _tables(document.get("sections"))
     if not sections:
-        yield Finding("sections", _found(document.get("sections")), "at least one table [[sections]]")
+        yield Mistake("sections", _found(document.get("sections")), "at least one table [[sections]]")
     for number, section in enumerate(sections):
         place = f"sections[{number}]"
         yield from _keys(f"{place}.", section, ("title", "lines"))
         yield from _text(f"{place}.title", section.get("title"))
         lines = _tables(section.get("lines"))
         if not lines:
-            yield Finding(
+            yield Mistake(
                 f"{place}.lines", _found(section.get("lines")), "at least one table [[sections.lines]]"
             )
         for index, line in enumerate(lines):
             yield from _of_a_line(f"{place}.lines[{index}].", line)
 
 
-def _of_a_line(place: str, line: dict[str, Any]) -> Iterator[Finding]:
+def _of_a_line(place: str, line: dict[str, Any]) -> Iterator[Mistake]:
     yield from _keys(place, line, ("text", "scenarios", "note"))
     yield from _text(f"{place}text", line.get("text"))
     if "note" in line:
         yield from _text(f"{place}note", line["note"])
     words: object = line.get("scenarios")
     if not isinstance(words, list):
-        yield Finding(f"{place}scenarios", _found(words), _WORDS)
+        yield Mistake(f"{place}scenarios", _found(words), _WORDS)
         return
     for index, word in enumerate(cast("list[object]", words)):
         yield from _text(f"{place}scenarios[{index}]", word)
 
 
-def _keys(place: str, table: dict[str, Any], known: tuple[str, ...]) -> Iterator[Finding]:
+def _keys(place: str, table: dict[str, Any], known: tuple[str, ...]) -> Iterator[Mistake]:
     for key in (key for key in table if key not in known):
         near = difflib.get_close_matches(key, known, n=1)
         meant = f' (did you mean "{near[0]}"?)' if near else ""
-        yield Finding(f"{place}{key}", f"an unknown key{meant}", ", ".join(known))
+        yield Mistake(f"{place}{key}", f"an unknown key{meant}", ", ".join(known))
 
 
-def _text(key: str, value: object) -> Iterator[Finding]:
+def _text(key: str, value: object) -> Iterator[Mistake]:
     if not isinstance(value, str) or not value.strip():
-        yield Finding(key, _found(value), _TEXT)
+        yield Mistake(key, _found(value), _TEXT)
 
 
 def _tables(value: object) -> list[dict[str, Any]]:

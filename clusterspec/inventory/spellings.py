@@ -6,14 +6,14 @@ import re
 from collections.abc import Mapping
 from typing import Any, cast
 
-from clusterspec.inventory.finding import Finding
+from clusterspec.inventory.finding import Mistake
 
 TIMEOUTS, FIELD = "timeouts", "patience"
 EXPECTED = "expected"
 """The numbers of scenarios, which pins have replaced."""
 
 
-def as_fields(document: Mapping[str, Any]) -> tuple[dict[str, Any], list[Finding]]:
+def as_fields(document: Mapping[str, Any]) -> tuple[dict[str, Any], list[Mistake]]:
     """Return the document by the fields of `Inventory`, and an error for each timeout that both tables have."""
     fields = {name: value for name, value in document.items() if name not in {TIMEOUTS, EXPECTED}}
     if TIMEOUTS not in document:
@@ -23,15 +23,15 @@ def as_fields(document: Mapping[str, Any]) -> tuple[dict[str, Any], list[Finding
         return {**fields, FIELD: old if isinstance(new, dict) else new}, []
     new, old = cast("dict[str, Any]", new), cast("dict[str, Any]", old)
     twice = [
-        Finding(f"{FIELD}.{name}", f"a value in both [{TIMEOUTS}] and [{FIELD}]", f"one, in [{TIMEOUTS}]")
+        Mistake(f"{FIELD}.{name}", f"a value in both [{TIMEOUTS}] and [{FIELD}]", f"one, in [{TIMEOUTS}]")
         for name in new
         if name in old
     ]
     return {**fields, FIELD: old | new}, twice
 
 
-def as_written(finding: Finding, document: Mapping[str, Any]) -> Finding:
+def as_written(mistake: Mistake, document: Mapping[str, Any]) -> Mistake:
     """Return an error with the name that this file has, or should have, for the section."""
     if FIELD in document and TIMEOUTS not in document:
-        return finding
-    return Finding(*(re.sub(rf"(?<![\w.]){FIELD}\b", TIMEOUTS, each) for each in finding))
+        return mistake
+    return Mistake(*(re.sub(rf"(?<![\w.]){FIELD}\b", TIMEOUTS, each) for each in mistake))

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Sequence
 
 from clusterspec.cli import rebuild
-from clusterspec.cli.answer import formerly
+from clusterspec.compat.entries import formerly
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

@@ -1,0 +1,13 @@
+"""How the former ``python -m`` entries end."""
+
+from __future__ import annotations
+
+import argparse
+
+from clusterspec.cli.answer import Handler, Status, printed
+
+
+def formerly(handler: Handler, given: argparse.Namespace) -> int:
+    """Run a command and print its answer. The exit status is 1 after every error."""
+    answer = printed(handler, given)
+    return 1 if "error" in answer.data and answer.status != Status.INTERRUPTED else int(answer.status)
