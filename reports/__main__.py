@@ -11,7 +11,7 @@ import sys
 from clusterspec import paths
 from clusterspec.cli import parsing, report
 from clusterspec.cli import saved_runs as commands
-from clusterspec.cli.answer import Status, answered
+from clusterspec.cli.output import Status, answered
 from clusterspec.reports import store
 from clusterspec.runner.causes import known_causes, named, with_causes
 

@@ -13,7 +13,7 @@ import sys
 from collections.abc import Sequence
 
 from clusterspec import paths
-from clusterspec.cli import answer, parsing
+from clusterspec.cli import output, parsing
 
 COMMANDS = (
     "check",
@@ -52,7 +52,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     except SystemExit as ended:
         return int(ended.code or 0)
     given.typed = typed
-    return answer.answered(given.handler, given)
+    return output.answered(given.handler, given)
 
 
 def parser() -> parsing.Parser:
@@ -65,7 +65,7 @@ def _parser_of(modules: Sequence[str]) -> parsing.Parser:
         prog="clusterspec",
         description="The executable specification of a self-hosted Kubernetes platform.\n"
         "Begin with `clusterspec check`: it needs only your kubeconfig, and changes nothing.",
-        epilog=answer.table(),
+        epilog=output.table(),
     )
     made.add_argument("--version", action=_Version, nargs=0, help="print the version")
     made.add_argument(

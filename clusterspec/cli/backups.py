@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec.cli import check, parsing
-from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.cli.output import Answer, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.health.backups.table import Row
@@ -62,7 +62,7 @@ def _backups(given: argparse.Namespace) -> Answer:
     from datetime import UTC, datetime
 
     from clusterspec import health
-    from clusterspec.cli import backups_table, checked, owner
+    from clusterspec.cli import backups_table, check_result, owner
     from clusterspec.health.backups import table
     from clusterspec.health.settings import unmatched
     from clusterspec.reports import console
@@ -73,7 +73,7 @@ def _backups(given: argparse.Namespace) -> Answer:
     if given.snapshot and (options := [name for name in live_only if getattr(given, name)]):
         raise Failure(f"--snapshot reads a file: leave out --{options[0].replace('_', '-')}")
     stated = owner.of(given)
-    with checked.without_garbage_collection():
+    with check_result.without_garbage_collection():
         name, snapshot, notes = (_of_file if given.snapshot else _of_cluster)(given, stated.expectations)
         try:
             found = health.judge(snapshot, "backups", stated.accepted, datetime.now(UTC).date())

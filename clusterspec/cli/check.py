@@ -7,7 +7,7 @@ import re
 from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing
-from clusterspec.cli.answer import Answer, Failure
+from clusterspec.cli.output import Answer, Failure
 from clusterspec.suites import INVENTORY
 
 if TYPE_CHECKING:
@@ -139,13 +139,13 @@ def _check(given: argparse.Namespace) -> Answer:
         from clusterspec.cli import rules
 
         return rules.listed(stated.expectations)
-    from clusterspec.cli import checked
+    from clusterspec.cli import check_result
 
     if given.network == _ALL:
         from clusterspec.cli import live
 
         return live.with_network(given, stated)
-    with checked.without_garbage_collection():
+    with check_result.without_garbage_collection():
         return _of_objects(given, stated)
 
 

@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 
 from clusterspec import changes, paths, text
 from clusterspec.changes import Fingerprint, runs
-from clusterspec.cli import checked
-from clusterspec.cli.answer import Failure
+from clusterspec.cli import check_result
+from clusterspec.cli.output import Failure
 from clusterspec.cli.owner import Owner
 from clusterspec.discovery.scope import visible
 from clusterspec.health import Ref, Snapshot
@@ -136,7 +136,9 @@ class Check:
             versions={"kubernetes": version} if version else {},
             notes=tuple(map(text.sentence, self.remarks)),
         )
-        run = checked.with_applications(checked.record(snapshot, self.owner.accepted, run, asked), snapshot)
+        run = check_result.with_applications(
+            check_result.record(snapshot, self.owner.accepted, run, asked), snapshot
+        )
         checkout = getattr(self._given, "repository", None) or Path()
         run = runs.with_changes(run, fingerprint, self.out, [checkout])
         recorder = Recorder(self.out, self._redactor)

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec import extras
 from clusterspec.cli import parsing
-from clusterspec.cli.answer import Answer, Failure
+from clusterspec.cli.output import Answer, Failure
 
 if TYPE_CHECKING:
     from clusterspec.repository.audit import Audit
@@ -78,7 +78,7 @@ def _refuse_wrong(given: argparse.Namespace) -> None:
 
 
 def _answer(given: argparse.Namespace) -> Answer:
-    from clusterspec.cli import decided
+    from clusterspec.cli import decisions_output
     from clusterspec.repository import baseline, checking, stored, waivers
     from clusterspec.resources import process_locks
 
@@ -95,7 +95,7 @@ def _answer(given: argparse.Namespace) -> Answer:
     except stored.BadFile as wrong:
         raise Failure(str(wrong)) from None
     if given.rules:
-        return decided.rules(terms.rules)
+        return decisions_output.rules(terms.rules)
     for left in process_locks.dead(checking.STAGED):
         process_locks.remove(left)
     with process_locks.folder(checking.STAGED, "command") as folder:
@@ -107,9 +107,9 @@ def _answer(given: argparse.Namespace) -> Answer:
         _write_baseline(checked, of_baseline)
         checked = checking.with_baseline(terms, of_baseline).judge(checked.repository)
     if given.sarif:
-        decided.write_sarif(checked, given.sarif)
+        decisions_output.write_sarif(checked, given.sarif)
     written = given.baseline or given.repository / baseline.NAME if given.write_baseline else None
-    return decided.answer(
+    return decisions_output.answer(
         checked,
         given.repository,
         each=given.each,

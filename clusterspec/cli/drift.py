@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing, run
-from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.cli.output import Answer, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.findings.finding import Finding

@@ -6,7 +6,7 @@ import argparse
 
 from clusterspec import suites
 from clusterspec.cli import parsing, run
-from clusterspec.cli.answer import Answer, Failure
+from clusterspec.cli.output import Answer, Failure
 
 
 def add(commands: parsing.Commands) -> None:
@@ -45,9 +45,9 @@ def _explain(given: argparse.Namespace) -> Answer:
     word = (given.id or "").removeprefix("@").removeprefix("id:").partition("[")[0]
     decisions = [*catalogue.decisions(), *catalogue.OF_A_CHANGE, "unread", "waivers"]
     if word in decisions and word not in scenarios:
-        from clusterspec.cli import decided
+        from clusterspec.cli import decisions_output
 
-        return decided.explanation(word)
+        return decisions_output.explanation(word)
     if word in scenarios:
         return explanations.scenario(scenarios[word], file)
     if chosen := [each for each in scenarios.values() if not word or suites.selects(word, each.name)]:

@@ -13,7 +13,7 @@ from pytest_bdd import exceptions
 from pytest_bdd.parser import FeatureParser, ScenarioTemplate
 
 from clusterspec import rbac
-from clusterspec.cli.answer import Answer, Failure
+from clusterspec.cli.output import Answer, Failure
 from clusterspec.diagnosis import causes
 from clusterspec.diagnosis.known_issue import KnownIssue
 from clusterspec.diagnosis.scenario import Name

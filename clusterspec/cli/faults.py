@@ -7,7 +7,7 @@ import sys
 
 from clusterspec import paths, suites
 from clusterspec.cli import parsing
-from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.cli.output import Answer, Failure, Status
 
 
 def add(commands: parsing.Commands) -> None:

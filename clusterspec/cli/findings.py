@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
 
-from clusterspec.cli import checked
-from clusterspec.cli.answer import Answer, Status
+from clusterspec.cli import check_result
+from clusterspec.cli.output import Answer, Status
 from clusterspec.cli.session import Ended
 from clusterspec.diagnosis import facts
 from clusterspec.discovery.survey import Survey
@@ -37,7 +37,7 @@ def answer(ended: Ended, folder: Path, found: Survey, given: argparse.Namespace 
         "remarks": found.notes,
         "unavailable": [asdict(workload) for workload in facts.facts(recorded, Unhealthy)],
     }
-    return checked.answer(given, run, judge(run), more, folder / PAGE)
+    return check_result.answer(given, run, judge(run), more, folder / PAGE)
 
 
 def of_causes(causes: Sequence[Cause | Finding], shown: set[tuple[str, str]]) -> Iterator[str]:

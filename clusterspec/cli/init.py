@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec import paths, suites
 from clusterspec.cli import parsing
-from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.cli.output import Answer, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.discovery.draft import Draft

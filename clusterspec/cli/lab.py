@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, NoReturn
 
 from clusterspec import extras, paths
 from clusterspec.cli import lab_cache, lab_purge, lab_run, parsing
-from clusterspec.cli.answer import Answer, Failure, Handler, Status
+from clusterspec.cli.output import Answer, Failure, Handler, Status
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.provider import LabProvider

@@ -6,7 +6,7 @@ import argparse
 
 from clusterspec import extras
 from clusterspec.cli import parsing
-from clusterspec.cli.answer import Answer, Failure
+from clusterspec.cli.output import Answer, Failure
 
 _MORE = """\
 To raise the version of a Go module: change it in pins.toml and in the go.mod of its folder, put the hash of the new

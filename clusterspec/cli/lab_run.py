@@ -10,7 +10,7 @@ from pathlib import Path
 
 from clusterspec import extras, paths
 from clusterspec.cli import parsing, run
-from clusterspec.cli.answer import Answer, Status
+from clusterspec.cli.output import Answer, Status
 
 USUAL = "not disruptive and not destroys and not thorough"
 """What one build can be judged by in minutes."""

@@ -14,8 +14,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec import health
-from clusterspec.cli import check_settings, checked, checking
-from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.cli import check_result, check_settings, checking
+from clusterspec.cli.output import Answer, Failure, Status
 from clusterspec.cli.owner import Owner
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 from clusterspec.probes.vantage import LocalVantage
@@ -43,7 +43,7 @@ def answer(given: argparse.Namespace, owner: Owner) -> Answer:
         "settings": check_settings.of(given, check, snapshot, version),
         "unavailable": _unavailable(given, snapshot),
     }
-    return checked.answer(given, recorded.run, recorded.judged, more, recorded.page)
+    return check_result.answer(given, recorded.run, recorded.judged, more, recorded.page)
 
 
 def _unavailable(given: argparse.Namespace, snapshot: health.Snapshot) -> list[dict[str, object]]:

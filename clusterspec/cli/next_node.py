@@ -10,7 +10,7 @@ from dataclasses import asdict, dataclass, replace
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from clusterspec.cli import parsing
-from clusterspec.cli.answer import Answer, Status
+from clusterspec.cli.output import Answer, Status
 
 if TYPE_CHECKING:
     from clusterspec.cli.owner import Owner

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec import suites
 from clusterspec.cli import parsing, run
-from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.cli.output import Answer, Failure, Status
 from clusterspec.nightly.profiles import PROFILES
 
 if TYPE_CHECKING:

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from clusterspec import health, text
-from clusterspec.cli import checked
-from clusterspec.cli.answer import Answer, Failure
+from clusterspec.cli import check_result
+from clusterspec.cli.output import Answer, Failure
 from clusterspec.health.scenarios import coverage
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.health.settings.expectations import Expectations
@@ -34,7 +34,7 @@ def answer(
         place = (
             f"{name} ({text.counted(len(snapshot.objects), 'object')} of {snapshot.taken:%Y-%m-%d %H:%M %Z})"
         )
-        run = checked.record(
+        run = check_result.record(
             snapshot, accepted, Run(store.new_run_id(), place, "", text.timestamp(snapshot.taken))
         )
     except health.Unreadable as error:
@@ -55,4 +55,4 @@ def answer(
         ],
         "unknown_kinds": coverage.unknown_kinds(snapshot),
     }
-    return checked.answer(given, run, judge(run), more)
+    return check_result.answer(given, run, judge(run), more)

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing
-from clusterspec.cli.answer import Failure
+from clusterspec.cli.output import Failure
 from clusterspec.findings import catalogue
 from clusterspec.health.nodes import optional_nodes
 from clusterspec.health.operators import descriptions

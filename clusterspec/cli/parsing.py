@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NoReturn, TypeAlias
 
 from clusterspec import durations
-from clusterspec.cli.answer import Answer, Handler, Status, document
+from clusterspec.cli.output import Answer, Handler, Status, document
 from clusterspec.suites import INVENTORY, names
 
 if TYPE_CHECKING:

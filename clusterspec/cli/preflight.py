@@ -7,7 +7,7 @@ import sys
 import time
 
 from clusterspec.cli import cluster
-from clusterspec.cli.answer import Answer, Status
+from clusterspec.cli.output import Answer, Status
 from clusterspec.preflight import checks, table
 from clusterspec.preflight.specification import Collecting
 from clusterspec.provisioning.credentials import refuse_outside_its_lab

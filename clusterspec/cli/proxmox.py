@@ -6,7 +6,7 @@ import argparse
 import os
 
 from clusterspec.cli import parsing
-from clusterspec.cli.answer import Answer, Failure
+from clusterspec.cli.output import Answer, Failure
 
 VARIABLE = "PROXMOX_VE_API_TOKEN"
 _MORE = f"""\

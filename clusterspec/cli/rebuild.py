@@ -8,7 +8,7 @@ import sys
 from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing
-from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.cli.output import Answer, Failure, Status
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -104,7 +104,7 @@ def rebuild(given: argparse.Namespace) -> Answer:
 
 
 def _everyday(given: argparse.Namespace) -> Answer:
-    from clusterspec.cli import planned
+    from clusterspec.cli import rebuild_plan
     from clusterspec.inventory import load
 
     for name in "confirm_target confirm_plan resume destroy_only procedure draft ephemeral".split():  # noqa: SIM905
@@ -113,7 +113,7 @@ def _everyday(given: argparse.Namespace) -> Answer:
                 f"--plan only judges a file, and cannot be combined with --{name.replace('_', '-')}"
             )
     described = load(given.inventory).rebuild if given.inventory else None
-    return planned.answer(given.plan, given.allow or (), described)
+    return rebuild_plan.answer(given.plan, given.allow or (), described)
 
 
 def _draft(root: Path, ephemeral: Sequence[str], inventory: Inventory) -> Answer:

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec import paths, suites
 from clusterspec.cli import parsing, run
-from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.cli.output import Answer, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.reports.model import Run

@@ -5,7 +5,7 @@ from __future__ import annotations
 import textwrap
 
 from clusterspec.cli import reference
-from clusterspec.cli.answer import Answer
+from clusterspec.cli.output import Answer
 from clusterspec.findings import catalogue
 from clusterspec.findings.rule import Rule
 from clusterspec.health.settings.expectations import Expectations

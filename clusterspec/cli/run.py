@@ -8,7 +8,7 @@ from pathlib import Path
 
 from clusterspec import suites
 from clusterspec.cli import check, parsing
-from clusterspec.cli.answer import Answer, Failure
+from clusterspec.cli.output import Answer, Failure
 
 PROFILES = ("smoke", "readonly", "next-node", "conformance", "disruptive", "bootstrap", "decision", "all")
 _AROUND_A_FEATURE = r"^(.*/)?(features|steps)/|\.(feature|py)(::.*)?$"

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from clusterspec import suites
-from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.cli.output import Answer, Failure, Status
 from clusterspec.cli.verdict import status_of
 
 _PASSED = ("inventory", "kubeconfig", "context", "run_dir", "confirm_target", "suite")

@@ -6,7 +6,7 @@ import argparse
 from pathlib import Path
 
 from clusterspec.cli import check, parsing
-from clusterspec.cli.answer import Answer, Failure
+from clusterspec.cli.output import Answer, Failure
 
 _MORE = """\
 `clusterspec check --snapshot FILE` judges the file, on any machine. It has names, labels, states, warnings and the last

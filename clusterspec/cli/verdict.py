@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from clusterspec.cli.answer import Status
+from clusterspec.cli.output import Status
 
 
 def status_of(results: Mapping[str, Any]) -> Status:

@@ -6,7 +6,7 @@ import argparse
 import shutil
 
 from clusterspec.cli import check, parsing, run
-from clusterspec.cli.answer import Answer, Failure
+from clusterspec.cli.output import Answer, Failure
 
 _MORE = """\
 It waits until Flux or Argo CD has applied the revision and the rollouts have ended, and then checks the cluster.

@@ -14,11 +14,11 @@ from functools import partial
 from pathlib import Path
 
 from clusterspec import changes, extras, text
-from clusterspec.cli import checked, checking, cluster, owner, run
-from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.cli import check_result, checking, cluster, owner, run
 from clusterspec.cli.checking import Check
+from clusterspec.cli.output import Answer, Failure, Status
 from clusterspec.inventory import Inventory
-from clusterspec.nightly.sending import NotDelivered, Rejected
+from clusterspec.nightly.delivery import NotDelivered, Rejected
 from clusterspec.probes.cluster import labs
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Progress
@@ -120,7 +120,7 @@ def answer(given: argparse.Namespace) -> Answer:
         notes += announce(inventory, found, "\n".join(_lines(found, console.Style())), key)
     found = replace(found, notes=(*found.notes, *notes))
     lines = _lines(found, console.Style.of(sys.stdout, verbose=given.verbose))
-    lines += [checked.line_of_report(page)] if page else []
+    lines += [check_result.line_of_report(page)] if page else []
     data = {**found.document(), **({"report": str(page)} if page else {})}
     return Answer("\n".join(lines), data, _STATUS[found.colour], compact=given.short)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from clusterspec.cli.answer import Handler, Status, printed
+from clusterspec.cli.output import Handler, Status, printed
 
 
 def formerly(handler: Handler, given: argparse.Namespace) -> int:

@@ -14,7 +14,7 @@ import sys
 from pathlib import Path
 
 from clusterspec.cli import init, parsing, preflight, report
-from clusterspec.cli.answer import Answer, Failure, Status, answered
+from clusterspec.cli.output import Answer, Failure, Status, answered
 
 
 def main(arguments: list[str] | None = None) -> int:

@@ -18,7 +18,7 @@ from clusterspec.inventory import (
     checks_rebuild,
     checks_roadmap,
 )
-from clusterspec.inventory.finding import Mistake
+from clusterspec.inventory.mistake import Mistake
 
 CHECKS = (
     *checks_access.CHECKS,

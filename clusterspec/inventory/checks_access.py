@@ -21,7 +21,7 @@ from clusterspec.inventory.cluster import (
     Vips,
     has_conventions,
 )
-from clusterspec.inventory.finding import Check, Mistake
+from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.inventory.nightly import LONGEST_WINDOW, Nightly
 from clusterspec.inventory.services import Credential, Dns, Service
 from clusterspec.probes.waiting import Timeouts

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
 from clusterspec.inventory.errors import looks_secret
-from clusterspec.inventory.finding import Check, Mistake
+from clusterspec.inventory.mistake import Check, Mistake
 
 _NAMES_ONE = re.compile(r"(name|namespace|path|url|file|endpoint|credential)s?$", re.IGNORECASE)
 """The end of a key that only says where a secret is: `secret_name`."""

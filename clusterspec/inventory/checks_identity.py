@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 from clusterspec import applications
 from clusterspec.inventory.cluster import Cluster
-from clusterspec.inventory.finding import Check, Mistake
+from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.inventory.services import Credential, Identity, RelyingParty, Service
 from clusterspec.inventory.signin import TEST_ACCOUNT, SignIn, provider_of
 

@@ -7,7 +7,7 @@ from ipaddress import IPv4Address
 from itertools import combinations
 
 from clusterspec.inventory.cluster import Cluster, Node, Pool, Routes, VantageName, VantageSpec, Vips
-from clusterspec.inventory.finding import Check, Mistake
+from clusterspec.inventory.mistake import Check, Mistake
 
 
 def _addresses(

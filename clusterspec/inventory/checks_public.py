@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.inventory.cluster import Cluster
-from clusterspec.inventory.finding import Check, Mistake
+from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.inventory.services import Acme, Dns, Ingress, Registry, Storage, Vps
 
 _SECTIONS = ("dns", "ingress", "storage", "acme", "vps")

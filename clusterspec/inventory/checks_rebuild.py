@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterator
 
 from clusterspec.inventory.cluster import Cluster
-from clusterspec.inventory.finding import Check, Mistake
+from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.inventory.rebuild import Rebuild, RebuildLayer
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from clusterspec.inventory import roadmap
 from clusterspec.inventory.cluster import Cluster
-from clusterspec.inventory.finding import Check, Mistake
+from clusterspec.inventory.mistake import Check, Mistake
 
 
 def _readable(cluster: Cluster) -> Iterator[Mistake]:

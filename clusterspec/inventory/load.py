@@ -13,9 +13,9 @@ from clusterspec import userfiles
 from clusterspec.inventory import checks, expectations, spellings
 from clusterspec.inventory.cluster import Accepted
 from clusterspec.inventory.errors import InventoryError, InventoryErrors
-from clusterspec.inventory.finding import Mistake
 from clusterspec.inventory.grammar import keys
 from clusterspec.inventory.kinds import Origin
+from clusterspec.inventory.mistake import Mistake
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.read import MOST, UNKNOWN_KEY, read, slips
 from clusterspec.state.formats import KEY, Format

@@ -15,7 +15,6 @@ from pydantic_core import ErrorDetails
 
 from clusterspec.inventory import misplaced
 from clusterspec.inventory.errors import looks_secret, shown
-from clusterspec.inventory.finding import Mistake
 from clusterspec.inventory.grammar import (
     REQUIRED,
     Place,
@@ -31,6 +30,7 @@ from clusterspec.inventory.grammar import (
     names_at,
 )
 from clusterspec.inventory.kinds import Origin
+from clusterspec.inventory.mistake import Mistake
 from clusterspec.inventory.model import Inventory
 
 _REFERENCE = "a reference in [credentials]: file, environment, kubernetes_secret or command"

@@ -9,7 +9,7 @@ from typing import Any, cast
 
 from clusterspec import paths, userfiles
 from clusterspec.inventory.errors import shown
-from clusterspec.inventory.finding import Mistake
+from clusterspec.inventory.mistake import Mistake
 from clusterspec.reports.model import Roadmap, RoadmapLine
 from clusterspec.state.formats import KEY, Format, Unreadable
 

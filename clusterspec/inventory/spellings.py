@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import Any, cast
 
-from clusterspec.inventory.finding import Mistake
+from clusterspec.inventory.mistake import Mistake
 
 TIMEOUTS, FIELD = "timeouts", "patience"
 EXPECTED = "expected"

@@ -18,8 +18,8 @@ from requests.adapters import HTTPAdapter
 from requests.utils import get_environ_proxies, select_proxy
 
 from clusterspec.inventory import Bucket
+from clusterspec.nightly.delivery import AGAIN, SECONDS, NotDelivered, authorities, bounded, tried, unanswered
 from clusterspec.nightly.order import Order
-from clusterspec.nightly.sending import AGAIN, SECONDS, NotDelivered, authorities, bounded, tried, unanswered
 from clusterspec.reports import publish, store
 
 _OTHER_REGION = frozenset({"AuthorizationHeaderMalformed", "PermanentRedirect"})

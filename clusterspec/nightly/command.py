@@ -17,7 +17,7 @@ from types import FrameType
 
 from clusterspec import text, userfiles
 from clusterspec.inventory.problem import Problem
-from clusterspec.nightly import night, reporting, shards
+from clusterspec.nightly import channels, night, shards
 from clusterspec.nightly.order import Order, Refused, Shard
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.runner.options import find_own_tools
@@ -93,7 +93,7 @@ def run(order: Order, *, test: bool = False, first: bool = False) -> Result:
 
     def chosen_work() -> Result:
         if test or first:
-            return _first_heartbeat(order) if first else _channels(reporting.test(order))
+            return _first_heartbeat(order) if first else _channels(channels.test(order))
         if order.shard and order.shard.number:
             return _shard(order, order.shard)
         with order.alone():
@@ -127,10 +127,10 @@ def _shard(order: Order, own: Shard) -> Result:
 
 def _night(order: Order) -> Result:
     started = time.time()
-    problems = _printed(reporting.begin(order, started))
+    problems = _printed(channels.begin(order, started))
     ended = night.run(order, started)
     print(text.clean(ended.text), flush=True)
-    problems += _printed(reporting.end(order, ended))
+    problems += _printed(channels.end(order, ended))
     about = {
         each.name: getattr(ended, each.name) for each in dataclasses.fields(ended) if each.name != "tier"
     }
@@ -149,7 +149,7 @@ def _first_heartbeat(order: Order) -> Result:
     if silent := order.admit():
         return _failed("error", silent[0], Outcome.UNKNOWN)
     order.out.mkdir(parents=True, exist_ok=True)
-    return _channels(reporting.first_heartbeat(order))
+    return _channels(channels.first_heartbeat(order))
 
 
 def _channels(found: Mapping[str, str]) -> Result:
@@ -157,7 +157,7 @@ def _channels(found: Mapping[str, str]) -> Result:
         print(f"{channel}: {result}")
     if not found:
         print("the inventory has no channel: see [nightly] in inventories/README.md")
-    well = found and all(each == reporting.WORKS or each.startswith("not tried") for each in found.values())
+    well = found and all(each == channels.WORKS or each.startswith("not tried") for each in found.values())
     return Result(Outcome.GREEN if well else Outcome.RED, {"channels": found})
 
 

@@ -12,8 +12,8 @@ from urllib.parse import quote_plus
 
 from clusterspec.inventory import Heartbeat
 from clusterspec.nightly import messages
+from clusterspec.nightly.delivery import Busy, NotDelivered, once, request, retried
 from clusterspec.nightly.outcome import Night, Outcome
-from clusterspec.nightly.sending import Busy, NotDelivered, once, request, retried
 from clusterspec.provisioning.secret import Secret
 
 _PING_BYTES = 10_000

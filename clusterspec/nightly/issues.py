@@ -10,9 +10,9 @@ import requests
 
 from clusterspec.inventory import Issues
 from clusterspec.nightly import messages
+from clusterspec.nightly.delivery import NotDelivered, Rejected, once, retried
 from clusterspec.nightly.outcome import Night, Outcome
 from clusterspec.nightly.profiles import covered
-from clusterspec.nightly.sending import NotDelivered, Rejected, once, retried
 from clusterspec.provisioning.secret import Secret
 
 _BODY_BYTES = 60_000

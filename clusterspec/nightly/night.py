@@ -11,8 +11,8 @@ from datetime import date
 from clusterspec import text
 from clusterspec.faults.catalogue import discover
 from clusterspec.inventory.problem import Problem
-from clusterspec.nightly import bucket, news, planting, session, shards
-from clusterspec.nightly.judgement import Judgement, Shelf, specification
+from clusterspec.nightly import bucket, news, planted_fault, session, shards
+from clusterspec.nightly.judged_run import Judgement, Shelf, specification
 from clusterspec.nightly.order import Order, Refused
 from clusterspec.nightly.outcome import Night, Outcome
 from clusterspec.nightly.publication import publication
@@ -123,7 +123,7 @@ def _blind(order: Order, found: Judgement, within: float) -> tuple[str, tuple[st
     target = order.provider.attach()
     faults = [each for each in discover().values() if order.is_lab or each.harmless]
     if found.judged is None or not (
-        plan := planting.planned(faults, date.today(), found.judged, target)  # noqa: DTZ011 - the owner's day
+        plan := planted_fault.planned(faults, date.today(), found.judged, target)  # noqa: DTZ011 - the owner's day
     ):
         return "", ("No fault could be planted that a scenario of this night observes.",)
     shelf = Shelf.now(order.out / PLANTED)
@@ -131,7 +131,7 @@ def _blind(order: Order, found: Judgement, within: float) -> tuple[str, tuple[st
     arguments = [*order.arguments(shelf.out), f"--fault={plan.fault.slug}", *plan.tests]
     ended = session.run(arguments, order.folder, within)
     try:
-        seen = planting.unseen(plan, shelf.added())
+        seen = planted_fault.unseen(plan, shelf.added())
     except store.UnreadableRun as problem:
         seen = (text.sentence(f"The fault {plan.fault.slug} could not be planted: {problem}"),)
     return plan.fault.slug, (*([ended.why_unknown] if ended.why_unknown else []), *seen)

@@ -14,9 +14,9 @@ import apprise
 from apprise.conversion import convert_between
 from urllib3.util import Retry
 
-from clusterspec.nightly import messages, sending
+from clusterspec.nightly import delivery, messages
+from clusterspec.nightly.delivery import NotDelivered
 from clusterspec.nightly.outcome import Night, Outcome
-from clusterspec.nightly.sending import NotDelivered
 from clusterspec.provisioning.secret import Secret
 
 _KINDS = {Outcome.GREEN: apprise.NotifyType.SUCCESS, Outcome.RED: apprise.NotifyType.FAILURE}
@@ -86,10 +86,10 @@ def _send_all(
 
 def _send(service: apprise.NotifyBase, title: str, body: str, kind: apprise.NotifyType) -> bool:
     if not service.retry:  # apprise repeats only to the recipients that have not got it
-        again = Retry.from_int(sending.AGAIN)
+        again = Retry.from_int(delivery.AGAIN)
         service.retry, service.wait = again.total or 0, 2 * again.backoff_factor
     if service.verify_certificate is True:
-        service.verify_certificate = sending.authorities()  # pyright: ignore[reportAttributeAccessIssue] - as in requests
+        service.verify_certificate = delivery.authorities()  # pyright: ignore[reportAttributeAccessIssue] - as in requests
     if service.overflow_mode == apprise.OverflowMode.UPSTREAM:
         service.overflow_mode = apprise.OverflowMode.TRUNCATE
     title, body = _fitted(service, messages.inert(title), messages.inert(body))
@@ -97,7 +97,7 @@ def _send(service: apprise.NotifyBase, title: str, body: str, kind: apprise.Noti
     # apprise escapes a text for the service only if it is told that it is plain.
     plain = apprise.NotifyFormat.TEXT
     return bool(
-        sending.bounded(lambda: one.notify(title=title, body=body, notify_type=kind, body_format=plain))
+        delivery.bounded(lambda: one.notify(title=title, body=body, notify_type=kind, body_format=plain))
     )
 
 

@@ -20,7 +20,7 @@ from pathlib import Path
 
 from clusterspec import text
 from clusterspec.inventory.problem import Problem
-from clusterspec.nightly.judgement import Judgement, concluded, specification, without_record
+from clusterspec.nightly.judged_run import Judgement, concluded, specification, without_record
 from clusterspec.nightly.order import Order, Refused, Shard
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually

@@ -29,7 +29,7 @@ from clusterspec.provisioning.secret import Secret
 from clusterspec.provisioning.target import Target
 from clusterspec.resources import people, vault
 from clusterspec.resources.accounts import UNEXPECTED, Accounts
-from clusterspec.websites.holdings import held
+from clusterspec.websites.baseline import held
 
 VAULT, IDENTITY, APPLICATION, ZONE, RBAC = SOURCES = (
     "Vault",

@@ -11,8 +11,8 @@ from urllib.parse import urlsplit
 
 from clusterspec import text
 from clusterspec.inventory.problem import Problem
-from clusterspec.nightly import sending
-from clusterspec.nightly.sending import NotDelivered, Rejected
+from clusterspec.nightly import delivery
+from clusterspec.nightly.delivery import NotDelivered, Rejected
 from clusterspec.provisioning.secret import Secret
 
 State = Literal["pending", "success", "failure", "error"]
@@ -74,7 +74,7 @@ class Forge:
         url = f"{self.api}/repos/{self.repository}/statuses/{commit}"
         headers = {"Authorization": f"token {self.token.reveal()}"}
         try:
-            answer = sending.request("POST", url, headers=headers, json=status)
+            answer = delivery.request("POST", url, headers=headers, json=status)
         except Rejected as rejected:
             hint = next((words for code, words in _HINTS.items() if code == rejected.status), "")
             raise Rejected(": ".join(filter(None, (str(rejected), hint))), rejected.status) from None

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from clusterspec import text
 from clusterspec.nightly import command, memory
-from clusterspec.nightly.judgement import specification
+from clusterspec.nightly.judged_run import specification
 from clusterspec.nightly.order import Order
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.reports import store

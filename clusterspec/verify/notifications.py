@@ -11,7 +11,7 @@ import apprise
 
 from clusterspec.inventory import Inventory, Issues
 from clusterspec.nightly import issues, messages, notifications
-from clusterspec.nightly.sending import tried
+from clusterspec.nightly.delivery import tried
 from clusterspec.provisioning.secret import Secret
 from clusterspec.reports import console
 from clusterspec.reports.model import Cause

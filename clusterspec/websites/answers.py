@@ -25,7 +25,7 @@ from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
 from clusterspec.tracing import answers, gateways, requests
 from clusterspec.tracing.requests import FailedRequest, with_way
-from clusterspec.websites.browsing import Answer, alike, described, fails, leads_inside, looks_like_a_proxy
+from clusterspec.websites.browser import Answer, alike, described, fails, leads_inside, looks_like_a_proxy
 from clusterspec.websites.outcome import Kept, Result, Undecided
 from clusterspec.websites.pods import NOT_ASKED, Pod
 from clusterspec.websites.survey import Survey

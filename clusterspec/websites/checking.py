@@ -15,7 +15,7 @@ from clusterspec.probes.observability import firing
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.reports.model import Application, Observation, Scenario, Step, Verdict
 from clusterspec.text import first_line
-from clusterspec.websites import asking, promises
+from clusterspec.websites import checks, promises
 from clusterspec.websites.survey import Survey
 
 _ALERTS = "no-urgent-alert"
@@ -24,16 +24,16 @@ _ALERTS = "no-urgent-alert"
 def of_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[Scenario]:
     """Yield the record of each promise."""
     written = verdicts.of_feature("networking/websites.feature")
-    for promise in asking.PROMISES:
-        outcome = asking.outcome(survey, promise)
+    for promise in checks.PROMISES:
+        outcome = checks.outcome(survey, promise)
         if not outcome.is_decided:
             verdict = Verdict.UNKNOWN if outcome.obstacle else Verdict.UNSUPPORTED
-            why = outcome.obstacle or asking.why_unsupported(survey, promise, outcome)
+            why = outcome.obstacle or checks.why_unsupported(survey, promise, outcome)
             yield _with_verdict(written[promise], verdict, why)
             continue
         seen = [Observation(kept.host, kept.seen) for kept in outcome.kept]
         scenario = _judged(written[promise], outcome.findings, seen, survey.snapshot, accepted)
-        yield replace(scenario, not_judged=(*outcome.gaps, *asking.stand_in(survey)))
+        yield replace(scenario, not_judged=(*outcome.gaps, *checks.stand_in(survey)))
 
 
 def of_alerts(api: Api, snapshot: Snapshot, accepted: Sequence[Acceptance]) -> Scenario:
@@ -89,7 +89,7 @@ def _judged(
 def with_answers(applications: Sequence[Application], scenarios: Sequence[Scenario]) -> Iterator[Application]:
     """Yield the websites and workloads of a check's page. A website that the objects show as healthy may be down."""
     causes = (
-        cause for scenario in scenarios if scenario.id in asking.PROMISES for cause in scenario.diagnosis
+        cause for scenario in scenarios if scenario.id in checks.PROMISES for cause in scenario.diagnosis
     )
     down = {host: cause for cause in causes for host in cause.affects}
     for application in applications:

@@ -19,7 +19,7 @@ from clusterspec.probes.web import exchange
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.tracing.requests import FailedRequest, with_way
-from clusterspec.websites.browsing import alike, described, looks_like_a_proxy
+from clusterspec.websites.browser import alike, described, looks_like_a_proxy
 from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import is_private

@@ -14,7 +14,7 @@ from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
 from clusterspec.tracing.requests import FailedRequest, with_way
-from clusterspec.websites.browsing import described, fails, looks_like_a_proxy
+from clusterspec.websites.browser import described, fails, looks_like_a_proxy
 from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
 

@@ -10,8 +10,8 @@ from clusterspec.health.ingress.hosts import Path, PublishedHost, published_host
 from clusterspec.probes.together import at_once
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.pages import Page
-from clusterspec.websites import browsing, pods, visits
-from clusterspec.websites.browsing import Answer
+from clusterspec.websites import browser, pods, visits
+from clusterspec.websites.browser import Answer
 from clusterspec.websites.outcome import Result
 from clusterspec.websites.pods import Pod
 from clusterspec.websites.visitor import Visitor, is_private
@@ -93,8 +93,8 @@ class Survey:
         if first and first.answer and is_front:
             return first.answer
         if (endpoint, path) not in self._pages:
-            answer = browsing.browse(endpoint, path, self.address_of)
-            again = browsing.browse(endpoint, path, self.address_of) if browsing.fails(answer) else answer
+            answer = browser.browse(endpoint, path, self.address_of)
+            again = browser.browse(endpoint, path, self.address_of) if browser.fails(answer) else answer
             self._pages[endpoint, path] = again
         return self._pages[endpoint, path]
 

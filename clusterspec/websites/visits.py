@@ -23,7 +23,7 @@ from clusterspec.probes.vantage import DatagramVantage, LocalVantage, Vantage
 from clusterspec.probes.waiting import pause
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.pages import Page
-from clusterspec.websites.browsing import AddressOf, Answer, browse, fails
+from clusterspec.websites.browser import AddressOf, Answer, browse, fails
 from clusterspec.websites.visitor import Visitor, is_private
 
 CONNECT_SECONDS = 4.0

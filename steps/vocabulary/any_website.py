@@ -33,7 +33,7 @@ from clusterspec.steps.vocabulary.rules import (
 )
 from clusterspec.steps.vocabulary.sentences import FROM, WITHIN, Sentence, quoted
 from clusterspec.steps.wiring import JudgedObjects, Wait
-from clusterspec.websites import asking, promises
+from clusterspec.websites import checks, promises
 from clusterspec.websites.visitor import Visitor
 
 _USUAL = "website_answers"
@@ -244,11 +244,11 @@ def certificate_is_valid(
         )
 
 
-def _findings(survey: asking.Survey, name: str) -> tuple[Finding, ...] | str:
+def _findings(survey: checks.Survey, name: str) -> tuple[Finding, ...] | str:
     if not survey.hosts:
         return f"no Ingress and no route publishes {name}"
-    found = asking.of_all_promises(survey)
-    if not found and not (answered := asking.outcome(survey, promises.ANSWER)).is_decided:
+    found = checks.of_all_promises(survey)
+    if not found and not (answered := checks.outcome(survey, promises.ANSWER)).is_decided:
         raise CannotObserve(name, survey.names[name].vantage.name, answered.undecided[0].why)
     return found
 
@@ -269,7 +269,7 @@ def host_works(
     limit = sentence.timeouts(within, _USUAL)
     with blaming(NONE_EXISTS, Ref("Host", "", name), _PUBLISH):
         eventually(
-            lambda: _findings(asking.Survey(judged_objects(), visitor, [name]), name),
+            lambda: _findings(checks.Survey(judged_objects(), visitor, [name]), name),
             lambda found: found == (),
             expected=f"{name} keeps every promise of a website",
             timeouts=Timeouts((timeouts[limit] if isinstance(limit, str) else limit).within, _EVERY_SECONDS),

@@ -35,7 +35,7 @@ MAY_DECIDE = {
     "probes/web/http.py": "likewise a session",
     "probes/cluster/kubeclient.py": "the API server is trusted as the kubeconfig says",
     "probes/network/pools.py": "likewise",
-    "nightly/sending.py": "a notification is no observation, and goes by the user's proxy and its authority",
+    "nightly/delivery.py": "a notification is no observation, and goes by the user's proxy and its authority",
     "nightly/install/systemd.py": "it passes the user's variables on",
 }
 

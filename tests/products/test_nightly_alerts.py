@@ -3,7 +3,7 @@
 import time
 from dataclasses import replace
 
-from clusterspec.nightly import reporting
+from clusterspec.nightly import channels
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import eventually
 from tests.ports import free_port
@@ -19,7 +19,7 @@ __all__ = ["order", "watchers"]
 def test_alerts_end_with_their_cause(order, tmp_path, monkeypatch):
     def night(of, made, ago=0.0):
         now = time.time() - ago
-        return [*reporting.end(of, replace(made, started=now, finished=now))]
+        return [*channels.end(of, replace(made, started=now, finished=now))]
 
     def alerts_become(*names):
         eventually(

@@ -13,7 +13,7 @@ import pytest
 from minio import Minio
 
 from clusterspec.inventory import Bucket, Credential, Nightly, load
-from clusterspec.nightly import bucket, reporting
+from clusterspec.nightly import bucket, channels
 from clusterspec.nightly.order import Order
 from clusterspec.reports import publish
 from tests.ports import free_port
@@ -73,7 +73,7 @@ def keys(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_the_report_is_in_the_bucket(tmp_path: Path, url: str) -> None:
     run = published(tmp_path)
     made = order(tmp_path, url)
-    assert reporting.test(made) == {"bucket": "works"}
+    assert channels.test(made) == {"bucket": "works"}
     assert [*bucket.copied(made, run)] == []
     reader = Minio(urlsplit(url).netloc, "nights", "made-up-for-this-test", secure=False)
     for name in publish.DOCUMENTS:

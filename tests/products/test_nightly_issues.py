@@ -9,7 +9,7 @@ import pytest
 import requests
 
 from clusterspec.inventory import Issues
-from clusterspec.nightly.sending import NotDelivered, Rejected
+from clusterspec.nightly.delivery import NotDelivered, Rejected
 from clusterspec.provisioning.lab.artifacts import conda
 from clusterspec.provisioning.secret import Secret
 from clusterspec.verify import commit_statuses

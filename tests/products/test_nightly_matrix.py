@@ -8,7 +8,7 @@ import pytest
 import requests
 
 from clusterspec.nightly import notifications
-from clusterspec.nightly.sending import NotDelivered
+from clusterspec.nightly.delivery import NotDelivered
 from clusterspec.provisioning.lab.artifacts import pins, pythons
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.secret import Secret

@@ -12,7 +12,7 @@ import pytest
 from clusterspec.cli import saved_runs
 from clusterspec.compat.gate import compared
 from clusterspec.nightly import command
-from clusterspec.nightly.judgement import concluded
+from clusterspec.nightly.judged_run import concluded
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.reports import history, terminal
 from clusterspec.reports.model import Cause, Verdict

@@ -10,7 +10,7 @@ import pytest
 
 from clusterspec import paths, suites
 from clusterspec.cli import COMMANDS, main, parser, parsing
-from clusterspec.cli.answer import Answer, Failure, Status, answered
+from clusterspec.cli.output import Answer, Failure, Status, answered
 from clusterspec.compat.entries import formerly
 from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.probes.outcomes import CannotObserve

@@ -9,7 +9,7 @@ from pytest_bdd.steps import step_function_context_registry
 
 from clusterspec import paths, testing
 from clusterspec.cli import main, parser, parsing
-from clusterspec.cli.answer import MEANINGS
+from clusterspec.cli.output import MEANINGS
 from clusterspec.steps.vocabulary import any_object, any_website, restores, sentences
 from tests.unit.cli.test_grammar import leaves
 

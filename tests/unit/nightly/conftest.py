@@ -7,15 +7,15 @@ from collections.abc import Iterator
 import apprise
 import pytest
 
-from clusterspec.nightly import bucket, sending
+from clusterspec.nightly import bucket, delivery
 from tests.unit.nightly.services import Services, services
 
 
 @pytest.fixture(autouse=True)
 def without_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     """Further attempts follow at once."""
-    for module in (sending, bucket):
-        monkeypatch.setattr(module, "AGAIN", sending.AGAIN.new(backoff_factor=0))
+    for module in (delivery, bucket):
+        monkeypatch.setattr(module, "AGAIN", delivery.AGAIN.new(backoff_factor=0))
     monkeypatch.setattr(apprise.NotifyBase, "throttle", lambda *_, **__: None)
 
 

@@ -9,8 +9,8 @@ import pytest
 
 from clusterspec.inventory import Heartbeat
 from clusterspec.nightly import heartbeat, notifications
+from clusterspec.nightly.delivery import NotDelivered
 from clusterspec.nightly.outcome import Night, Outcome
-from clusterspec.nightly.sending import NotDelivered
 from clusterspec.provisioning.secret import Secret
 from tests.unit.nightly.services import CHECK, TOKEN, Services
 

@@ -11,9 +11,9 @@ import pytest
 
 from clusterspec import paths
 from clusterspec.inventory import Bucket, Credential, Heartbeat, Issues, Nightly, load
-from clusterspec.nightly import bucket, heartbeat, issues, notifications, sending
+from clusterspec.nightly import bucket, delivery, heartbeat, issues, notifications
+from clusterspec.nightly.delivery import NotDelivered
 from clusterspec.nightly.order import Order
-from clusterspec.nightly.sending import NotDelivered
 from clusterspec.provisioning.secret import Secret
 from tests.unit.nightly.services import CHECK, GATUS, LOST, TOKEN, TRICKLE, Reply, Services, services
 from tests.unit.nightly.test_channels import GREEN, RED
@@ -71,7 +71,7 @@ def test_an_error_that_stays_ends_the_attempts(watchers: Services, send: Callabl
 def test_an_answer_that_never_ends_is_given_up(
     watchers: Services, send: Callable[[str], None], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(sending, "DEADLINE", 0.2)
+    monkeypatch.setattr(delivery, "DEADLINE", 0.2)
     watchers.proxy += [TRICKLE] * 4
     with pytest.raises(NotDelivered, match=r"no complete answer within|did not accept"):
         send(watchers.url)

@@ -10,8 +10,8 @@ import requests
 
 from clusterspec.inventory import Issues
 from clusterspec.nightly import issues
+from clusterspec.nightly.delivery import NotDelivered
 from clusterspec.nightly.outcome import Night, Outcome
-from clusterspec.nightly.sending import NotDelivered
 from clusterspec.provisioning.secret import Secret
 from tests.unit.nightly.services import READER, TOKEN, Services
 from tests.unit.nightly.test_channels import GREEN, RED

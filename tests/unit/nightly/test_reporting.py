@@ -14,8 +14,8 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from clusterspec.inventory import Credential, Heartbeat, Issues, Nightly, load
 from clusterspec.inventory.nightly import Budgets
-from clusterspec.nightly import command, memory, notifications, reporting
-from clusterspec.nightly.judgement import Judgement
+from clusterspec.nightly import channels, command, memory, notifications
+from clusterspec.nightly.judged_run import Judgement
 from clusterspec.nightly.order import Order
 from clusterspec.nightly.outcome import Night, Outcome
 from clusterspec.reports.findings import Seen
@@ -71,14 +71,14 @@ def test_a_green_night_ends_the_run_that_it_has_started(
 
 def test_only_a_change_is_notified_of(order: Order, watchers: Services) -> None:
     for night in (GREEN, GREEN, RED, RED, GREEN):
-        assert [*reporting.begin(order, night.started), *reporting.end(order, night)] == []
+        assert [*channels.begin(order, night.started), *channels.end(order, night)] == []
     assert [each["title"] for each in watchers.hooks] == [GREEN.title, RED.title, GREEN.title]
     assert [event for event, _ in watchers.pings[1::2]] == ["success", "success", "fail", "fail", "success"]
 
 
 def test_the_figures_are_times(order: Order) -> None:
     later = dataclasses.replace(RED, finished=900.0, phases={"run": 75.0})
-    assert [*reporting.end(order, GREEN), *reporting.end(order, later)] == []
+    assert [*channels.end(order, GREEN), *channels.end(order, later)] == []
     found = figures(order)
     assert found["clusterspec_night_finished_timestamp_seconds"] == 900.0
     assert found["clusterspec_night_ended_timestamp_seconds/green"] == 400.0
@@ -89,7 +89,7 @@ def test_the_figures_are_times(order: Order) -> None:
 
 
 def test_the_first_night_is_not_late_while_it_runs(order: Order) -> None:
-    assert [*reporting.begin(order)] == []
+    assert [*channels.begin(order)] == []
     found = figures(order)
     started = found["clusterspec_night_started_timestamp_seconds"]
     assert found["clusterspec_night_finished_timestamp_seconds"] == started
@@ -99,15 +99,15 @@ def test_the_first_night_is_not_late_while_it_runs(order: Order) -> None:
 def test_a_channel_that_fails_is_reported_by_the_others_and_tried_again(
     order: Order, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    assert [*reporting.end(order, GREEN)] == []
+    assert [*channels.end(order, GREEN)] == []
     monkeypatch.setenv("NOTIFY", "json://127.0.0.1:1/")
     later = dataclasses.replace(RED, finished=900.0)
-    (problem,) = reporting.end(order, later)
+    (problem,) = channels.end(order, later)
     assert problem == "The notifications failed: address 1 in notify did not accept the message."
     assert watchers.pings[-1] == ("fail", f"{RED.text.replace('5 min 00 s', '13 min 20 s')}\n- {problem}")
     assert figures(order)["clusterspec_night_delivered_timestamp_seconds/notifications"] == 400.0
     monkeypatch.setenv("NOTIFY", f"json://127.0.0.1:{watchers.port}/hook")
-    assert [*reporting.end(order, dataclasses.replace(RED, finished=1000.0))] == []
+    assert [*channels.end(order, dataclasses.replace(RED, finished=1000.0))] == []
     assert watchers.hooks[-1]["title"] == RED.title
     assert figures(order)["clusterspec_night_delivered_timestamp_seconds/notifications"] == 1000.0
 
@@ -116,21 +116,21 @@ def test_a_missing_credential_stops_no_other_channel(
     order: Order, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delenv("ISSUES")
-    (problem,) = reporting.end(order, RED)
+    (problem,) = channels.end(order, RED)
     assert "$ISSUES, which is not set" in problem
     assert watchers.hooks
     assert watchers.pings[-1][0] == "fail"
 
 
 def test_a_broken_memory_is_an_empty_one(order: Order) -> None:
-    assert [*reporting.end(order, GREEN)] == []
+    assert [*channels.end(order, GREEN)] == []
     assert memory.read(order.memory).ended[Outcome.GREEN.word] == GREEN.finished
     order.memory.write_text('{"finished": 7')
     assert memory.read(order.memory) == memory.Memory()
 
 
 def test_a_test_message_changes_nothing(order: Order, watchers: Services) -> None:
-    assert reporting.test(order) == dict.fromkeys(("notifications", "issues", "heartbeat"), "works")
+    assert channels.test(order) == dict.fromkeys(("notifications", "issues", "heartbeat"), "works")
     assert [event for event, _ in watchers.pings] == ["log"]
     assert watchers.issues == []
 
@@ -144,11 +144,11 @@ def test_a_channel_that_never_worked_has_a_figure_and_one_that_was_removed_has_n
     order: Order, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("ISSUES", "wrong")
-    assert [*reporting.begin(order, GREEN.started), *reporting.end(order, GREEN)] == [
+    assert [*channels.begin(order, GREEN.started), *channels.end(order, GREEN)] == [
         "The issues failed: the answer is 401 Unauthorized."
     ]
     assert figures(order)["clusterspec_night_delivered_timestamp_seconds/issues"] == 0.0
-    assert [*reporting.end(changed(order, issues=None), GREEN)] == []
+    assert [*channels.end(changed(order, issues=None), GREEN)] == []
     assert "clusterspec_night_delivered_timestamp_seconds/issues" not in figures(order)
 
 
@@ -159,9 +159,9 @@ def test_each_address_hears_each_change_once_whatever_the_others_do(
         monkeypatch.setenv(
             "NOTIFY", "\n".join(f"json://127.0.0.1:{each.port}/hook" for each in (pager, watchers))
         )
-        assert [*reporting.end(order, GREEN)] == []
+        assert [*channels.end(order, GREEN)] == []
         pager.proxy += [Reply(503)] * 8
-        assert [len([*reporting.end(order, night)]) for night in (RED, RED, GREEN)] == [1, 1, 0]
+        assert [len([*channels.end(order, night)]) for night in (RED, RED, GREEN)] == [1, 1, 0]
     assert [each["type"] for each in watchers.hooks] == ["success", "failure", "success"]
     assert [each["type"] for each in pager.hooks] == ["success"]
     assert "127.0.0.1" not in order.memory.read_text()
@@ -171,13 +171,13 @@ def test_a_defect_in_one_channel_stops_no_other(
     order: Order, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(notifications, "announce", lambda *_: {}[TOKEN])
-    assert [*reporting.end(order, RED)] == ["The notifications failed: KeyError."]
+    assert [*channels.end(order, RED)] == ["The notifications failed: KeyError."]
     assert (len(watchers.issues), watchers.pings[-1][0]) == (1, "fail")
 
 
 def test_the_figures_of_a_former_profile_are_removed(order: Order, tmp_path: Path) -> None:
     def after(profile: str) -> set[str]:
-        assert [*reporting.end(dataclasses.replace(order, tier=profile), GREEN)] == []
+        assert [*channels.end(dataclasses.replace(order, tier=profile), GREEN)] == []
         for file in tmp_path.glob("*.prom"):
             os.utime(file, (time.time(), time.time()))  # the file system has a clock of its own
         return {file.stem.rpartition("-")[2] for file in tmp_path.glob("*.prom")}
@@ -190,14 +190,14 @@ def test_the_figures_of_a_former_profile_are_removed(order: Order, tmp_path: Pat
 
 
 def test_a_night_that_runs_says_when_it_is_due(order: Order) -> None:
-    assert [*reporting.begin(order, GREEN.started)] == []
+    assert [*channels.begin(order, GREEN.started)] == []
     found = figures(order)
     waited = (
         found["clusterspec_night_due_timestamp_seconds"]
         - found["clusterspec_night_started_timestamp_seconds"]
     )
     assert waited == pytest.approx(6.25 * 3600)
-    assert [*reporting.end(order, GREEN)] == []
+    assert [*channels.end(order, GREEN)] == []
     assert figures(order)["clusterspec_night_due_timestamp_seconds"] == 0
 
 
@@ -208,10 +208,10 @@ def test_a_night_in_a_window_is_recorded_and_only_the_one_after_it_announced(
     def heard() -> tuple[list[str], list[str]]:
         return [each["title"] for each in watchers.hooks], [each["state"] for each in watchers.issues]
 
-    assert [*reporting.end(order, before)] == []
+    assert [*channels.end(order, before)] == []
     so_far = heard()
     quiet = dataclasses.replace(during, finished=900.0, maintenance="maintenance until Monday (disks)")
-    assert [*reporting.end(order, quiet)] == []
+    assert [*channels.end(order, quiet)] == []
     assert heard() == so_far
     assert watchers.pings[-1] == (beat, quiet.text)
     found = figures(order)
@@ -219,7 +219,7 @@ def test_a_night_in_a_window_is_recorded_and_only_the_one_after_it_announced(
     assert found[f"clusterspec_night_ended_timestamp_seconds/{during.outcome.word}"] == 0.0
     assert found["clusterspec_night_delivered_timestamp_seconds/issues"] == 900.0
     assert found["clusterspec_night_scenarios/pass"] == during.counts["pass"]
-    assert [*reporting.end(order, during)] == []
+    assert [*channels.end(order, during)] == []
     assert heard() == ([before.title, during.title], ["open" if during is RED else "closed"])
 
 
@@ -234,7 +234,7 @@ def test_the_memory_without_a_version_opens_whole(order: Order, watchers: Servic
         "told": {},
         "alarmed": True,
     }
-    assert [*reporting.end(order, RED)] == []
+    assert [*channels.end(order, RED)] == []
     assert watchers.hooks == [], "the owner knows that it is red"
     written = json.loads(order.memory.read_text())
     assert (written["schema"], written["gate"]) == (2, json.loads(stored)["gate"])
@@ -243,7 +243,7 @@ def test_the_memory_without_a_version_opens_whole(order: Order, watchers: Servic
 def test_a_newer_memory_is_reported_and_left_as_it_is(order: Order, watchers: Services) -> None:
     order.memory.parent.mkdir(parents=True)
     order.memory.write_text('{"schema": 3}')
-    (problem,) = reporting.end(order, GREEN)
+    (problem,) = channels.end(order, GREEN)
     assert "has schema 3; this version reads up to 2" in problem
     assert (order.memory.read_text(), watchers.pings[-1][0]) == ('{"schema": 3}', "fail")
 
@@ -253,18 +253,18 @@ def test_the_first_heartbeat_starts_the_clocks_only_if_every_channel_works(
 ) -> None:
     order.out.mkdir()
     monkeypatch.setenv("ISSUES", READER)
-    assert reporting.first_heartbeat(order)["heartbeat"] == "not sent"
+    assert channels.first_heartbeat(order)["heartbeat"] == "not sent"
     assert (watchers.pings, order.memory.exists()) == ([], False)
     monkeypatch.setenv("ISSUES", TOKEN)
-    assert set(reporting.first_heartbeat(order).values()) == {"works"}
+    assert set(channels.first_heartbeat(order).values()) == {"works"}
     assert [event for event, _ in watchers.pings] == ["success"]
     assert figures(order)["clusterspec_night_finished_timestamp_seconds"] > 0
 
 
 def test_to_install_again_ends_no_alarm(order: Order, watchers: Services) -> None:
-    assert [*reporting.end(order, RED)] == []
+    assert [*channels.end(order, RED)] == []
     before = figures(order)
-    assert reporting.first_heartbeat(order)["heartbeat"] == "works"
+    assert channels.first_heartbeat(order)["heartbeat"] == "works"
     assert (watchers.pings[-1][0], figures(order)) == ("fail", before)
 
 
@@ -285,7 +285,7 @@ def test_a_new_or_mended_finding_is_notified_of_while_the_nights_stay_red(
         red_by("wiki", "shop"),
         red_by("shop"),
     ):
-        assert [*reporting.end(order, night)] == []
+        assert [*channels.end(order, night)] == []
     assert [hook["title"] for hook in watchers.hooks] == [
         RED.title,
         "core is red: New: Deployment shop/web: CrashLoopBackOff.",
@@ -302,10 +302,10 @@ def test_the_call_to_pin_is_sent_once_although_the_nights_stay_green(
     order: Order, watchers: Services
 ) -> None:
     outdated = dataclasses.replace(GREEN, run_id="a", to_pin="2 new scenarios to pin")
-    assert not [*reporting.end(order, GREEN)]
+    assert not [*channels.end(order, GREEN)]
     before = len(watchers.hooks)
     for _ in range(2):
-        assert not [*reporting.end(order, outdated)]
+        assert not [*channels.end(order, outdated)]
     assert [hook["title"] for hook in watchers.hooks[before:]] == [
         f"{GREEN.cluster} is green: 2 new scenarios to pin"
     ]

@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 import pytest
 
 from clusterspec import health, text
-from clusterspec.cli import checked
+from clusterspec.cli import check_result
 from clusterspec.reports import store
 from clusterspec.reports.model import Run
 from clusterspec.reports.recorder import Recorder
@@ -25,7 +25,7 @@ def record():
     wiki.workload("parked", replicas=0)
     snapshot = health.of_objects([*photos.items, *wiki.items], photos.logs, taken=datetime.now(UTC))
     run = Run(store.new_run_id(), "home", "", text.timestamp(snapshot.taken))
-    return checked.with_applications(checked.record(snapshot, (), run), snapshot)
+    return check_result.with_applications(check_result.record(snapshot, (), run), snapshot)
 
 
 @pytest.fixture(scope="module")

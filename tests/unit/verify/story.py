@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 
 from clusterspec import changes, health
 from clusterspec.changes.key import Key
-from clusterspec.cli import checked
+from clusterspec.cli import check_result
 from clusterspec.reports.digest import digest
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Run
@@ -73,7 +73,7 @@ def taken(site):
 
 
 def recorded(snapshot):
-    return checked.record(snapshot, (), Run("20260101T000000Z-0000", "home", "", "2026-01-01T00:00:00Z"))
+    return check_result.record(snapshot, (), Run("20260101T000000Z-0000", "home", "", "2026-01-01T00:00:00Z"))
 
 
 def verified(before, moments, folder, *, revision=NEW, timeout=120):

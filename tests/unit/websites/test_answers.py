@@ -9,7 +9,7 @@ import pytest
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.probes.pki import tls
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.websites import asking
+from clusterspec.websites import checks
 from tests.unit.probes.servers import Authority
 from tests.unit.websites.routes import (
     gateway,
@@ -33,14 +33,14 @@ def test_healthy_website_is_asked_a_few_times_by_get_and_no_other_host_is(world)
     world.proxy(wiki)
     world.pod(wiki)
     wildcard = route("all", hosts=["*.example.org"])
-    assert asking.findings(snapshot(*SITE, wildcard), None, world.visitor()) == ()
+    assert checks.findings(snapshot(*SITE, wildcard), None, world.visitor()) == ()
     assert {(method, host) for method, host, _ in world.requests} == {("GET", WIKI)}
     assert len(world.requests) == 5
 
 
 def test_only_the_chosen_published_hosts_are_asked(world):
     objects = snapshot(*SITE, route("shop", hosts=["shop.example.org"]))
-    found = asking.findings(objects, ["shop.example.org", "foreign.example.org"], world.visitor())
+    found = checks.findings(objects, ["shop.example.org", "foreign.example.org"], world.visitor())
     assert [(finding.object, finding.reason) for finding in found] == [
         ("Name shop.example.org", "NameNotResolved")
     ]
@@ -61,8 +61,8 @@ def test_silent_resolver_decides_nothing(monkeypatch, code, is_decided):
         raise socket.gaierror(code, "no")
 
     monkeypatch.setattr(socket, "getaddrinfo", resolve)
-    survey = asking.Survey(snapshot(*SITE), asking.Visitor(LocalVantage("here")))
-    outcome = asking.outcome(survey, "hosts-resolve")
+    survey = checks.Survey(snapshot(*SITE), checks.Visitor(LocalVantage("here")))
+    outcome = checks.outcome(survey, "hosts-resolve")
     assert (bool(outcome.findings), bool(outcome.obstacle)) == (is_decided, not is_decided)
 
 
@@ -175,7 +175,7 @@ def test_failure_is_traced_to_the_workload(world):
         *("HTTPRoute shop/wiki", "Service shop/wiki", "Deployment shop/wiki"),
     ]
     idle = snapshot(*objects).expecting(Expectations(idle_workloads=("shop/wiki",)))
-    assert asking.outcome(asking.Survey(idle, world.visitor()), ANSWER).findings == ()
+    assert checks.outcome(checks.Survey(idle, world.visitor()), ANSWER).findings == ()
 
 
 def test_closed_target_port_is_named(world):
@@ -237,9 +237,9 @@ def test_public_host_is_asked_from_the_internet_and_a_private_one_from_the_works
     world.proxy(wiki)
     internet = Place("the internet", {WIKI: ["192.0.2.7"]})
     assert said(world.outcome(ANSWER, *SITE, internet=internet)) == ["Address 192.0.2.7: NoConnection"]
-    survey = asking.Survey(snapshot(*SITE), world.visitor(internet=Place("the internet")))
-    assert asking.outcome(survey, ANSWER).kept
-    assert [gap.why for gap in asking.stand_in(survey)] == ["the workstation stands in for the internet"]
+    survey = checks.Survey(snapshot(*SITE), world.visitor(internet=Place("the internet")))
+    assert checks.outcome(survey, ANSWER).kept
+    assert [gap.why for gap in checks.stand_in(survey)] == ["the workstation stands in for the internet"]
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from clusterspec.probes.nameservers.published import hosts_of
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.settings.holdings import losses
 from clusterspec.probes.web import routes as listing_routes
-from clusterspec.websites import holdings, routes
+from clusterspec.websites import baseline, routes
 from tests.unit.websites.routes import (
     gateway,
     ingress,
@@ -48,7 +48,7 @@ def held(monkeypatch):
         monkeypatch.setattr(
             Listing, "_listed", lambda _, kind: [entry for entry in items if entry["kind"] == kind]
         )
-        return holdings.held(Listing(None))
+        return baseline.held(Listing(None))
 
     return of
 

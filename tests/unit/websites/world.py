@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from clusterspec.probes.vantage import Completed
-from clusterspec.websites import asking
+from clusterspec.websites import checks
 from clusterspec.websites.visitor import Visitor
 from tests.unit.probes.servers import serving
 from tests.unit.websites.routes import LONG_AGO, item, snapshot
@@ -141,7 +141,7 @@ class World:
         return Visitor(self.workstation, self.authority.file, in_pod=in_pod, **how)
 
     def outcome(self, promise, *items, **how):
-        return asking.outcome(asking.Survey(snapshot(*items), self.visitor(**how)), promise)
+        return checks.outcome(checks.Survey(snapshot(*items), self.visitor(**how)), promise)
 
 
 def said(outcome):

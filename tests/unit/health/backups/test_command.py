@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec import cli, health
-from clusterspec.cli import checked
+from clusterspec.cli import check_result
 from clusterspec.health.backups import memory
 from clusterspec.reports import backups, check_page
 from clusterspec.reports.console import Style
@@ -118,7 +118,7 @@ def test_a_damaged_memory_begins_anew_and_a_later_one_stays(shop, tmp_path, cont
 
 def test_the_page_of_a_check_has_the_table(shop):
     objects.volsync(shop, trigger={"schedule": "<b>"})
-    run = checked.record(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
+    run = check_result.record(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
     section = (
         check_page.render(run, judge(run)).partition('<section id="backups"')[2].partition("</section>")[0]
     )
@@ -129,7 +129,7 @@ def test_the_page_of_a_check_has_the_table(shop):
 @pytest.mark.parametrize(("verdict", "is_shown"), [(Verdict.PASS, True), (Verdict.UNKNOWN, False)])
 def test_the_report_has_the_drills_of_its_own_run(shop, verdict, is_shown):
     objects.volsync(shop)
-    run = checked.record(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
+    run = check_result.record(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
     fact = {"data": ["PersistentVolumeClaim shop/data"], "seconds": 41.6}
     proof = Observation(backups.PROVEN, "", at="2030-01-01T00:05:00Z", fact=fact)
     drill = Scenario("web-restore", "Restores", "It is restored", verdict, observations=(proof,))

@@ -10,7 +10,7 @@ from clusterspec.health import Snapshot
 from clusterspec.health.ingress.hosts import ROUTE_KINDS, PublishedHost
 from clusterspec.reports.model import NotJudged
 from clusterspec.text import counted, listed
-from clusterspec.websites import answers, certificates, internal, logins, names, passing, promises
+from clusterspec.websites import answers, certificates, internal, logins, names, passthrough, promises
 from clusterspec.websites.outcome import Outcome, Result, Undecided
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import Visitor
@@ -41,9 +41,9 @@ PROMISES: Mapping[str, Promise] = {
     promises.RESOLVE: Promise(names.judge),
     promises.ANSWER: Promise(answers.judge),
     promises.CERTIFICATES: Promise(certificates.judge, "host with TLS"),
-    promises.ENCODED_PATHS: Promise(passing.encoded_paths, "website"),
-    promises.UPLOADS: Promise(passing.uploads, "website without a login"),
-    promises.WEBSOCKETS: Promise(passing.websockets, "website that opens a WebSocket for a stranger"),
+    promises.ENCODED_PATHS: Promise(passthrough.encoded_paths, "website"),
+    promises.UPLOADS: Promise(passthrough.uploads, "website without a login"),
+    promises.WEBSOCKETS: Promise(passthrough.websockets, "website that opens a WebSocket for a stranger"),
     promises.LOGINS: Promise(logins.judge, "route with a login at the proxy"),
     promises.INTERNAL_HOSTS: Promise(internal.judge, "internal host beside a public address"),
 }

@@ -11,10 +11,10 @@ from pathlib import Path
 
 from clusterspec.inventory import Issues
 from clusterspec.nightly import bucket, heartbeat, issues, memory, metrics, news, notifications, session
+from clusterspec.nightly.delivery import tried
 from clusterspec.nightly.memory import Memory
 from clusterspec.nightly.order import Order
 from clusterspec.nightly.outcome import Night, Outcome
-from clusterspec.nightly.sending import tried
 from clusterspec.provisioning.secret import Secret
 from clusterspec.reports.findings import Compared, Seen
 

@@ -10,7 +10,7 @@ from dataclasses import asdict, replace
 from pathlib import Path
 
 from clusterspec import paths
-from clusterspec.cli.answer import Answer, Status
+from clusterspec.cli.output import Answer, Status
 from clusterspec.reports import columns, model, sarif
 from clusterspec.reports.console import Style
 from clusterspec.repository import audit, catalogue, checking, listing, settings, waivers

@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from clusterspec import paths, text
-from clusterspec.cli.answer import Answer, Status
+from clusterspec.cli.output import Answer, Status
 from clusterspec.health.scenarios import overview, verdicts
 from clusterspec.health.settings import unmatched
 from clusterspec.health.settings.acceptance import Acceptance, label

@@ -27,7 +27,7 @@ from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
 from clusterspec.text import listed
 from clusterspec.tracing.requests import FailedRequest, with_way
-from clusterspec.websites.browsing import described, fails
+from clusterspec.websites.browser import described, fails
 from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
 from clusterspec.websites.pods import NOT_ASKED
 from clusterspec.websites.survey import Survey

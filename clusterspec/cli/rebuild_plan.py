@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from pathlib import Path
 
-from clusterspec.cli.answer import Answer, Status
+from clusterspec.cli.output import Answer, Status
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.provisioning.rebuild import everyday, gate
 from clusterspec.provisioning.rebuild.everyday import Loss
