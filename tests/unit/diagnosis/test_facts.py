@@ -73,6 +73,7 @@ LEFT_OUT = {
     "probes.vantage.Limited": "a way to look",
     "probes.vault.VaultClient": "a way to look",
     "probes.web.exchange.Endpoint": "a way to look",
+    "probes.web.redirects.Hop": "within one probe",
 }
 """Dataclasses of probes that are no observations."""
 
