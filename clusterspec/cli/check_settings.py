@@ -26,12 +26,13 @@ def of(given: argparse.Namespace, check: Check, snapshot: Snapshot, version: str
 
     sources = Sources(check.access.path, check.api.vantage, Path("check.toml").absolute())
     try:
-        return flattened(_as_stated(survey.of_snapshot(sources, snapshot, version), check.owner))
+        return flattened(as_stated(survey.of_snapshot(sources, snapshot, version), check.owner))
     except InventoryErrors:
         return {}  # a cluster that no inventory can describe still gets its verdict
 
 
-def _as_stated(found: Inventory, owner: Owner) -> Inventory:
+def as_stated(found: Inventory, owner: Owner) -> Inventory:
+    """Return a drafted inventory with what the owner says of the cluster."""
     from clusterspec.inventory.cluster import PromisedBackup
 
     stated = owner.expectations

@@ -6,7 +6,7 @@ import argparse
 import contextlib
 import shlex
 import time
-from collections.abc import Generator, Mapping, Sequence
+from collections.abc import Callable, Generator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from pathlib import Path
@@ -17,7 +17,7 @@ from clusterspec.changes import Fingerprint, runs
 from clusterspec.cli import check_result
 from clusterspec.cli.output import Failure
 from clusterspec.cli.owner import Owner
-from clusterspec.discovery.scope import visible
+from clusterspec.discovery.scope import as_far_as_visible, visible
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.backups import memory
 from clusterspec.probes.cluster.kubeapi import Api
@@ -33,6 +33,7 @@ from clusterspec.reports.publish import PAGE
 from clusterspec.reports.recorder import Recorder
 
 if TYPE_CHECKING:
+    from clusterspec.probes.cluster.list_cache import ListCache
     from clusterspec.websites.visitor import Visitor
 
 WORKSTATION = "the operator's workstation"
@@ -56,8 +57,8 @@ class Check:
     """The cluster of a kubeconfig, as far as the user may see it. Methods raise CannotObserve.
 
     Attributes:
-        namespace: the only one that is looked at; "" for all. remarks: what the user must know of that.
         out: the folder of the saved runs.
+        lists: those from which the last snapshot was made, if `take` was to keep them.
 
     """
 
@@ -74,14 +75,40 @@ class Check:
         self.owner, self.access = owner, access
         self.api = Api(access.path, LocalVantage(WORKSTATION))
         self.out = (given.run_dir or paths.runs(Path.cwd())).absolute()
-        self.namespace, self.remarks = visible(self.api, access.path, given.namespace or "")
+        self.lists: ListCache | None = None
+        self._scope: tuple[str, list[str]] | None = None
 
-    def take(self) -> tuple[Snapshot, Fingerprint]:
-        """Read all objects."""
+    @property
+    def namespace(self) -> str:
+        """The only one that is looked at; "" for all."""
+        return self._visible()[0]
+
+    @property
+    def remarks(self) -> list[str]:
+        """What the user must know of that."""
+        return self._visible()[1]
+
+    def _visible(self) -> tuple[str, list[str]]:
+        self._scope = self._scope or visible(self.api, self.access.path, self._given.namespace or "")
+        return self._scope
+
+    def take(self, cache: Callable[[str], ListCache] | None = None) -> tuple[Snapshot, Fingerprint]:
+        """Read all objects. cache: makes the one for a namespace, from which `api` then answers further lists."""
         given = self._given
-        taken, fingerprint = changes.take(
-            self.api, self.namespace, secrets=given.secrets or "names", logs=not given.no_logs
-        )
+
+        def of_namespace(namespace: str) -> tuple[Snapshot, Fingerprint]:
+            if cache:
+                self.lists = cache(namespace)
+                self.api = self.api.caching(self.lists)
+            return changes.take(self.api, namespace, secrets=given.secrets or "names", logs=not given.no_logs)
+
+        if self._scope:
+            taken, fingerprint = of_namespace(self.namespace)
+        else:
+            (taken, fingerprint), remarks = as_far_as_visible(
+                of_namespace, self.api, self.access.path, given.namespace or ""
+            )
+            self._scope = taken.namespace, remarks
         return memory.recall(taken.expecting(self.owner.expectations), self.out), fingerprint
 
     def version(self) -> str:
@@ -105,15 +132,6 @@ class Check:
         from clusterspec.websites import checking
 
         return checking.of_alerts(self.api, snapshot, self.owner.accepted)
-
-    def add(self, folder: Path, asked: Sequence[Scenario]) -> None:
-        """Add what was decided on the network to the run that pytest has saved in a folder, and renew its report."""
-        run = store.load(folder)
-        scenarios = (*run.scenarios, *(replace(scenario, started=self._started) for scenario in asked))
-        seconds = run.seconds + time.monotonic() - self._began
-        finished = text.timestamp(datetime.now(UTC))
-        whole = replace(run, scenarios=scenarios, seconds=seconds, finished=finished)
-        Recorder(folder.parent.parent, self._redactor).whole_run(whole)
 
     def record(
         self,

@@ -9,21 +9,20 @@ import sys
 import tempfile
 from collections.abc import Generator
 from dataclasses import asdict, replace
-from itertools import starmap
+from datetime import UTC, datetime
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from clusterspec import health
+from clusterspec import health, text
 from clusterspec.cli import check_result, check_settings, checking
 from clusterspec.cli.output import Answer, Failure, Status
 from clusterspec.cli.owner import Owner
-from clusterspec.probes.cluster.kubeconfig import Kubeconfig
-from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.provisioning import kubeconfig
+from clusterspec.reports import codec
 
 if TYPE_CHECKING:
-    import pytest
-
     from clusterspec.discovery.survey import Survey
 
 
@@ -34,7 +33,8 @@ def answer(given: argparse.Namespace, owner: Owner) -> Answer:
         with _progress(f"checking {access.cluster_name}"):
             check = checking.Check(given, owner, access, redactor, roots)
             version = check.version()
-            snapshot, fingerprint = check.take()
+            # The alerts are found by the arguments of pods, which a snapshot does not keep.
+            snapshot, fingerprint = check.take(partial(ListCache, only=("pods",)) if given.network else None)
             asked = (*check.websites(snapshot), check.alerts(snapshot)) if given.network else ()
     recorded = check.record(snapshot, fingerprint, asked, version=version)
     more = {
@@ -72,8 +72,12 @@ def _progress(what: str) -> Generator[None]:
 
 
 def with_network(given: argparse.Namespace, owner: Owner) -> Answer:
-    """Draft an inventory, run all read-only scenarios that apply to it, and add the hosts and the alerts."""
+    """Ask the hosts and the alerts, draft an inventory, and run all read-only scenarios that apply to it.
+
+    All of them get the objects from one list of each kind.
+    """
     from clusterspec.cli import findings, session
+    from clusterspec.runner.handover import Handover
 
     access = kubeconfig.find(given.kubeconfig, given.context)
     # A pipe was read to its end.
@@ -83,56 +87,39 @@ def with_network(given: argparse.Namespace, owner: Owner) -> Answer:
         tempfile.TemporaryDirectory(prefix="clusterspec-check-") as folder,
         _progress(f"checking {access.cluster_name}"),
     ):
-        file, found = _drafted(access, Path(folder), owner)
+        check = checking.Check(given, owner, access, redactor, roots)
+        snapshot, fingerprint = check.take(ListCache)
+        # The check asks the hosts itself, so that no drafted inventory can leave them out.
+        started = text.timestamp(datetime.now(UTC))
+        decided = tuple(
+            codec.map_text(replace(scenario, started=started), redactor.text, facts=redactor.data)
+            for scenario in (*check.websites(snapshot), check.alerts(snapshot))
+        )
+        handover = Handover(snapshot, fingerprint, check.lists or ListCache(), decided)
+        file, found = _drafted(check, Path(folder))
         namespace = found.namespace
         selection = ("-m", "health") if namespace else ("-m", "readonly", "--without-refresh")
         options = (
-            *(f"--inventory={file}", f"--as-check={namespace}", f"--read-secrets={given.secrets or 'names'}"),
+            *(f"--inventory={file}", f"--as-check={namespace}", "--numprocesses=0"),
             *session.options_of(given),
-            *(["--without-logs"] if given.no_logs else ()),
             *(["--strict-findings"] if given.strict else ()),
         )
         with contextlib.redirect_stdout(io.StringIO()) as said:
-            ended = session.run(
-                ["-q", "--no-header", "--tb=no", *selection, *options], plugins=[_WithoutWebsites()]
-            )
+            ended = session.run(["-q", "--no-header", "--tb=no", *selection, *options], plugins=[handover])
         if ended.folder is None or not ended.results.get("scenarios"):
             raise Failure(f"no scenario was run:\n{said.getvalue().strip()}", ended.status or Status.UNKNOWN)
-        if ended.status is not Status.INTERRUPTED:
-            check = checking.Check(given, owner, access, redactor, roots)
-            snapshot, _ = check.take()
-            check.add(ended.folder, (*check.websites(snapshot), check.alerts(snapshot)))
     return findings.answer(ended, ended.folder, found, given)
 
 
-class _WithoutWebsites:
-    """A plugin of pytest. The check asks the hosts itself, so that no drafted inventory can leave them out."""
-
-    def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> None:
-        items[:] = [item for item in items if item.path.parts[-2:] != ("networking", "websites.py")]
-
-
-def _drafted(access: Kubeconfig, folder: Path, owner: Owner) -> tuple[Path, Survey]:
+def _drafted(check: checking.Check, folder: Path) -> tuple[Path, Survey]:
     """Write the inventory; return its file, and what was found."""
+    from clusterspec.discovery import survey
     from clusterspec.discovery.draft import Sources
-    from clusterspec.discovery.survey import survey
     from clusterspec.inventory import write
-    from clusterspec.inventory.cluster import PromisedBackup
 
-    sources = Sources(access.path, LocalVantage(checking.WORKSTATION), folder / "check.toml")
-    found = survey(sources, network=True)
+    sources = Sources(check.access.path, check.api.vantage, folder / "check.toml")
+    found = survey.with_network(sources, check.api, check.namespace, check.remarks)
     # A run is compared with earlier ones of an inventory of the same name.
     file = sources.path.with_stem("-".join(filter(None, ("check", found.namespace))))
-    stated = owner.expectations
-    cluster = replace(
-        found.inventory.cluster,
-        optional_nodes=stated.optional_nodes,
-        idle_workloads=(*found.inventory.cluster.idle_workloads, *stated.idle_workloads),
-        operators=tuple(path.absolute() for path in stated.operator_files),
-        promised_backups=tuple(starmap(PromisedBackup, stated.promised_backups.items())),
-        disabled_rules=tuple(sorted(stated.disabled)),
-    )
-    file.write_text(
-        write(replace(found.inventory, cluster=cluster, accepted=owner.accepted)), encoding="utf-8"
-    )
+    file.write_text(write(check_settings.as_stated(found.inventory, check.owner)), encoding="utf-8")
     return file, found

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+from functools import partial
 from pathlib import Path
 
 from clusterspec.cli import check, parsing
@@ -36,7 +37,7 @@ def add(commands: parsing.Commands) -> None:
 
 def _snapshot(given: argparse.Namespace) -> Answer:
     from clusterspec import health
-    from clusterspec.discovery.scope import visible
+    from clusterspec.discovery.scope import as_far_as_visible
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import LocalVantage
     from clusterspec.provisioning import kubeconfig, vantages
@@ -51,8 +52,8 @@ def _snapshot(given: argparse.Namespace) -> Answer:
         )
     access = kubeconfig.find(given.kubeconfig, given.context)
     api = Api(access.path, LocalVantage(vantages.SPOKEN["workstation"]))
-    namespace, notes = visible(api, access.path, given.namespace or "")
-    taken = health.take(api, namespace, secrets=given.secrets or "keys", logs=not given.no_logs)
+    take = partial(health.take, api, secrets=given.secrets or "keys", logs=not given.no_logs)
+    taken, notes = as_far_as_visible(take, api, access.path, given.namespace or "")
     health.save(taken, file)
     counts = {"object": len(taken.objects), "warning": len(taken.warnings), "log": len(taken.logs)}
     lines = [
@@ -60,7 +61,7 @@ def _snapshot(given: argparse.Namespace) -> Answer:
         *([f"not read: {listed(sorted(taken.unread))}"] if taken.unread else ()),
         f"saved {listed([counted(number, noun) for noun, number in counts.items()])} of {access.cluster_name}: {file}",
     ]
-    data = {"file": str(file), "namespace": namespace or None, "unread": taken.unread}
+    data = {"file": str(file), "namespace": taken.namespace or None, "unread": taken.unread}
     return Answer(
         "\n".join(map(clean, lines)), data | {f"{noun}s": number for noun, number in counts.items()}
     )

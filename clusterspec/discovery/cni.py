@@ -12,7 +12,7 @@ from clusterspec.discovery.workloads import Workload
 def of_cni(known: Known) -> Iterator[Fact]:
     """Cilium with its settings; Calico, which enforces policies too."""
     if agent := _running(known, "cilium-agent"):
-        settings = known.reading.configmap(agent.namespace, "cilium-config")
+        settings = known.cluster.configmap(agent.namespace, "cilium-config")
         source = f"the ConfigMap {agent.namespace}/cilium-config"
         enforces = (
             settings.get("enable-policy") != "never" and settings.get("enable-k8s-networkpolicy") != "false"

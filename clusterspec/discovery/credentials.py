@@ -80,7 +80,7 @@ def _tokens(known: Known) -> dict[str, Reference]:
 
 def _administrator(known: Known, name: str, usual: str, reference: Reference) -> Iterator[Fact]:
     """The administrator's name beside a generated password, where External Secrets has it as plain text."""
-    for item in known.reading.of("externalsecrets", reference[0]):
+    for item in known.snapshot.all("ExternalSecret", reference[0]):
         for key, text in _template(item).items():
             if place(item)[1] == reference[1] and key in _NAMES and "{{" not in text and text != usual:
                 source = f"the ExternalSecret {'/'.join(reference[:2])}"
@@ -131,10 +131,10 @@ def _mounted(workload: Workload) -> Iterator[str]:
 
 def _references(known: Known, namespace: str) -> Iterator[Reference]:
     """Yield every key of the Secrets of a namespace: those that exist, and those that External Secrets writes."""
-    for (space, name), keys in known.reading.secrets.items():
+    for (space, name), keys in known.cluster.secrets.items():
         if space == namespace:
             yield from ((namespace, name, key) for key in keys)
-    for item in known.reading.of("externalsecrets", namespace):
+    for item in known.snapshot.all("ExternalSecret", namespace):
         name = part(item, "spec", "target").get("name") or place(item)[1]
         keys = (str(each["secretKey"]) for each in parts(item, "spec", "data"))
         yield from ((namespace, name, key) for key in (*keys, *_template(item)))

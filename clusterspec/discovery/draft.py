@@ -26,10 +26,10 @@ from clusterspec.discovery import (
     platform,
     reach,
 )
+from clusterspec.discovery.cluster import Cluster, with_keys_of_secrets
 from clusterspec.discovery.document import Document, is_default
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
-from clusterspec.discovery.reading import Reading, read
 from clusterspec.inventory import InventoryErrors
 from clusterspec.inventory.load import checked
 from clusterspec.probes.cluster.kubeapi import Api
@@ -109,15 +109,16 @@ def draft(sources: Sources) -> Draft:
     """
     kubeconfig.learn(sources.kubeconfig)
     notes = list[str]()
-    facts = facts_of(sources, read(Api(sources.kubeconfig, sources.workstation)), notes)
+    api = Api(sources.kubeconfig, sources.workstation)
+    facts = facts_of(sources, with_keys_of_secrets(Cluster.of(api), api), notes)
     return written(facts, sources.path, notes)
 
 
-def facts_of(sources: Sources, reading: Reading, notes: list[str]) -> list[Fact]:
+def facts_of(sources: Sources, cluster: Cluster, notes: list[str]) -> list[Fact]:
     """Return the facts of all sources, and add to the notes those that did not answer."""
-    known = Known.of(reading)
-    notes += [f"not readable: {kind} ({why})" for kind, why in reading.unread.items()]
-    facts = [*given(sources, reading)]
+    known = Known.of(cluster)
+    notes += [f"not readable: {kind} ({why})" for kind, why in cluster.snapshot.unread.items()]
+    facts = [*given(sources, cluster)]
     others = at_once(_collected, _looks(sources, known))
     for found, note in others.values():
         facts += found
@@ -125,14 +126,14 @@ def facts_of(sources: Sources, reading: Reading, notes: list[str]) -> list[Fact]
     return [*facts, *(fact for finder in _FIXED for fact in finder(known))]
 
 
-def given(sources: Sources, reading: Reading) -> Iterator[Fact]:
+def given(sources: Sources, cluster: Cluster) -> Iterator[Fact]:
     """What the options and the kubeconfig say."""
     yield Fact("cluster.name", kubeconfig.cluster_name(sources.kubeconfig), "the kubeconfig")
     yield Fact("cluster.provider", "existing")
     yield Fact("cluster.conventions", False, "true only if this cluster is the roadmap's platform")  # noqa: FBT003
-    yield Fact("cluster.kubernetes_version", reading.version, "the API server")
-    if reading.identity:
-        yield Fact("cluster.identity", reading.identity, "the UID of the namespace kube-system")
+    yield Fact("cluster.kubernetes_version", cluster.version, "the API server")
+    if cluster.identity:
+        yield Fact("cluster.identity", cluster.identity, "the UID of the namespace kube-system")
     yield Fact("cluster.kubeconfig", _KUBECONFIG)
     yield from _access(sources.kubeconfig)
     yield Fact("vantages.workstation.kind", "local")

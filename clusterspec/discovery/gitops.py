@@ -30,8 +30,8 @@ def url(known: Known) -> str:
 def _roots(known: Known) -> list[tuple[JsonObject, JsonObject]]:
     """Return the Kustomizations that no other creates, each with its GitRepository; the most likely one first."""
     found = list[tuple[JsonObject, JsonObject]]()
-    repositories = {place(one): one for one in known.reading.of("gitrepositories")}
-    roots = filter(_is_root, known.reading.of("kustomizations"))
+    repositories = {place(one): one for one in known.snapshot.all("GitRepository")}
+    roots = filter(_is_root, known.snapshot.all("Kustomization"))
     # One that was applied by hand has no owner either, but it does not apply itself.
     for root in sorted(roots, key=lambda one: OWNER not in part(one, "metadata", "labels")):
         namespace = place(root)[0]
@@ -55,9 +55,9 @@ def _of_source(known: Known, repository: JsonObject) -> Iterator[Fact]:
     yield Fact("gitops.source", name, where)
     if followed := branch(spec):
         yield Fact("gitops.branch", followed, where)
-    yield Fact("gitops.helm", bool(known.reading.of("helmreleases")), "the HelmReleases of the cluster")
-    yield Fact("gitops.webhook", bool(known.reading.of("receivers")), "the Receivers of the cluster")
+    yield Fact("gitops.helm", bool(known.snapshot.all("HelmRelease")), "the HelmReleases of the cluster")
+    yield Fact("gitops.webhook", bool(known.snapshot.all("Receiver")), "the Receivers of the cluster")
     secret = str(part(spec, "secretRef").get("name", ""))
-    for key in sorted(known.reading.secrets.get((namespace, secret), frozenset()) & _LOGIN.keys()):
+    for key in sorted(known.cluster.secrets.get((namespace, secret), frozenset()) & _LOGIN.keys()):
         reference = {"namespace": namespace, "name": secret, "key": key}
         yield Fact(f"credentials.{_LOGIN[key]}.kubernetes_secret", reference, where)

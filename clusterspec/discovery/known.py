@@ -6,11 +6,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from ipaddress import IPv4Address
 
+from clusterspec.discovery.cluster import Cluster
 from clusterspec.discovery.products import PROVIDERS, recognised
-from clusterspec.discovery.reading import Reading
 from clusterspec.discovery.settings import Setting, settings, values
 from clusterspec.discovery.workloads import Workload, addresses_of, hosts_of, services_of, workloads
 from clusterspec.health.ingress.hosts import PublishedHost
+from clusterspec.kube.objects import Objects
 from clusterspec.probes.jsonobjects import JsonObject
 
 
@@ -18,15 +19,20 @@ from clusterspec.probes.jsonobjects import JsonObject
 class Known:
     """A cluster that was read. products: the workload of each product by name (see `products.PRODUCTS`)."""
 
-    reading: Reading
+    cluster: Cluster
     products: dict[str, Workload]
     workloads: tuple[Workload, ...]
 
     @classmethod
-    def of(cls, reading: Reading) -> Known:
+    def of(cls, cluster: Cluster) -> Known:
         """Recognise the products of a cluster."""
-        found = workloads(reading)
-        return cls(reading, recognised(found), found)
+        found = workloads(cluster)
+        return cls(cluster, recognised(found), found)
+
+    @property
+    def snapshot(self) -> Objects:
+        """The objects of the cluster."""
+        return self.cluster.snapshot
 
     @property
     def provider(self) -> str:
@@ -36,17 +42,17 @@ class Known:
     @property
     def published(self) -> Mapping[str, PublishedHost]:
         """The hosts of Ingresses and of routes, by name."""
-        return self.reading.published
+        return self.cluster.published
 
     def settings(self, product: str, pattern: str) -> tuple[Setting, ...]:
         """Return the settings of a product whose name, or its end, matches a regular expression."""
         workload = self.products.get(product)
-        return values(settings(self.reading, workload), pattern) if workload else ()
+        return values(settings(self.cluster, workload), pattern) if workload else ()
 
     def host(self, product: str) -> str:
         """Return the host name of a product: the first that is below its zone, not the zone itself; "" without one."""
         workload = self.products.get(product)
-        found = hosts_of(self.reading, workload) if workload else ()
+        found = hosts_of(self.cluster, workload) if workload else ()
         # Matrix also has an Ingress for the zone's own name, for its federation.
         return max(found, key=lambda host: host.count("."), default="")
 
@@ -57,7 +63,7 @@ class Known:
             return ()
         return tuple(
             (service, address)
-            for service in services_of(self.reading, workload)
+            for service in services_of(self.cluster, workload)
             for address in addresses_of(service)
             if is_ipv4(address)
         )

@@ -32,7 +32,7 @@ def zone(known: Known) -> str:
     filters = known.settings("external-dns", "--domain-filter")
     solved = (
         str(name)
-        for issuer in known.reading.of("clusterissuers")
+        for issuer in known.snapshot.all("ClusterIssuer")
         for solver in parts(issuer, "spec", "acme", "solvers")
         for name in part(solver, "selector").get("dnsZones") or ()
     )
@@ -72,7 +72,7 @@ def of_zone(known: Known, workstation: Vantage) -> Iterator[Fact]:
         if is_ipv4(one.value):
             yield Fact("vantages.vps.address", one.value, one.source)
     if workload := known.products.get("powerdns"):
-        for service in services_of(known.reading, workload):
+        for service in services_of(known.cluster, workload):
             if any(port.get("port") == _API_PORT for port in parts(service, "spec", "ports")):
                 yield Fact("dns.api_service", place(service)[1], f"the Service {'/'.join(place(service))}")
 
@@ -156,10 +156,10 @@ def _duration(seconds: int) -> str:
 
 def of_certificates(known: Known) -> Iterator[Fact]:
     """The ClusterIssuer of the Ingresses, its ACME environment, and the internal authority."""
-    issuers = {place(one)[1]: part(one, "spec") for one in known.reading.of("clusterissuers")}
+    issuers = {place(one)[1]: part(one, "spec") for one in known.snapshot.all("ClusterIssuer")}
     named = [
         str(part(one, "metadata", "annotations").get("cert-manager.io/cluster-issuer", ""))
-        for one in known.reading.of("ingresses")
+        for one in known.snapshot.all("Ingress")
     ]
     public = [name for name, spec in issuers.items() if part(spec, "acme").get("server")]
     if public:
@@ -181,7 +181,7 @@ def _authority(issuer: str, directory: str) -> Iterator[Fact]:
 
 def _bundle(known: Known) -> Iterator[Fact]:
     """The ConfigMap with the roots that programs trust: trust-manager's, or one that several namespaces have."""
-    for bundle in known.reading.of("bundles"):
+    for bundle in known.snapshot.all("Bundle"):
         if key := part(bundle, "spec", "target", "configMap").get("key"):
             yield Fact("internal_ca.bundle", place(bundle)[1], "the Bundle of trust-manager")
             yield Fact("internal_ca.bundle_key", str(key), "the Bundle of trust-manager")
@@ -196,7 +196,7 @@ def _bundle(known: Known) -> Iterator[Fact]:
 
 def trusted(known: Known) -> Iterator[tuple[str, str, str]]:
     """Yield the ConfigMaps with root certificates: name, key and content, without Kubernetes' own."""
-    for item in known.reading.of("configmaps"):
+    for item in known.snapshot.all("ConfigMap"):
         name, data = place(item)[1], part(item, "data")
         for key, text in data.items():
             is_root = key.endswith((".crt", ".pem")) and name != "kube-root-ca.crt"

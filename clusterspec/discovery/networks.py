@@ -51,7 +51,7 @@ def addresses(known: Known) -> tuple[str, ...]:
 
 
 def _sorted(known: Known) -> list[JsonObject]:
-    return sorted(known.reading.of("nodes"), key=lambda one: (not is_control_plane(one), place(one)[1]))
+    return sorted(known.snapshot.all("Node"), key=lambda one: (not is_control_plane(one), place(one)[1]))
 
 
 def nodes(known: Known) -> Iterator[Fact]:
@@ -69,13 +69,13 @@ def nodes(known: Known) -> Iterator[Fact]:
         yield Fact("nodes", tables, "the Node objects")
     if runs_talos(known):
         yield Fact("node.services", "talos", _system(found[0]))
-    pods = known.reading.of("pods")
+    pods = known.snapshot.all("Pod")
     asked = (str(each["name"]) for pod in pods for each in parts(pod, "spec", "securityContext", "sysctls"))
     if unsafe := sorted(set(asked) - _SAFE):
         yield Fact("node.unsafe_sysctls", unsafe, "the pods that set them")
     interfaces = {
         str(name)
-        for one in known.reading.of("l2advertisements")
+        for one in known.snapshot.all("L2Advertisement")
         for name in part(one, "spec").get("interfaces") or ()
     }
     for name in interfaces if len(interfaces) == 1 else ():
@@ -84,7 +84,7 @@ def nodes(known: Known) -> Iterator[Fact]:
 
 def runs_talos(known: Known) -> bool:
     """Return whether every node does."""
-    found = known.reading.of("nodes")
+    found = known.snapshot.all("Node")
     return bool(found) and all(_system(node).startswith("Talos") for node in found)
 
 
@@ -94,7 +94,7 @@ def _system(node: JsonObject) -> str:
 
 def pools(known: Known) -> Iterator[Fact]:
     """MetalLB's address pools, as far as they have IPv4 addresses."""
-    found = sorted(known.reading.of("ipaddresspools"), key=place)
+    found = sorted(known.snapshot.all("IPAddressPool"), key=place)
     tables = [
         {
             "name": place(one)[1],
@@ -110,9 +110,9 @@ def pools(known: Known) -> Iterator[Fact]:
 
 def vips(known: Known) -> Iterator[Fact]:
     """The virtual IP addresses, and the route that leads to them."""
-    nodes_ = {address_of(one) for one in known.reading.of("nodes")}
-    api = urlsplit(known.reading.server).hostname or ""
-    joined = known.reading.configmap("kube-system", "kubeadm-config").get("ClusterConfiguration", "")
+    nodes_ = {address_of(one) for one in known.snapshot.all("Node")}
+    api = urlsplit(known.cluster.server).hostname or ""
+    joined = known.cluster.configmap("kube-system", "kubeadm-config").get("ClusterConfiguration", "")
     endpoint = re.search(r"controlPlaneEndpoint:\s*\"?([\d.]+)", joined)
     ends = [*_ends(known)]
     for address, source in (
@@ -137,13 +137,13 @@ def ranges(known: Known) -> Iterator[Fact]:
 
     The ranges of the nodes do not tell that of the pods, whose capacity would then be judged by a guess.
     """
-    reading = known.reading
-    machines = [IPv4Address(address_of(one)) for one in reading.of("nodes") if address_of(one)]
+    cluster = known.cluster
+    machines = [IPv4Address(address_of(one)) for one in cluster.snapshot.all("Node") if address_of(one)]
     if machines:
         lan = usual(around([*machines, *_ends(known)]))
         yield Fact("cluster.node_network", str(lan), "a usual network with all nodes and pools", guess=True)
     yield from (fact for fact in _configured(known) if _has_the_pods(known, fact))
-    for item in reading.of("servicecidrs"):
+    for item in cluster.snapshot.all("ServiceCIDR"):
         for each in part(item, "spec").get("cidrs") or ():
             yield from _network("service_network", each, f"the ServiceCIDR {place(item)[1]}")
 
@@ -152,7 +152,7 @@ def _has_the_pods(known: Known, fact: Fact) -> bool:
     """Calico, Cilium and the plugins of clouds may ignore the pod network that the control plane was given."""
     if fact.key != "cluster.pod_network":
         return True
-    running = (pod for pod in known.reading.of("pods") if not part(pod, "spec").get("hostNetwork"))
+    running = (pod for pod in known.snapshot.all("Pod") if not part(pod, "spec").get("hostNetwork"))
     addresses = filter(is_ipv4, (str(part(pod, "status").get("podIP")) for pod in running))
     try:
         network = IPv4Network(str(fact.value), strict=False)
@@ -163,13 +163,13 @@ def _has_the_pods(known: Known, fact: Fact) -> bool:
 
 def _configured(known: Known) -> Iterator[Fact]:
     """Yield the networks in the configuration of the control plane, of kube-proxy and of the CNI."""
-    for pod in known.reading.of("pods", "kube-system"):
+    for pod in known.snapshot.all("Pod", "kube-system"):
         words = (str(word) for one in parts(pod, "spec", "containers") for word in one.get("command") or ())
         for option, _, value in (word.partition("=") for word in words):
             if option in _OPTIONS:
                 for each in value.split(","):
                     yield from _network(_OPTIONS[option], each, f"{option} of {place(pod)[1]}")
-    for item in known.reading.of("configmaps", "kube-system"):
+    for item in known.snapshot.all("ConfigMap", "kube-system"):
         text = "\n".join(f"{key}: {value}" for key, value in part(item, "data").items())
         for key, pattern in _PATTERNS.items():
             for each in pattern.findall(text):
@@ -198,7 +198,7 @@ def usual(network: IPv4Network) -> IPv4Network:
 
 def _ends(known: Known) -> Iterator[IPv4Address]:
     """Yield the first and the last address of each part of MetalLB's pools."""
-    for pool in known.reading.of("ipaddresspools"):
+    for pool in known.snapshot.all("IPAddressPool"):
         for each in _ranges(pool):
             first, _, last = each.partition("-")
             if last:

@@ -67,7 +67,7 @@ def of_metrics(known: Known) -> Iterator[Fact]:
 
 
 def _of_liveness(known: Known, namespace: str) -> Iterator[Fact]:
-    for item in known.reading.of("configmaps", namespace):
+    for item in known.snapshot.all("ConfigMap", namespace):
         for name in _LIVENESS.findall("\n".join(map(str, part(item, "data").values()))):
             yield Fact("alerts.failing_pod", name, f"the ConfigMap {'/'.join(place(item))}", guess=True)
 
@@ -99,7 +99,7 @@ def of_traces(known: Known) -> Iterator[Fact]:
     store = jaeger or _served(known, "tempo")
     accepting = [
         one
-        for one in known.reading.of("services")
+        for one in known.snapshot.all("Service")
         if _OTLP in {each["port"] for each in parts(one, "spec", "ports")}
     ]
     if store is None or not accepting:
@@ -118,7 +118,7 @@ def of_dashboards(known: Known) -> Iterator[Fact]:
 
 
 def _settings(known: Known, workload: Workload, pattern: str) -> tuple[Setting, ...]:
-    return values(settings(known.reading, workload), pattern)
+    return values(settings(known.cluster, workload), pattern)
 
 
 def _names(workload: Workload) -> frozenset[str]:
@@ -132,7 +132,7 @@ def _served(known: Known, product: str) -> _Served | None:
         _Served(known, workload, service, port["port"])
         for workload in known.workloads
         if product in _names(workload) and workload.kind != "DaemonSet" and not workload.words & _NOT_ASKED
-        for service in services_of(known.reading, workload)
+        for service in services_of(known.cluster, workload)
         for port in parts(service, "spec", "ports")
         if _target(workload, port) in _PORTS[product]
     ]

@@ -46,19 +46,19 @@ def of_services(known: Known) -> Iterator[Fact]:
 
 def _serves_its_api(known: Known, product: str) -> bool:
     """metrics-server is optional, and is no part of the cluster until its API is registered."""
-    groups = known.reading.groups
+    groups = known.cluster.groups
     return groups is None or product != "metrics-server" or _METRICS_API in groups
 
 
 def of_websites(known: Known) -> Iterator[Fact]:
     """Websites that come with a product, or without a label that tells them from its other workloads."""
     matrix = known.products.get("matrix")
-    for host in hosts_of(known.reading, matrix) if matrix else ():
+    for host in hosts_of(known.cluster, matrix) if matrix else ():
         if matrix and host != known.host("matrix"):
             yield from _website("federation", matrix, host, public=True)
     for workload in known.workloads:
         for name in (_WEBSITES[image] for image in workload.images if image in _WEBSITES):
-            for host in hosts_of(known.reading, workload)[:1]:
+            for host in hosts_of(known.cluster, workload)[:1]:
                 yield from _website(name, workload, host, public=name == "element")
 
 
@@ -75,7 +75,7 @@ def _test_website(known: Known) -> tuple[Workload, str] | None:
     """Return a website that is no known product, and is called a test, with its host."""
     products = {(one.namespace, one.name) for one in known.products.values()}
     for workload in known.workloads:
-        hosts = hosts_of(known.reading, workload)
+        hosts = hosts_of(known.cluster, workload)
         # The zone's own name may have the word too.
         words = (workload.name, workload.namespace, *(host.partition(".")[0] for host in hosts))
         if (
@@ -89,7 +89,7 @@ def _test_website(known: Known) -> tuple[Workload, str] | None:
 
 def of_ingress(known: Known) -> Iterator[Fact]:
     """The ingress controller's class, replicas and pods."""
-    classes = [ingresses.ingress_class(one) for one in known.reading.of("ingressclasses")]
+    classes = [ingresses.ingress_class(one) for one in known.snapshot.all("IngressClass")]
     for one in sorted(classes, key=lambda each: not each.default)[:1]:
         yield Fact("ingress.class_name", one.name, f"the IngressClass {one.name}")
     if workload := known.products.get("ingress"):
@@ -104,7 +104,7 @@ def of_ingress(known: Known) -> Iterator[Fact]:
 
 def of_storage(known: Known) -> Iterator[Fact]:
     """The default StorageClass. Of several, nothing says which one is meant."""
-    classes = map(storage.storage_class, known.reading.of("storageclasses"))
+    classes = map(storage.storage_class, known.snapshot.all("StorageClass"))
     defaults = [storage_class.name for storage_class in classes if storage_class.default]
     for name in defaults:
         source = f"the default StorageClass{'es are ' + ', '.join(defaults) if defaults[1:] else ''}"
@@ -127,14 +127,14 @@ def of_vault(known: Known) -> Iterator[Fact]:
     if workload := known.products.get("vault"):
         yield Fact("vault.workload", workload.name, str(workload))
         yield Fact("vault.servers", _replicas(workload), str(workload))
-    for one in known.reading.of("clustersecretstores"):
+    for one in known.snapshot.all("ClusterSecretStore"):
         if mount := part(one, "spec", "provider", "vault").get("path"):
             yield Fact("vault.engine", str(mount), f"the ClusterSecretStore {place(one)[1]}")
 
 
 def of_backups(known: Known) -> Iterator[Fact]:
     """The CronJobs that take snapshots every day."""
-    for item in known.reading.of("cronjobs"):
+    for item in known.snapshot.all("CronJob"):
         if not _DAILY.fullmatch(str(part(item, "spec").get("schedule", "")).strip()):
             continue
         pod = part(item, "spec", "jobTemplate", "spec", "template", "spec")

@@ -138,7 +138,7 @@ def _ready_nodes(known: Known) -> list[JsonObject]:
         conditions = parts(node, "status", "conditions")
         return any((said.get("type"), said.get("status")) == ("Ready", "True") for said in conditions)
 
-    ready = filter(is_ready, known.reading.of("nodes"))
+    ready = filter(is_ready, known.snapshot.all("Node"))
     return sorted(ready, key=lambda node: not networks.is_control_plane(node))[:_MOST_NODES]
 
 

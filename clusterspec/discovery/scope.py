@@ -2,16 +2,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from pathlib import Path
+from typing import TypeVar
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning import kubeconfig
 
+T = TypeVar("T")
 
-def visible(api: Api, config: Path, namespace: str) -> tuple[str, list[str]]:
-    """Return the namespace to look at, "" for all, and what the user must know of that.
+
+def as_far_as_visible(
+    take: Callable[[str], T], api: Api, config: Path, namespace: str, *, otherwise: str = ""
+) -> tuple[T, list[str]]:
+    """Return what is taken of a namespace, "" for all, and what the user must know of that.
+
+    take: begins with the pods, and raises CannotObserve if it may not list them. A user who may not see the whole
+    cluster gets the namespace `otherwise`, or else that of the context.
 
     Raises:
         Problem: there is no such namespace, or the user may not see its pods.
@@ -19,35 +28,41 @@ def visible(api: Api, config: Path, namespace: str) -> tuple[str, list[str]]:
 
     """
     notes = list[str]()
-    if not namespace and _refusal(api, "/api/v1/pods"):
-        namespace = str(kubeconfig.of(config).names.get("namespace") or "default")
-        notes.append(f"the user may not list the pods of all namespaces, so only {namespace} is checked")
-    if namespace:
-        _enter(api, namespace)
-    return namespace, notes
-
-
-def _refusal(api: Api, pods: str) -> CannotObserve | None:
-    """Return why the user may not list these pods."""
-    try:
-        api.get("the pods", f"{pods}?limit=1", metadata=True)
-    except CannotObserve as error:
-        if not is_forbidden(error):
-            raise
-        return error
-    return None
-
-
-def _enter(api: Api, namespace: str) -> None:
-    place = f"/api/v1/namespaces/{namespace}"
-    if refused := _refusal(api, f"{place}/pods"):
-        change = "name a namespace that the user may read by --namespace, or another user by --context"
-        raise Problem(f"the namespace {namespace} is {refused.because}", change) from refused
-    try:
-        exists = api.get(f"the namespace {namespace}", place, optional=True) is not None
-    except CannotObserve as error:
-        if not is_forbidden(error):
-            raise
-        return
-    if not exists:
+    if not namespace:
+        try:
+            return take(""), notes
+        except CannotObserve as error:
+            if not is_forbidden(error):
+                raise
+        namespace = otherwise or str(kubeconfig.of(config).names.get("namespace") or "default")
+        if not otherwise:
+            notes.append(f"the user may not list the pods of all namespaces, so only {namespace} is checked")
+    if _is_absent(api, namespace):
         raise Problem(f"the cluster has no namespace {namespace}", "`kubectl get namespaces` lists them")
+    try:
+        return take(namespace), notes
+    except CannotObserve as error:
+        if not is_forbidden(error):
+            raise
+        change = "name a namespace that the user may read by --namespace, or another user by --context"
+        raise Problem(f"the namespace {namespace} is {error.because}", change) from error
+
+
+def visible(api: Api, config: Path, namespace: str) -> tuple[str, list[str]]:
+    """As `as_far_as_visible`, but return only the namespace: for a command that takes its snapshot later."""
+
+    def enter(namespace: str) -> str:
+        within = f"/namespaces/{namespace}" if namespace else ""
+        api.get("the pods", f"/api/v1{within}/pods?limit=1", metadata=True)
+        return namespace
+
+    return as_far_as_visible(enter, api, config, namespace)
+
+
+def _is_absent(api: Api, namespace: str) -> bool:
+    try:
+        return api.get(f"the namespace {namespace}", f"/api/v1/namespaces/{namespace}", optional=True) is None
+    except CannotObserve as error:
+        if not is_forbidden(error):
+            raise
+        return False

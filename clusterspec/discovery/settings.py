@@ -14,14 +14,14 @@ from typing import Any
 
 import yaml
 
-from clusterspec.discovery.reading import Reading
+from clusterspec.discovery.cluster import Cluster
 from clusterspec.discovery.workloads import Workload
+from clusterspec.kube import flux
 from clusterspec.kube.fields import place
 from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.scripts import options
 from clusterspec.repository.values import walk
 
-_RELEASE = "helm.toolkit.fluxcd.io/name"
 _SECTION = re.compile(r"^\s*\[([^\]]+)\]\s*$")
 _LINE = re.compile(r"^\s*([\w.-]+)\s*=\s*(.*?)\s*$")
 
@@ -35,9 +35,9 @@ class Setting:
     source: str
 
 
-def settings(reading: Reading, workload: Workload) -> tuple[Setting, ...]:
+def settings(cluster: Cluster, workload: Workload) -> tuple[Setting, ...]:
     """Return the settings of a workload, the most specific source first."""
-    return tuple(_settings(reading, workload))
+    return tuple(_settings(cluster, workload))
 
 
 def values(found: tuple[Setting, ...], pattern: str) -> tuple[Setting, ...]:
@@ -46,7 +46,7 @@ def values(found: tuple[Setting, ...], pattern: str) -> tuple[Setting, ...]:
     return tuple(one for one in found if one.value and wanted.fullmatch(one.name))
 
 
-def _settings(reading: Reading, workload: Workload) -> Iterator[Setting]:
+def _settings(cluster: Cluster, workload: Workload) -> Iterator[Setting]:
     for container in workload.containers:
         for each in parts(container, "env"):
             if each.get("value"):
@@ -55,11 +55,11 @@ def _settings(reading: Reading, workload: Workload) -> Iterator[Setting]:
         for name, value in options(shlex.join(map(str, words))):
             yield Setting(name, value, f"{name} of {workload}")
     for name in _configmaps(workload):
-        for key, text in reading.configmap(workload.namespace, name).items():
+        for key, text in cluster.configmap(workload.namespace, name).items():
             source = f"the ConfigMap {workload.namespace}/{name}"
             yield from (Setting(found, value, source) for found, value in _of_text(key, text))
-    release = part(workload.body, "metadata", "labels").get(_RELEASE)
-    for item in reading.of("helmreleases") if release else ():
+    release = part(workload.body, "metadata", "labels").get(flux.RELEASE)
+    for item in cluster.snapshot.all("HelmRelease") if release else ():
         if place(item)[1] == release:
             source = f"the HelmRelease {'/'.join(place(item))}"
             yield from (Setting(name, value, source) for name, value in _flat(part(item, "spec", "values")))

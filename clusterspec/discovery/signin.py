@@ -63,7 +63,7 @@ def _of_settings(stranger: Stranger, known: Known, hosts: set[str]) -> list[Fact
     sources = {
         issuer: setting.source
         for workload in known.workloads
-        for setting in settings(known.reading, workload)
+        for setting in settings(known.cluster, workload)
         if _OF_A_PROVIDER.search(setting.name)
         for url in _URL.findall(setting.value)[:1]
         if host_of(url) in hosts

@@ -7,31 +7,19 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
 from clusterspec.discovery import draft, gitops, networks, platform
+from clusterspec.discovery.cluster import Cluster
 from clusterspec.discovery.draft import Sources
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
-from clusterspec.discovery.reading import Reading, read
-from clusterspec.discovery.scope import visible
-from clusterspec.health import Ref, Snapshot
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Inventory, Waiting
 from clusterspec.inventory.load import checked
+from clusterspec.kube.objects import Objects
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import part
 
 _BRIEFLY = Waiting(within=3.0, every=1.5)
 """A check says how the cluster is now: it waits only for what is about to pass."""
-_KINDS = {
-    "nodes": "Node",
-    "daemonsets": "DaemonSet",
-    "deployments": "Deployment",
-    "statefulsets": "StatefulSet",
-    "clustersecretstores": "ClusterSecretStore",
-    "gitrepositories": "GitRepository",
-    "helmreleases": "HelmRelease",
-    "kustomizations": "Kustomization",
-    "receivers": "Receiver",
-}
-"""What decides which of the scenarios with the tag ``@health`` apply."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,38 +31,24 @@ class Survey:
     notes: tuple[str, ...] = ()
 
 
-def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> Survey:
-    """Find out what the cluster has, without a request for any Secret.
+def with_network(sources: Sources, api: Api, namespace: str = "", notes: Iterable[str] = ()) -> Survey:
+    """Find out what the cluster has, without a request for any Secret; also ask name servers and websites.
 
-    A user who may not see the whole cluster gets the namespace of the context. network: also ask name servers and
-    websites, as a draft does.
-
-    Raises:
-        Problem: there is no such namespace, or the user may not see its pods.
-        CannotObserve: the API does not answer.
-
+    namespace: the only one that the user may see, so that nothing is found out. Raises CannotObserve.
     """
-    api = Api(sources.kubeconfig, sources.workstation)
-    namespace, notes = visible(api, sources.kubeconfig, namespace)
+    notes = list(notes)
     if namespace:
-        found = draft.given(sources, read(api, (), secrets=False))
-    elif network:
-        found = draft.facts_of(sources, read(api, secrets=False), notes)
+        found = draft.given(sources, Cluster.of(api, {}))
     else:
-        found = _of_the_api(sources, Known.of(read(api, _KINDS, secrets=False)))
+        found = draft.facts_of(sources, Cluster.of(api), notes)
     return Survey(_inventory(sources, found), namespace, tuple(notes))
 
 
-def of_snapshot(sources: Sources, snapshot: Snapshot, version: str) -> Inventory:
-    """Return the inventory of a survey without the network, from objects that were listed already."""
-    objects = {
-        plural: tuple(snapshot.of(kind).values())
-        for plural, kind in _KINDS.items()
-        if kind in snapshot.complete
-    }
+def of_snapshot(sources: Sources, snapshot: Objects, version: str) -> Inventory:
+    """Return what decides which of the scenarios with the tag ``@health`` apply. It sends no request."""
     identity = part(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
-    reading = Reading("", version, str(identity), objects)
-    found = draft.given(sources, reading) if snapshot.namespace else _of_the_api(sources, Known.of(reading))
+    cluster = Cluster(snapshot, version=version, identity=str(identity))
+    found = draft.given(sources, cluster) if snapshot.namespace else _of_the_api(sources, Known.of(cluster))
     return _inventory(sources, found)
 
 
@@ -85,10 +59,10 @@ def _inventory(sources: Sources, found: Iterable[Fact]) -> Inventory:
 
 
 def _of_the_api(sources: Sources, known: Known) -> Iterator[Fact]:
-    yield from draft.given(sources, known.reading)
+    yield from draft.given(sources, known.cluster)
     yield from (one for one in networks.nodes(known) if one.key == "nodes")
     yield from gitops.of_flux(known)
-    if "clustersecretstores" in known.reading.objects:
+    if "ClusterSecretStore" in known.snapshot.complete:
         yield from (
             one for one in platform.of_services(known) if one.key.startswith("services.external-secrets.")
         )

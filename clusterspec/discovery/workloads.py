@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
-from clusterspec.discovery.reading import Reading
+from clusterspec.discovery.cluster import Cluster
 from clusterspec.kube.fields import place
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
-_KINDS = {"deployments": "Deployment", "statefulsets": "StatefulSet", "daemonsets": "DaemonSet"}
+_KINDS = ("Deployment", "StatefulSet", "DaemonSet")
 _LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/component", "app", "component", "k8s-app", "name")
 """Labels whose values say what a workload is."""
 
@@ -44,26 +44,26 @@ class Workload:
         return f"{self.kind} {self.namespace}/{self.name}"
 
 
-def workloads(reading: Reading) -> tuple[Workload, ...]:
+def workloads(cluster: Cluster) -> tuple[Workload, ...]:
     """Return all workloads."""
-    return tuple(_workload(kind, item) for plural, kind in _KINDS.items() for item in reading.of(plural))
+    return tuple(_workload(kind, item) for kind in _KINDS for item in cluster.snapshot.all(kind))
 
 
-def services_of(reading: Reading, workload: Workload) -> Iterator[JsonObject]:
+def services_of(cluster: Cluster, workload: Workload) -> Iterator[JsonObject]:
     """Yield the Services whose selector matches the workload's pods."""
-    for service in reading.of("services", workload.namespace):
+    for service in cluster.snapshot.all("Service", workload.namespace):
         selector = part(service, "spec", "selector")
         # The label of a single pod of a StatefulSet is not in the template.
         if selector and all(workload.labels.get(key) == value for key, value in selector.items()):
             yield service
 
 
-def hosts_of(reading: Reading, workload: Workload) -> tuple[str, ...]:
+def hosts_of(cluster: Cluster, workload: Workload) -> tuple[str, ...]:
     """Return the host names that Ingresses and routes lead to the workload, without wildcards."""
-    services = {place(service) for service in services_of(reading, workload)}
+    services = {place(service) for service in services_of(cluster, workload)}
     return tuple(
         name
-        for name, host in reading.published.items()
+        for name, host in cluster.published.items()
         if not host.is_wildcard and any((ref.namespace, ref.name) in services for ref in host.services)
     )
 

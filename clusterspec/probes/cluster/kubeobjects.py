@@ -6,6 +6,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING
 
+from clusterspec.kube.fields import place
+from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 if TYPE_CHECKING:
@@ -267,15 +269,8 @@ def _pod(item: JsonObject) -> Pod:
 
 
 def _workload(kind: str, item: JsonObject) -> Workload:
-    metadata, status = part(item, "metadata"), part(item, "status")
-    if kind == "DaemonSet":
-        desired = status.get("desiredNumberScheduled", 0)
-        ready, updated = status.get("numberReady", 0), status.get("updatedNumberScheduled", 0)
-    else:
-        desired = part(item, "spec").get("replicas", 1)
-        ready, updated = status.get("readyReplicas", 0), status.get("updatedReplicas", 0)
-    current = status.get("observedGeneration", 0) >= metadata.get("generation", 0)
-    return Workload(kind, metadata.get("namespace", ""), metadata["name"], desired, ready, updated, current)
+    status = RolloutStatus(kind, item)
+    return Workload(kind, *place(item), status.desired, status.ready, status.updated, status.is_observed)
 
 
 def _service(item: JsonObject) -> Service:

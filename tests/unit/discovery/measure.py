@@ -14,8 +14,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, get_args
 
+from clusterspec.discovery.cluster import Cluster, with_keys_of_secrets
 from clusterspec.discovery.draft import Sources, facts_of, written
-from clusterspec.discovery.reading import read
 from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.grammar import REQUIRED, Key, adapter, bare, is_list, is_named, is_table, keys
 from clusterspec.inventory.load import checked
@@ -57,7 +57,8 @@ class Measure:
 
 def confirmed(sources: Sources) -> Inventory:
     """Return the draft as it is once its owner has confirmed every guess."""
-    facts = facts_of(sources, read(Api(sources.kubeconfig, sources.workstation)), [])
+    api = Api(sources.kubeconfig, sources.workstation)
+    facts = facts_of(sources, with_keys_of_secrets(Cluster.of(api), api), [])
     sure = [replace(fact, guess=False) for fact in sorted(facts, key=lambda fact: fact.guess)]
     return checked(tomllib.loads(written(sure, sources.path).text), sources.path)
 

@@ -330,6 +330,12 @@ def _found(objects: Objects, path: str, *, partial: bool) -> tuple[int, Mapping[
                 for group, version in named
             ]
         }
+    if path == "/api":
+        return 200, {"versions": ["v1"]}
+    kinds = {each: one["kind"] for (each, _, _), one in objects.items() if each.rpartition("/")[0] == path}
+    if kinds:
+        served = [{"name": each.rpartition("/")[2], "kind": kind} for each, kind in kinds.items()]
+        return 200, {"resources": [{**resource, "verbs": ["list"]} for resource in served]}
     start, _, inner = path.partition("/namespaces/")
     space, _, rest = inner.partition("/")
     plural, _, name = rest.partition("/")

@@ -7,8 +7,7 @@ import pytest
 from clusterspec.discovery.cni import of_cni
 from clusterspec.discovery.draft import written
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.known import Known
-from clusterspec.discovery.reading import Reading
+from tests.unit.discovery.clusters import known_of
 from tests.unit.probes.listings import item
 
 WAY = {"cluster.name": "home", "cluster.kubeconfig": "k", "credentials.k.environment": "KUBECONFIG"}
@@ -36,10 +35,10 @@ WAY = {"cluster.name": "home", "cluster.kubeconfig": "k", "credentials.k.environ
 def test_the_plugin_is_drafted(container, namespace, settings, drafted, tmp_path):
     pod = {"spec": {"containers": [{"name": container, "image": "agent:1"}]}}
     objects = {
-        "daemonsets": (item("DaemonSet", "cilium", namespace, spec={"template": pod}),),
-        "configmaps": (item("ConfigMap", "cilium-config", namespace, data=settings),),
+        "DaemonSet": (item("DaemonSet", "cilium", namespace, spec={"template": pod}),),
+        "ConfigMap": (item("ConfigMap", "cilium-config", namespace, data=settings),),
     }
-    found = of_cni(Known.of(Reading("https://127.0.0.1", "v1.34.3", "", objects)))
+    found = of_cni(known_of(objects))
     made = written([*(Fact(*each) for each in WAY.items()), *found], tmp_path / "mine.toml")
     assert made.missing == ()
     assert tomllib.loads(made.text).get("cni") == drafted

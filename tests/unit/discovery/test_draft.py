@@ -11,10 +11,9 @@ import pytest
 from clusterspec.discovery import networks
 from clusterspec.discovery.draft import Draft, draft, written
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.known import Known
-from clusterspec.discovery.reading import Reading
 from clusterspec.inventory import load
 from tests.unit.discovery import paper
+from tests.unit.discovery.clusters import known_of
 from tests.unit.discovery.measure import confirmed, measure
 from tests.unit.discovery.strangers import Stranger, stranger
 from tests.unit.discovery.town import Town
@@ -135,15 +134,13 @@ def test_pools_and_networks_are_drafted_as_their_ipv4_parts() -> None:
         "ClusterConfiguration": "podSubnet: 2001:db8:42::/56,10.42.0.0/16\nserviceSubnet: 10.43.0.0/16"
     }
     objects = {
-        "ipaddresspools": (
+        "IPAddressPool": (
             pool("both", "10.0.3.100/28", "2001:db8::/120"),
             pool("six", "2001:db8::1-2001:db8::9"),
         ),
-        "configmaps": (
-            {"metadata": {"namespace": "kube-system", "name": "kubeadm-config"}, "data": kubeadm},
-        ),
+        "ConfigMap": ({"metadata": {"namespace": "kube-system", "name": "kubeadm-config"}, "data": kubeadm},),
     }
-    known = Known.of(Reading("https://127.0.0.1", "v1.34.3", "", objects))
+    known = known_of(objects)
     facts = (*networks.pools(known), *networks.vips(known), *networks.ranges(known))
     assert {one.key: one.value for one in facts} == {
         "pools": [{"name": "both", "addresses": ["10.0.3.96/28"], "auto_assign": True}],

@@ -9,12 +9,11 @@ import pytest
 from clusterspec.discovery import networks, platform, reach
 from clusterspec.discovery.draft import written
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.known import Known
-from clusterspec.discovery.reading import Reading
 from clusterspec.inventory.load import checked
 from clusterspec.inventory.needs import declared, lacking
 from clusterspec.probes.nodes import skew
 from clusterspec.probes.vantage import LocalVantage
+from tests.unit.discovery.clusters import known_of
 
 WAY = {"cluster.name": "home", "cluster.kubeconfig": "k", "credentials.k.environment": "KUBECONFIG"}
 
@@ -47,7 +46,7 @@ def node(number, *, ready="True", system="Debian"):
 
 
 def cluster(**objects):
-    return Known.of(Reading("https://api.example", "v1.34.3", "", objects))
+    return known_of(objects, "https://api.example")
 
 
 def inventory(tmp_path, *facts, **values):
@@ -75,7 +74,7 @@ def test_a_closed_port_is_left_out_and_a_failure_of_the_cluster_is_not(network, 
     paths = [{"path": "/", "backend": {"service": {"name": "wiki", "port": {"number": 80}}}}]
     rules = [{"host": "wiki.example", "http": {"paths": paths}}]
     ingress = {"metadata": {"namespace": "wiki", "name": "wiki"}, "spec": {"rules": rules}}
-    known = cluster(nodes=(node(1), node(2), node(3, ready="Unknown")), ingresses=(ingress,))
+    known = cluster(Node=(node(1), node(2), node(3, ready="Unknown")), Ingress=(ingress,))
     assert [name for fact in reach.of_places(known, network) for name in fact.value] == places
 
 
@@ -149,8 +148,8 @@ def test_a_guess_is_a_comment_and_takes_the_table_that_requires_it_along(tmp_pat
 
 def test_a_cluster_runs_talos_only_if_every_node_does():
     talos = node(1, system="Talos (v1.12.1)")
-    assert networks.runs_talos(cluster(nodes=(talos,)))
-    assert not networks.runs_talos(cluster(nodes=(talos, node(2, system="NixOS"))))
+    assert networks.runs_talos(cluster(Node=(talos,)))
+    assert not networks.runs_talos(cluster(Node=(talos, node(2, system="NixOS"))))
 
 
 @pytest.mark.parametrize(("address", "drafted"), [("10.244.1.7", ["10.244.0.0/16"]), ("192.168.5.7", [])])
@@ -160,7 +159,7 @@ def test_a_pod_network_that_the_plugin_ignores_is_not_drafted(address, drafted):
         "data": {"podSubnet": "10.244.0.0/16"},
     }
     pod = {"metadata": {"namespace": "wiki", "name": "wiki"}, "status": {"podIP": address}}
-    assert [fact.value for fact in networks.ranges(cluster(configmaps=(settings,), pods=(pod,)))] == drafted
+    assert [fact.value for fact in networks.ranges(cluster(ConfigMap=(settings,), Pod=(pod,)))] == drafted
 
 
 @pytest.mark.parametrize(("schedule", "drafted"), [("0 3 * * *", 1), ("@daily", 1), ("0 3 * * 0", 0)])

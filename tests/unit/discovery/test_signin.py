@@ -7,9 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.discovery.known import Known
-from clusterspec.discovery.reading import Reading
 from clusterspec.discovery.signin import of_sign_in
+from tests.unit.discovery.clusters import known_of
 from tests.unit.probes import logins
 from tests.unit.probes.logins import (
     APP,
@@ -50,8 +49,8 @@ def draft(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Draft]:
         def facts(answers: Mapping, **variables: str) -> Mapping[str, object]:
             served.answer = Web({**logins.healthy(), f"https://{PROVIDER}/": SHELL, **answers})
             routes = (ingress(APP), ingress(PROVIDER), ingress(PORTAL))
-            reading = Reading("", "", "", {"ingresses": routes, "deployments": (deployment(variables),)})
-            found = {fact.key: fact.value for fact in of_sign_in(Known.of(reading), served)}
+            known = known_of({"Ingress": routes, "Deployment": (deployment(variables),)})
+            found = {fact.key: fact.value for fact in of_sign_in(known, served)}
             assert OTHER not in {asked.headers["Host"] for asked in served.asked}
             return found
 

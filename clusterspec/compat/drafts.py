@@ -1,0 +1,100 @@
+"""The reading of a cluster by the plurals of its kinds, and the run of a check to which scenarios were added."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from clusterspec import text
+from clusterspec.discovery import cluster
+from clusterspec.discovery import survey as surveys
+from clusterspec.discovery.draft import Sources
+from clusterspec.discovery.scope import visible
+from clusterspec.kube.fields import namespace_of
+from clusterspec.kube.objects import EVERYWHERE, Objects
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.reports import store
+from clusterspec.reports.recorder import Recorder
+
+if TYPE_CHECKING:
+    from clusterspec.reports.model import Scenario
+
+
+def _plural(kind: str) -> str:
+    name = kind.lower()
+    return (
+        f"{name}es"
+        if name.endswith("s")
+        else f"{name[:-1]}ies"
+        if name.endswith(("cy", "ry"))
+        else f"{name}s"
+    )
+
+
+_NAMES = {_plural(kind): kind for kinds in cluster.KINDS.values() for kind in kinds}
+KINDS: Mapping[str, str] = {_plural(kind): group for group, kinds in cluster.KINDS.items() for kind in kinds}
+
+
+class Reading(cluster.Cluster):
+    """objects, unread: by plural."""
+
+    objects: Mapping[str, tuple[JsonObject, ...]]
+    unread: Mapping[str, str]
+
+    def __init__(
+        self,
+        server: str,
+        version: str,
+        identity: str,
+        objects: Mapping[str, tuple[JsonObject, ...]],
+        secrets: Mapping[tuple[str, str], frozenset[str]] | None = None,
+        unread: Mapping[str, str] | None = None,
+        groups: frozenset[str] | None = None,
+    ) -> None:
+        known = {plural: _NAMES[plural] for plural in objects if plural in _NAMES}
+        items = (
+            {**item, "kind": kind, "apiVersion": item.get("apiVersion") or f"{KINDS[plural]}/v1".lstrip("/")}
+            for plural, kind in known.items()
+            for item in objects[plural]
+        )
+        complete = dict.fromkeys(known.values(), (EVERYWHERE,))
+        snapshot = Objects(items, datetime.now(UTC), complete, unread=unread)
+        super().__init__(snapshot, server, version, identity, groups, secrets or {})
+        vars(self).update(objects=objects, unread=snapshot.unread)
+
+    def of(self, kind: str, namespace: str = "") -> tuple[JsonObject, ...]:  # pyright: ignore[reportIncompatibleMethodOverride]
+        """Return the objects of a plural, of one namespace or of all."""
+        return tuple(item for item in self.objects.get(kind, ()) if namespace in {"", namespace_of(item)})
+
+
+def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Reading:
+    """Read these plurals. secrets: also their names and keys."""
+    wanted: dict[str, list[str]] = {}
+    for plural in kinds:
+        wanted.setdefault(KINDS[plural], []).append(_NAMES[plural])
+    found = cluster.Cluster.of(api, wanted)
+    found = cluster.with_keys_of_secrets(found, api) if secrets else found
+    objects = {_plural(kind): tuple(found.snapshot.all(kind)) for kind in found.snapshot.complete}
+    unread = {_plural(kind): why for kind, why in found.snapshot.unread.items()}
+    return Reading(found.server, found.version, found.identity, objects, found.secrets, unread, found.groups)
+
+
+def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> surveys.Survey:
+    """Find out what the cluster has, as far as the user may see it."""
+    api = Api(sources.kubeconfig, sources.workstation)
+    namespace, notes = visible(api, sources.kubeconfig, namespace)
+    if network or namespace:
+        return surveys.with_network(sources, api, namespace, notes)
+    found = cluster.Cluster.of(api, {**cluster.KINDS, "": ("Namespace", "Node")})
+    return surveys.Survey(surveys.of_snapshot(sources, found.snapshot, found.version), "", tuple(notes))
+
+
+def add(self: Any, folder: Path, asked: Sequence[Scenario]) -> None:
+    """Add scenarios to the run that is saved in a folder, and renew its report. It was a method of `Check`."""
+    run, now = store.load(folder), text.timestamp(datetime.now(UTC))
+    scenarios = (*run.scenarios, *(replace(scenario, started=now) for scenario in asked))
+    Recorder(folder.parent.parent, self._redactor).whole_run(replace(run, scenarios=scenarios, finished=now))

@@ -1,0 +1,88 @@
+"""The cluster from which an inventory is drafted: a snapshot with its values, and what its API server says."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.ingress import hosts
+from clusterspec.health.ingress.hosts import PublishedHost
+from clusterspec.kube.objects import Objects
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import objects, snapshots
+from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.secret_stores import secrets
+from clusterspec.probes.web import routes
+
+KINDS: Mapping[str, Collection[str]] = {
+    **routes.PLURALS,
+    "": ("ConfigMap", "Node", "Pod", "Service"),
+    "apps": ("DaemonSet", "Deployment", "StatefulSet"),
+    "batch": ("CronJob",),
+    "cert-manager.io": ("ClusterIssuer",),
+    "external-secrets.io": ("ClusterSecretStore", "ExternalSecret"),
+    "helm.toolkit.fluxcd.io": ("HelmRelease",),
+    "kustomize.toolkit.fluxcd.io": ("Kustomization",),
+    "metallb.io": ("IPAddressPool", "L2Advertisement"),
+    "networking.k8s.io": ("ServiceCIDR", *routes.PLURALS["networking.k8s.io"]),
+    "notification.toolkit.fluxcd.io": ("Receiver",),
+    "source.toolkit.fluxcd.io": ("GitRepository",),
+    "storage.k8s.io": ("StorageClass",),
+    "trust.cert-manager.io": ("Bundle",),
+}
+"""Those that a draft reads, by API group."""
+
+
+@dataclass(frozen=True)
+class Cluster:
+    """groups: of the API; None if they are not known. secrets: the keys of each Secret by namespace and name."""
+
+    snapshot: Objects
+    server: str = ""
+    version: str = ""
+    identity: str = ""
+    groups: frozenset[str] | None = None
+    secrets: Mapping[tuple[str, str], frozenset[str]] = field(
+        default_factory=dict[tuple[str, str], frozenset[str]]
+    )
+
+    @classmethod
+    def of(cls, api: Api, kinds: Mapping[str, Collection[str]] = KINDS) -> Cluster:
+        """Ask for no Secret. Raises CannotObserve if the API does not answer, or does not know the user."""
+        version = str((api.get("the API server's version", "/version") or {}).get("gitVersion", ""))
+        identity, groups = _identity(api), frozenset(objects.versions(api))
+        return cls(snapshots.take_what_is_served(api, kinds), api.server, version, identity, groups)
+
+    @cached_property
+    def published(self) -> Mapping[str, PublishedHost]:
+        """The hosts of Ingresses and of routes, by name."""
+        kinds = (kind for of_group in routes.PLURALS.values() for kind in of_group)
+        return hosts.of_objects(item for kind in kinds for item in self.snapshot.all(kind))
+
+    def configmap(self, namespace: str, name: str) -> Mapping[str, str]:
+        """Return the data of a ConfigMap; empty if it does not exist."""
+        data = part(self.snapshot.get(Ref("ConfigMap", namespace, name)), "data")
+        return {key: str(value) for key, value in data.items()}
+
+
+def with_keys_of_secrets(cluster: Cluster, api: Api) -> Cluster:
+    """Return the cluster with the names and keys of its Secrets, if they can be listed."""
+    try:
+        return replace(cluster, secrets=secrets.keys(api))
+    except CannotObserve as error:
+        cluster.snapshot.unread["Secret"] = error.because
+        return cluster
+
+
+def _identity(api: Api) -> str:
+    """Return "" for a user who may not read it."""
+    try:
+        return kubernetes.identity(api)
+    except CannotObserve as error:
+        if not is_forbidden(error):
+            raise
+        return ""
