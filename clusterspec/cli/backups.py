@@ -6,6 +6,7 @@ import argparse
 import sys
 from collections.abc import Sequence
 from dataclasses import asdict
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -126,7 +127,7 @@ def _of_file(given: argparse.Namespace, expectations: Expectations) -> tuple[str
 
 def _of_cluster(given: argparse.Namespace, expectations: Expectations) -> tuple[str, Snapshot, Sequence[str]]:
     from clusterspec import health, paths
-    from clusterspec.discovery.scope import visible
+    from clusterspec.discovery.scope import as_far_as_visible
     from clusterspec.health.backups import memory
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import LocalVantage
@@ -135,13 +136,11 @@ def _of_cluster(given: argparse.Namespace, expectations: Expectations) -> tuple[
     access = kubeconfig.find(given.kubeconfig, given.context)
     api = Api(access.path, LocalVantage(vantages.SPOKEN["workstation"]))
     # Velero and Longhorn declare the backups of every namespace in their own, so all that is visible is read.
-    namespace, notes = visible(api, access.path, "")
-    if given.namespace and namespace:
-        namespace, notes = visible(api, access.path, given.namespace)
-    taken = health.take(api, namespace, secrets=given.secrets or "names", logs=not given.no_logs)
+    take = partial(health.take, api, secrets=given.secrets or "names", logs=not given.no_logs)
+    taken, notes = as_far_as_visible(take, api, access.path, "", otherwise=given.namespace or "")
     if given.namespace and taken.lacks(health.Ref("Namespace", "", given.namespace)):
         raise Failure(f"there is no namespace {given.namespace}")
-    taken.namespace = given.namespace or namespace
+    taken.namespace = given.namespace or taken.namespace
     out = given.run_dir or paths.runs(Path.cwd())
     return access.cluster_name, memory.recall(taken.expecting(expectations), out, given.forget), notes
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
 from clusterspec.discovery import draft, gitops, networks, platform
-from clusterspec.discovery.cluster import Cluster
+from clusterspec.discovery.cluster import KINDS, Cluster
 from clusterspec.discovery.draft import Sources
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
@@ -37,10 +37,8 @@ def with_network(sources: Sources, api: Api, namespace: str = "", notes: Iterabl
     namespace: the only one that the user may see, so that nothing is found out. Raises CannotObserve.
     """
     notes = list(notes)
-    if namespace:
-        found = draft.given(sources, Cluster.of(api, {}))
-    else:
-        found = draft.facts_of(sources, Cluster.of(api), notes)
+    cluster = Cluster.of(api, {} if namespace else KINDS)
+    found = draft.given(sources, cluster) if namespace else draft.facts_of(sources, cluster, notes)
     return Survey(_inventory(sources, found), namespace, tuple(notes))
 
 

@@ -52,7 +52,7 @@ def lists(events):
         "check --network=websites",
         "init --print",
         "backups",
-        f"without {NODE}",
+        "without node-role.kubernetes.io/etcd",
         "next-node",
         "snapshot objects.json",
     ],
@@ -83,8 +83,8 @@ def test_a_check_of_the_network_lists_no_kind_twice_and_saves_one_run(server, tm
     scenarios = json.loads(done.stdout)["scenarios"]
     verdicts = {scenario["id"]: (scenario["verdict"], scenario["reason"]) for scenario in scenarios}
     assert len(verdicts) == len(scenarios)
-    assert verdicts["workloads-available"][0] == verdicts["next-pods-scheduled"][0] == "pass"
-    assert verdicts["hosts-answer"] == ("unsupported", "there is no published host")
+    assert verdicts["workloads-available"][0] == verdicts["next-pods-schedulable"][0] == "pass"
+    assert verdicts["hosts-answer"] == ("unsupported", "there is no published host.")
     assert verdicts["no-urgent-alert"] == ("unsupported", "there is no Alertmanager or Prometheus")
     assert len([*tmp_path.glob("reports/out/runs/*/run.json")]) == 1
     written = [file.read_bytes() for file in tmp_path.rglob("*") if file.is_file()]

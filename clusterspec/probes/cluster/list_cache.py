@@ -1,6 +1,6 @@
 """One list of each kind, from which every further list is answered, so that all readers see the same moment.
 
-It has the objects with their values, and only in memory.
+It has the objects with their values, and only in memory. Secrets are never kept, and no list of them is widened.
 """
 
 from __future__ import annotations
@@ -19,8 +19,6 @@ from clusterspec.probes.outcomes import CannotObserve
 COLLECTION = re.compile(
     r"(?P<group>/api/v1|/apis/[^/]+/[^/]+)(?:/namespaces/(?P<namespace>[^/]+))?/(?P<plural>[^/]+)"
 )
-_NEVER_KEPT = frozenset({"events", "secrets"})
-"""Nobody may get more of these than was asked for: Events are too many, and Secrets are secret."""
 
 
 class ListCache:
@@ -44,7 +42,7 @@ class ListCache:
         if not asked or not is_selected or query.keys() - {"labelSelector", "fieldSelector"}:
             return None
         namespace, plural = asked["namespace"], asked["plural"]
-        if plural in _NEVER_KEPT or (self._only and plural not in self._only):
+        if plural == "secrets" or (self._only and plural not in self._only):
             return None
         wide = f"{asked['group']}/{plural}" if namespace and not self._namespace else path
         found = self._once(wide, whole)

@@ -45,6 +45,7 @@ from tests.unit.provisioning.kubeconfigs import written
 CANARY = "Y2FuYXJ5IG9mIGEgc2VjcmV0"  # "canary of a secret"
 IDENTITY = "0c5a2f5e-6a2f-4a8e-9a4e-3c2f6d1b7e90"
 FIXED = {
+    "/api": {"versions": ["v1"]},
     "/version": {"gitVersion": load(paths.LAB_INVENTORY).cluster.kubernetes_version},
     "/api/v1/namespaces/kube-system": {"kind": "Namespace", "metadata": {"uid": IDENTITY}},
 }
@@ -314,7 +315,7 @@ def served(objects: Objects, folder: Path) -> Iterator[list[str]]:
         yield asked
 
 
-def _found(objects: Objects, path: str, *, partial: bool) -> tuple[int, Mapping[str, Any]]:
+def _found(objects: Objects, path: str, *, partial: bool) -> tuple[int, Mapping[str, Any]]:  # noqa: PLR0911
     if path in FIXED:
         return 200, FIXED[path]
     if ("list", path.rpartition("/")[2]) in objects.denied:
@@ -330,8 +331,6 @@ def _found(objects: Objects, path: str, *, partial: bool) -> tuple[int, Mapping[
                 for group, version in named
             ]
         }
-    if path == "/api":
-        return 200, {"versions": ["v1"]}
     kinds = {each: one["kind"] for (each, _, _), one in objects.items() if each.rpartition("/")[0] == path}
     if kinds:
         served = [{"name": each.rpartition("/")[2], "kind": kind} for each, kind in kinds.items()]

@@ -71,8 +71,8 @@ def test_what_may_not_be_read_is_noted(cluster: Stranger) -> None:
     finally:
         cluster.objects.denied = frozenset()
     assert [each.partition(" (")[0] for each in made.notes] == [
-        "not readable: cronjobs",
-        "not readable: secrets",
+        "not readable: CronJob",
+        "not readable: Secret",
     ]
     assert made.missing == ()
     # The Secrets that pods and ExternalSecrets name are known all the same.

@@ -167,7 +167,7 @@ def test_only_daily_snapshots_are_promised_as_that(schedule, drafted):
     pod = {"containers": [{"command": ["sh", "-c", "etcdctl snapshot save /backup"]}]}
     spec = {"schedule": schedule, "jobTemplate": {"spec": {"template": {"spec": pod}}}}
     job = {"metadata": {"namespace": "kube-system", "name": "backup"}, "spec": spec}
-    assert len(list(platform.of_backups(cluster(cronjobs=(job,))))) == drafted
+    assert len(list(platform.of_backups(cluster(CronJob=(job,))))) == drafted
 
 
 @pytest.mark.parametrize(
