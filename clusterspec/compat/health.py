@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from clusterspec.findings.finding import Finding
+from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.health.access import grants
 from clusterspec.health.admission import webhooks
 from clusterspec.health.capacity import nearly_full
@@ -33,3 +33,9 @@ def of_risks(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
     of_the_platform = (conditions, flux_controllers, stores)
     for analyzer in (*of_the_platform, memory_kills, next_pods, rescheduling, webhooks, grants, nearly_full):
         yield from analyzer.analyze_further(snapshot, known)
+
+
+@property
+def is_log(evidence: Evidence) -> bool:
+    """Whether it is quoted from the log of a container."""
+    return evidence.source.startswith("log ")

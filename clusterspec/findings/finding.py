@@ -35,11 +35,6 @@ class Evidence(str):  # noqa: SLOT000 - dataclass makes them
     def __get_pydantic_core_schema__(cls, _source: object, _handler: object) -> Any:
         return stored_as_text(cls, lambda text: cls("", text))
 
-    @property
-    def is_log(self) -> bool:
-        """Whether it is quoted from the log of a container."""
-        return self.source.startswith("log ")
-
 
 @dataclass(frozen=True, slots=True, order=True)
 class Finding:

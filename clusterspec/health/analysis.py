@@ -40,40 +40,43 @@ def analyzers(name: str) -> tuple[Callable[..., Iterable[Finding]], ...]:
 
 def by_object(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
     """Return every finding, also the young ones and those of no scenario; of one object the gravest first."""
-    first = [defect for analyze in analyzers("analyze") for defect in analyze(snapshot)]
-    further = [defect for analyze in analyzers("analyze_further") for defect in analyze(snapshot, first)]
+    first = [finding for analyze in analyzers("analyze") for finding in analyze(snapshot)]
+    further = [finding for analyze in analyzers("analyze_further") for finding in analyze(snapshot, first)]
     merged: dict[Finding, Finding] = {}
-    for defect in (*first, *further):
-        if not snapshot.expectations.is_disabled(defect.reason, defect.rule):
-            merged[defect] = _merged(merged[defect], defect) if defect in merged else defect
+    for finding in (*first, *further):
+        if not snapshot.expectations.is_disabled(finding.reason, finding.rule):
+            merged[finding] = _merged(merged[finding], finding) if finding in merged else finding
     found = defaultdict[Ref, list[Finding]](list)
-    for defect in sorted(merged.values(), key=lambda defect: (defect.object, _rank(defect), defect.reason)):
-        from_operator = controllers.said_of(snapshot, defect.object) if defect.check == "conditions" else ()
-        stated = with_quota(snapshot, defect) if defect.rule is NOT_FOUND else defect
-        found[defect.object].append(replace(stated, evidence=(*defect.evidence, *from_operator)))
+    for finding in sorted(
+        merged.values(), key=lambda finding: (finding.object, _rank(finding), finding.reason)
+    ):
+        from_operator = controllers.said_of(snapshot, finding.object) if finding.check == "conditions" else ()
+        stated = with_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
+        found[finding.object].append(replace(stated, evidence=(*finding.evidence, *from_operator)))
     return dict(found)
 
 
-def _rank(defect: Finding) -> tuple[bool, ...]:
+def _rank(finding: Finding) -> tuple[bool, ...]:
     """Sorts the findings of one object: the most certain and the nearest to the cause first."""
     return (
-        defect.suspect,
-        defect.young,
-        defect.latent,
-        defect.check == "other",
-        defect.level == "warning",
-        defect.outdated,
+        finding.suspect,
+        finding.young,
+        finding.latent,
+        finding.check == "other",
+        finding.level == "warning",
+        finding.outdated,
         # What a pod says is nearer to the cause than what its operator says of it.
-        defect.check == "conditions",
-        defect.rule is not None and defect.rule.symptom,
+        finding.check == "conditions",
+        finding.rule is not None and finding.rule.symptom,
     )
 
 
 def _merged(earlier: Finding, later: Finding) -> Finding:
     """Return the graver of two findings with one object and reason, with what the other adds."""
     graver, other = sorted((earlier, later), key=_rank)
-    sources = {quote.source.split()[0] for quote in graver.evidence}
-    further = (quote for quote in other.evidence if quote.source.split()[0] not in sources)
+    # A second quotation under the same heading, such as "event", only repeats the first.
+    headings = {quote.source.partition(" ")[0] for quote in graver.evidence}
+    further = (quote for quote in other.evidence if quote.source.partition(" ")[0] not in headings)
     concerns_everybody = not (graver.needed_by and other.needed_by)
     return replace(
         graver,

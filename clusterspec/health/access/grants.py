@@ -108,7 +108,7 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[F
 def granted_to_anybody(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the bindings by which an anonymous client may see or do anything, or any account do harm."""
     # Of several findings about one binding the first is kept.
-    return iter(sorted(_granted(snapshot), key=lambda defect: defect.level != "problem"))
+    return iter(sorted(_granted(snapshot), key=lambda finding: finding.level != "problem"))
 
 
 def _granted(snapshot: Snapshot) -> Iterator[Finding]:

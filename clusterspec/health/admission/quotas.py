@@ -36,13 +36,13 @@ def with_quota(snapshot: Snapshot, absent: Finding) -> Finding:
 
 def told_by(snapshot: Snapshot, quota: Ref, known: Iterable[Finding]) -> Iterator[Ref]:
     """Yield the objects whose findings already say that a quota is full: itself, or what it keeps from existing."""
-    for defect in known:
-        is_firm = defect.level == "problem" and not (defect.suspect or defect.latent)
-        if defect.rule is QUOTA_EXCEEDED and defect.object == quota:
+    for finding in known:
+        is_firm = finding.level == "problem" and not (finding.suspect or finding.latent)
+        if finding.rule is QUOTA_EXCEEDED and finding.object == quota:
             yield quota
-        elif defect.rule is NOT_FOUND and is_firm and not defect.because:
+        elif finding.rule is NOT_FOUND and is_firm and not finding.because:
             yield from (
-                defect.object for suspect, _ in _suspects(snapshot, defect.object) if suspect == quota
+                finding.object for suspect, _ in _suspects(snapshot, finding.object) if suspect == quota
             )
 
 

@@ -61,7 +61,7 @@ def in_their_own_way(snapshot: Snapshot) -> Iterator[Finding]:
 
 def stopping_moved_pods(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the webhooks that refuse new pods now, and those that would for ever once their only node is drained."""
-    in_own_way = {defect.object: defect for defect in in_their_own_way(snapshot)}
+    in_own_way = {finding.object: finding for finding in in_their_own_way(snapshot)}
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
             for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):

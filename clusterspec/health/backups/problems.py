@@ -88,8 +88,8 @@ _APPLICATION_LABELS = ("app.kubernetes.io/instance", "app.kubernetes.io/name", "
 
 def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the findings of backups, and of data that should have one. others: those of the general rules."""
-    reported = {defect.object for defect in others if defect.level == "problem" and not defect.young}
-    reported |= {defect.object for defect in others if defect.rule is OVERDUE}
+    reported = {finding.object for finding in others if finding.level == "problem" and not finding.young}
+    reported |= {finding.object for finding in others if finding.rule is OVERDUE}
     for backup in plans.backups(snapshot):
         # The general rules judge the Jobs and the references of a CronJob.
         if not (backup.is_suspended or backup.is_one_run or backup.plan.kind == "CronJob"):
@@ -101,10 +101,10 @@ def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[F
     yield from _promises_without_data(snapshot)
 
 
-def concerns_a_backup(snapshot: Snapshot, defect: Finding) -> bool:
+def concerns_a_backup(snapshot: Snapshot, finding: Finding) -> bool:
     """Whether a finding of any rule is about an object of a backup, or about one that such an object needs."""
     involved = snapshot.derived(_involved)
-    return defect.check != "other" and not involved.isdisjoint((defect.object, *defect.needed_by))
+    return finding.check != "other" and not involved.isdisjoint((finding.object, *finding.needed_by))
 
 
 def _involved(snapshot: Snapshot) -> set[Ref]:

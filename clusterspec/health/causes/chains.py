@@ -11,6 +11,7 @@ from clusterspec.findings.rules import CORDONED, NOT_FOUND, QUOTA_NEARLY_FULL
 from clusterspec.health.admission.quotas import QUOTA_EXCEEDED
 from clusterspec.health.analysis import by_object
 from clusterspec.health.causes.graph import Request, edges, routes
+from clusterspec.health.logs.quotes import log_quotes
 from clusterspec.health.network import policies
 from clusterspec.health.network.load_balancers import NO_ADDRESS, NOT_ADVERTISED
 from clusterspec.health.network.services import NO_READY_ENDPOINTS
@@ -27,12 +28,12 @@ _LONGEST_CHAIN = 16
 _MOST_BRANCHES = 8
 
 
-def defects_at(snapshot: Snapshot, ref: Ref, user: Ref | None) -> list[Finding]:
+def findings_at(snapshot: Snapshot, ref: Ref, user: Ref | None) -> list[Finding]:
     """Return the findings of an object that concern one of its users; None: any."""
     return [
-        defect
-        for defect in snapshot.derived(by_object).get(ref, ())
-        if not defect.needed_by or user is None or user.kind == "Host" or user in defect.needed_by
+        finding
+        for finding in snapshot.derived(by_object).get(ref, ())
+        if not finding.needed_by or user is None or user.kind == "Host" or user in finding.needed_by
     ]
 
 
@@ -40,25 +41,27 @@ def chains_from(snapshot: Snapshot, chain: Chain) -> list[Chain]:
     """Return the chain continued to each of its deepest findings."""
     last = chain[-1]
     candidates = [
-        defect
+        finding
         for ref in (last.because if len(chain) < _LONGEST_CHAIN else ())
-        for defect in _explaining(snapshot, last, ref)
-        if defect not in chain
+        for finding in _explaining(snapshot, last, ref)
+        if finding not in chain
     ]
     least_doubt = min(map(_doubt, candidates), default=0)
-    chosen = [defect for defect in dict.fromkeys(candidates) if _doubt(defect) == least_doubt]
+    chosen = [finding for finding in dict.fromkeys(candidates) if _doubt(finding) == least_doubt]
     chosen = chosen[:_MOST_BRANCHES] or [*_blocking_policies(snapshot, last)][:1]
-    by_root = {longer[-1]: longer for defect in chosen for longer in chains_from(snapshot, (*chain, defect))}
+    by_root = {
+        longer[-1]: longer for finding in chosen for longer in chains_from(snapshot, (*chain, finding))
+    }
     if by_root:
         return list(by_root.values())[:_MOST_BRANCHES]
     # A Service without endpoints explains nothing if it only leads back to where the chain has been.
-    leads_back = any(defect.object in last.because for defect in chain[:-1])
+    leads_back = any(finding.object in last.because for finding in chain[:-1])
     return [] if last.rule is NO_READY_ENDPOINTS and leads_back else [chain]
 
 
-def _doubt(defect: Finding) -> int:
+def _doubt(finding: Finding) -> int:
     """What is plainly broken goes before what is under way, and that before a suspect."""
-    return 2 * defect.suspect + defect.young
+    return 2 * finding.suspect + finding.young
 
 
 def _explaining(snapshot: Snapshot, effect: Finding, ref: Ref) -> Iterator[Finding]:
@@ -71,31 +74,31 @@ def _explaining(snapshot: Snapshot, effect: Finding, ref: Ref) -> Iterator[Findi
         return
     if effect.rule is QUOTA_NEARLY_FULL:
         yield from (
-            told for told in defects_at(snapshot, ref, None) if told.rule in {QUOTA_EXCEEDED, NOT_FOUND}
+            told for told in findings_at(snapshot, ref, None) if told.rule in {QUOTA_EXCEEDED, NOT_FOUND}
         )
         return
     same_object = ref == effect.object
-    for defect in defects_at(snapshot, ref, None if same_object else effect.object):
-        if (same_object and defect.check != "workloads") or not _can_explain(defect, effect):
+    for finding in findings_at(snapshot, ref, None if same_object else effect.object):
+        if (same_object and finding.check != "workloads") or not _can_explain(finding, effect):
             continue
         # A message that names an optional reference confirms it.
-        yield replace(defect, suspect=False) if defect.rule in {NOT_FOUND, KEY_NOT_FOUND} else defect
+        yield replace(finding, suspect=False) if finding.rule in {NOT_FOUND, KEY_NOT_FOUND} else finding
 
 
-def _can_explain(defect: Finding, effect: Finding) -> bool:
-    if defect.aside:
+def _can_explain(finding: Finding, effect: Finding) -> bool:
+    if finding.aside:
         return False
-    if defect.latent and (defect.object.kind == "Service" or defect.rule is BLOCKS_EVICTION):
+    if finding.latent and (finding.object.kind == "Service" or finding.rule is BLOCKS_EVICTION):
         return False
-    if defect.rule is CORDONED:
+    if finding.rule is CORDONED:
         return effect.rule in {UNSCHEDULABLE, VOLUME_NODE_CONFLICT}
     # No pod needs the external address of a Service.
-    return not (defect.rule in {NO_ADDRESS, NOT_ADVERTISED} and effect.check == "workloads")
+    return not (finding.rule in {NO_ADDRESS, NOT_ADVERTISED} and effect.check == "workloads")
 
 
-def _blocking_policies(snapshot: Snapshot, defect: Finding) -> Iterator[Finding]:
+def _blocking_policies(snapshot: Snapshot, finding: Finding) -> Iterator[Finding]:
     """Yield the policies that forbid a connection of which a log says that it got no answer."""
-    log = "\n".join(quote.text for quote in defect.evidence if quote.is_log)
+    log = "\n".join(quote.text for quote in log_quotes(finding))
     if messages.NO_ANSWER.search(log) or messages.NO_NAME.search(log):
-        for service in (ref for ref in defect.because if ref.kind == "Service"):
-            yield from policies.between(snapshot, defect.object, service)
+        for service in (ref for ref in finding.because if ref.kind == "Service"):
+            yield from policies.between(snapshot, finding.object, service)

@@ -15,12 +15,12 @@ from clusterspec.findings.path import Symptom
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.analysis import by_object
-from clusterspec.health.causes.chains import Chain, chains_from, defects_at
+from clusterspec.health.causes.chains import Chain, chains_from, findings_at
 from clusterspec.health.causes.graph import Edge, Request, edges, entrances, hosts, routes
 from clusterspec.health.causes.model import Cause
 from clusterspec.health.fields import Pods, is_ready, is_scratch
 from clusterspec.health.gitops.appliers import last_change
-from clusterspec.health.ingress.rules import HOST_NOT_ROUTED
+from clusterspec.health.ingress.routes import HOST_NOT_ROUTED
 from clusterspec.health.network import policies
 from clusterspec.health.network.services import NO_READY_ENDPOINTS, Service
 from clusterspec.health.references import messages
@@ -44,43 +44,43 @@ def findings(snapshot: Snapshot, *, scratch: bool = False) -> tuple[Finding, ...
 
 def within_grace(snapshot: Snapshot) -> tuple[Finding, ...]:
     """Return the findings that do not count yet, because they may be a start or a rollout."""
-    defects = snapshot.derived(_of_scenarios)
-    return tuple(defect for defect in defects if defect.young and not _is_scratch(snapshot, defect))
+    findings = snapshot.derived(_of_scenarios)
+    return tuple(finding for finding in findings if finding.young and not _is_scratch(snapshot, finding))
 
 
 def _of_scenarios(snapshot: Snapshot) -> list[Finding]:
     """Return the findings that some scenario reports, in the namespace of the snapshot."""
     return [
-        defect
-        for defects in snapshot.derived(by_object).values()
-        for defect in defects
-        if defect.check != "other"
-        and snapshot.namespace in {"", *(ref.namespace for ref in (defect.object, *defect.needed_by))}
+        finding
+        for findings in snapshot.derived(by_object).values()
+        for finding in findings
+        if finding.check != "other"
+        and snapshot.namespace in {"", *(ref.namespace for ref in (finding.object, *finding.needed_by))}
     ]
 
 
 def _lasting(snapshot: Snapshot) -> tuple[Finding, ...]:
-    return tuple(defect for defect in snapshot.derived(_of_scenarios) if not _is_passing(snapshot, defect))
+    return tuple(finding for finding in snapshot.derived(_of_scenarios) if not _is_passing(snapshot, finding))
 
 
 def _lasting_of_the_owner(snapshot: Snapshot) -> tuple[Finding, ...]:
-    return tuple(defect for defect in snapshot.derived(_lasting) if not _is_scratch(snapshot, defect))
+    return tuple(finding for finding in snapshot.derived(_lasting) if not _is_scratch(snapshot, finding))
 
 
-def _is_passing(snapshot: Snapshot, defect: Finding) -> bool:
+def _is_passing(snapshot: Snapshot, finding: Finding) -> bool:
     """A Service has no endpoints while its only pod starts, and a Secret is absent until it is first written."""
-    if defect.young or defect.rule not in {NO_READY_ENDPOINTS, NOT_FOUND}:
-        return defect.young
+    if finding.young or finding.rule not in {NO_READY_ENDPOINTS, NOT_FOUND}:
+        return finding.young
     return all(
-        len(chain) > 1 and chain[1].young and chain[-1].young for chain in chains_from(snapshot, (defect,))
+        len(chain) > 1 and chain[1].young and chain[-1].young for chain in chains_from(snapshot, (finding,))
     )
 
 
-def _is_scratch(snapshot: Snapshot, defect: Finding) -> bool:
+def _is_scratch(snapshot: Snapshot, finding: Finding) -> bool:
     """Whether a scenario has made its object, or all the objects that need a missing one."""
-    users = (defect.needed_by or defect.related) if defect.check == "references" else ()
+    users = (finding.needed_by or finding.related) if finding.check == "references" else ()
     only_scratch_users = bool(users) and all(is_scratch(snapshot, user) for user in users)
-    return only_scratch_users or is_scratch(snapshot, defect.object)
+    return only_scratch_users or is_scratch(snapshot, finding.object)
 
 
 def explain(snapshot: Snapshot, finding: Finding) -> Cause:
@@ -126,12 +126,14 @@ def trace(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> Cause:
         nearest.setdefault(cause.finding, cause)
     confirmed = [cause for cause in nearest.values() if cause.certainty == "cause"]
     first, *others = confirmed or [*nearest.values()] or [Cause(request.start, "unknown", path=healthy_path)]
-    explained = {defect for cause in (first, *others) for defect in (cause.finding, *cause.symptoms)}
-    unexplained = (defect for defect in findings(snapshot) if defect not in explained)
+    explained = {finding for cause in (first, *others) for finding in (cause.finding, *cause.symptoms)}
+    unexplained = (finding for finding in findings(snapshot) if finding not in explained)
     return replace(
         first,
         others=tuple(others[:_MOST_FURTHER_CAUSES]),
-        apart=tuple(defect for defect in unexplained if explain(snapshot, defect).finding not in explained),
+        apart=tuple(
+            finding for finding in unexplained if explain(snapshot, finding).finding not in explained
+        ),
         change=first.change or last_change(snapshot, first.path, ""),
     )
 
@@ -153,7 +155,7 @@ def breaking(snapshot: Snapshot, host: str) -> tuple[Cause, ...]:
 
 
 def _problems(snapshot: Snapshot) -> set[Finding]:
-    return {defect for defect in findings(snapshot) if defect.level == "problem" and not defect.latent}
+    return {finding for finding in findings(snapshot) if finding.level == "problem" and not finding.latent}
 
 
 def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], Path]:
@@ -193,40 +195,40 @@ def _causes_at(
     """Return the causes and suspects at the end of a path, and whether one of them breaks it."""
     causes: list[Cause] = []
     broken = False
-    for defect in defects_at(snapshot, path[-1], path[-2] if len(path) > 1 else None):
-        breaks = firm_path and _breaks(snapshot, defect, path, request)
+    for finding in findings_at(snapshot, path[-1], path[-2] if len(path) > 1 else None):
+        breaks = firm_path and _breaks(snapshot, finding, path, request)
         # What does no harm yet, to an object that works, cannot be why something has failed.
-        only_a_risk = defect.latent and defect.aside
-        if breaks or defect.suspect or (defect.check != "other" and not defect.young and not only_a_risk):
+        only_a_risk = finding.latent and finding.aside
+        if breaks or finding.suspect or (finding.check != "other" and not finding.young and not only_a_risk):
             causes += (
-                _cause(snapshot, path, chain, firm=breaks) for chain in chains_from(snapshot, (defect,))
+                _cause(snapshot, path, chain, firm=breaks) for chain in chains_from(snapshot, (finding,))
             )
         broken |= breaks
     return causes, broken
 
 
-def _breaks(snapshot: Snapshot, defect: Finding, path: Path, request: Request) -> bool:
+def _breaks(snapshot: Snapshot, finding: Finding, path: Path, request: Request) -> bool:
     """Whether a finding at the end of a firm path makes its start fail."""
-    if defect.suspect or defect.aside:
+    if finding.suspect or finding.aside:
         return False
     if len(path) == 1:
         return True
-    if defect.rule is SERVICE_PORT_NOT_FOUND and request.host:
-        backends = edges(snapshot, defect.object, request)
-        return any(edge.firm and edge.target in defect.related for edge in backends)
+    if finding.rule is SERVICE_PORT_NOT_FOUND and request.host:
+        backends = edges(snapshot, finding.object, request)
+        return any(edge.firm and edge.target in finding.related for edge in backends)
     previous = path[-2]
-    if previous.kind == "Service" and defect.object.kind != "Service":
+    if previous.kind == "Service" and finding.object.kind != "Service":
         return not _has_healthy_pod(snapshot, previous)
-    blocks_renewal = request.symptom == "tls" and defect.check == "conditions"
+    blocks_renewal = request.symptom == "tls" and finding.check == "conditions"
     supplies_start = previous == request.start and any(
-        reference.target == defect.object and reference.role in SUPPLIERS
+        reference.target == finding.object and reference.role in SUPPLIERS
         for reference in snapshot.derived(References).of.get(request.start, ())
     )
     # A workload that has pods is not broken by what may be meant.
     may_be_meant = (
-        defect.check == "other" and defect.object in snapshot.derived(Pods).of and previous.kind != "Pod"
+        finding.check == "other" and finding.object in snapshot.derived(Pods).of and previous.kind != "Pod"
     )
-    return blocks_renewal or supplies_start or not (defect.latent or may_be_meant)
+    return blocks_renewal or supplies_start or not (finding.latent or may_be_meant)
 
 
 def _has_healthy_pod(snapshot: Snapshot, ref: Ref) -> bool:
@@ -235,8 +237,8 @@ def _has_healthy_pod(snapshot: Snapshot, ref: Ref) -> bool:
     troubled = {
         pod
         for workload in service.workloads()
-        for defect in defects_at(snapshot, workload, None)
-        for pod in defect.related
+        for finding in findings_at(snapshot, workload, None)
+        for pod in finding.related
     }
     return any(is_ready(item) and pod not in troubled for pod, item in service.pods().items())
 
@@ -269,8 +271,8 @@ def _unrouted(snapshot: Snapshot, request: Request) -> Iterator[Cause]:
         return
     routed = (host for kind in ROUTES for item in snapshot.of(kind).values() for host in hosts(item))
     if any(host.partition(".")[2] == domain for host in routed):
-        defect = Finding.of(HOST_NOT_ROUTED, request.start, "no Ingress and no route names it", suspect=True)
-        yield Cause(request.start, "suspect", defect, (request.start,))
+        finding = Finding.of(HOST_NOT_ROUTED, request.start, "no Ingress and no route names it", suspect=True)
+        yield Cause(request.start, "suspect", finding, (request.start,))
 
 
 def _cause(snapshot: Snapshot, path: Path, chain: Chain, *, firm: bool) -> Cause:
@@ -279,13 +281,13 @@ def _cause(snapshot: Snapshot, path: Path, chain: Chain, *, firm: bool) -> Cause
     settings = (
         reference.target for reference in references if reference.target.kind in {"Secret", "ConfigMap"}
     )
-    nearest_first = (*(defect.object for defect in reversed(chain)), *root.related, *settings)
-    since = next((defect.since for defect in reversed(chain) if defect.since), "")
+    nearest_first = (*(finding.object for finding in reversed(chain)), *root.related, *settings)
+    since = next((finding.since for finding in reversed(chain) if finding.since), "")
     return Cause(
         start=path[0],
-        certainty="cause" if firm and not any(defect.suspect for defect in chain) else "suspect",
+        certainty="cause" if firm and not any(finding.suspect for finding in chain) else "suspect",
         finding=root,
-        path=tuple(dict.fromkeys((*path, *(defect.object for defect in chain)))),
+        path=tuple(dict.fromkeys((*path, *(finding.object for finding in chain)))),
         symptoms=chain[:-1],
         change=last_change(snapshot, nearest_first, since),
     )

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import labels
 from clusterspec.health.references.index import ROUTES
 from clusterspec.health.snapshot import Snapshot
@@ -19,6 +20,17 @@ from clusterspec.kube.routes import (
     published,
 )
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+HOST_NOT_ROUTED = Rule(
+    "NoRoute",
+    summary="No Ingress and no route names a host that has failed, while they name its neighbours.",
+    remediation="Add a rule for this host.",
+    failing="`wiki.example.org` answers 404, and only `shop.example.org` has an Ingress.",
+    harmless="A host of another domain fails, which the cluster does not serve.",
+    level="warning",
+    needs=("Ingress",),
+    shallow=True,
+)
 
 _WEB_PORTS = {80, 443}
 _CHART_LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/instance")

@@ -15,6 +15,7 @@ from clusterspec.health.fields import containers, line
 from clusterspec.health.ingress.routes import routes
 from clusterspec.health.logs import crashes
 from clusterspec.health.logs.lines import FULL
+from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.network.name_servers import own_name_servers
 from clusterspec.health.network.service_names import service_named
@@ -104,9 +105,10 @@ class ContainerLog:
         lines = [line(text) for text in self.text.splitlines() if text.strip()][-_QUOTED_LINES:]
         telling = crashes.telling_line(self.text)
         chosen = dict.fromkeys(lines if telling in lines or not telling else (telling, *lines))
-        source = f"log of {self.pod}, container {self.container}"
-        source += ", as its termination message" if self.is_termination_message else ""
-        return [Evidence(source, "\n".join(chosen))] if lines else []
+        quote = of_log(
+            self.pod, self.container, "\n".join(chosen), is_termination_message=self.is_termination_message
+        )
+        return [quote] if lines else []
 
     def explain(self, found: Finding, *, server_fails: bool = False) -> Iterator[Finding]:
         """Yield a finding of the container with this log, and then the findings on other objects that the log proves.
@@ -133,7 +135,7 @@ class ContainerLog:
         yield replace(
             found,
             evidence=(*found.evidence, *self.quoted()),
-            because=tuple(dict.fromkeys((*(defect.object for defect in proved), *because))),
+            because=tuple(dict.fromkeys((*(finding.object for finding in proved), *because))),
         )
         yield from map(self.of_workload, proved)
 
@@ -146,9 +148,9 @@ class ContainerLog:
         )
         return bool(hosts and messages.NO_CONNECTION.search(error)) and not any(inside)
 
-    def of_workload(self, defect: Finding) -> Finding:
+    def of_workload(self, finding: Finding) -> Finding:
         """Return a finding on another object as one that concerns only this workload."""
-        return replace(defect, related=(self.workload,), needed_by=(self.workload,))
+        return replace(finding, related=(self.workload,), needed_by=(self.workload,))
 
     def _with_name_servers(self, found: Finding, own: str, unresolved: Sequence[Ref]) -> Finding:
         spec = part(self.snapshot.get(self.pod), "spec")

@@ -22,12 +22,12 @@ _FAILED_PROBES = 3
 _RECENT_SECONDS = 120
 
 
-def raised(snapshot: Snapshot, log: Log, defect: Finding) -> Finding:
+def raised(snapshot: Snapshot, log: Log, finding: Finding) -> Finding:
     """Return the finding of an error that goes on; as a problem if a Service or a probe confirms it."""
-    for text in filter(origins.cannot_connect, defect.evidence[0].text.splitlines()):
+    for text in filter(origins.cannot_connect, finding.evidence[0].text.splitlines()):
         for service in messages.unreached(snapshot, text, log.pod.namespace, anywhere=False):
             if fact := _why_unreachable(snapshot, service, text):
-                return replace(defect, level="problem", message=f"{defect.message}; {service} {fact}")
+                return replace(finding, level="problem", message=f"{finding.message}; {service} {fact}")
     ready_for = snapshot.age(condition(snapshot.get(log.pod), "Ready").get("lastTransitionTime"))
     for event in snapshot.events(log.pod, "Unhealthy"):
         own = table(event, "involvedObject").get("fieldPath", "") in {
@@ -37,8 +37,8 @@ def raised(snapshot: Snapshot, log: Log, defect: Finding) -> Finding:
         # Probes also fail while a container starts.
         recent = snapshot.age(last_seen(event)) < min(ready_for, _RECENT_SECONDS)
         if own and recent and (event.get("count") or 1) >= _FAILED_PROBES:
-            return replace(defect, level="problem", evidence=(*defect.evidence, of_event(log.pod, event)))
-    return defect
+            return replace(finding, level="problem", evidence=(*finding.evidence, of_event(log.pod, event)))
+    return finding
 
 
 def _why_unreachable(snapshot: Snapshot, service: Ref, text: str) -> str:
@@ -53,16 +53,16 @@ def _why_unreachable(snapshot: Snapshot, service: Ref, text: str) -> str:
     return ""
 
 
-def with_causes(snapshot: Snapshot, log: Log, defect: Finding) -> Iterator[Finding]:
+def with_causes(snapshot: Snapshot, log: Log, finding: Finding) -> Iterator[Finding]:
     """Yield a finding, and those on the Secrets and Services that its log leads to."""
     causes = [
-        *values.blamed(snapshot, log.pod, log.container, defect.evidence[0]),
-        *peers.misled(snapshot, defect.object, defect.evidence[0]),
+        *values.blamed(snapshot, log.pod, log.container, finding.evidence[0]),
+        *peers.misled(snapshot, finding.object, finding.evidence[0]),
     ]
     servers = own_name_servers(snapshot, snapshot.get(log.pod))
-    if servers and messages.NO_NAME.search(defect.evidence[0].text):
-        defect = replace(
-            defect, message=f"{defect.message}; suspect: it asks {servers}, not the cluster's DNS"
+    if servers and messages.NO_NAME.search(finding.evidence[0].text):
+        finding = replace(
+            finding, message=f"{finding.message}; suspect: it asks {servers}, not the cluster's DNS"
         )
-    yield replace(defect, because=(*(cause.object for cause in causes), *defect.because))
+    yield replace(finding, because=(*(cause.object for cause in causes), *finding.because))
     yield from causes

@@ -6,13 +6,14 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
-from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Rule
 from clusterspec.health.fields import SCRATCH, Pods, is_ready, line
 from clusterspec.health.logs import confirmations, controllers, final_errors, harmless_errors
 from clusterspec.health.logs import lines as loglines
 from clusterspec.health.logs.lines import Line
+from clusterspec.health.logs.quotes import log_quotes, of_log
 from clusterspec.health.logs.rules import ERROR_LOGGED, JOB_HANGS
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Log, Snapshot
@@ -57,13 +58,13 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
         if is_ready(pod) and (going_on := [times for times in errors if len(times) > 1]):
             since = min(times[0].at for times in going_on)
             state = f"is ready, and has kept failing since {since:%H:%M} UTC"
-            defect = _finding(snapshot, log, going_on, state)
-            yield from confirmations.with_causes(snapshot, log, confirmations.raised(snapshot, log, defect))
+            finding = _finding(snapshot, log, going_on, state)
+            yield from confirmations.with_causes(snapshot, log, confirmations.raised(snapshot, log, finding))
         elif is_ready(pod) and log.ends_in_error:
             yield from _final_error(snapshot, log, grave)
         elif table(pod, "status").get("phase") == "Succeeded" and grave:
-            defect = _finding(snapshot, log, grave, "ended with exit code 0 after an error", JOB_HIDES_ERROR)
-            yield replace(defect, because=())
+            finding = _finding(snapshot, log, grave, "ended with exit code 0 after an error", JOB_HIDES_ERROR)
+            yield replace(finding, because=())
 
 
 def last_logged(snapshot: Snapshot, pod: Ref) -> Finding | None:
@@ -78,19 +79,21 @@ def last_logged(snapshot: Snapshot, pod: Ref) -> Finding | None:
         return None
     log, errors = max(logs, key=lambda pair: pair[1][0][-1].at)
     recent = [times for times in errors if snapshot.age(times[-1].at) < _JUST_NOW_SECONDS]
-    defect = _finding(snapshot, log, recent or errors, "logs")
-    return replace(defect, suspect=not recent, level="problem" if recent else "warning")
+    finding = _finding(snapshot, log, recent or errors, "logs")
+    return replace(finding, suspect=not recent, level="problem" if recent else "warning")
 
 
 def _explained(known: Collection[Finding]) -> set[Ref]:
     """Return the objects that are known to fail, and the workloads whose logs another finding quotes."""
     explained = set[Ref]()
-    for defect in (defect for defect in known if defect.check in _CHECKS_OF_FAILURES and not defect.suspect):
-        from_log = any(evidence.is_log for evidence in defect.evidence)
+    for finding in (
+        finding for finding in known if finding.check in _CHECKS_OF_FAILURES and not finding.suspect
+    ):
+        from_log = bool(log_quotes(finding))
         if from_log:
-            explained.update(defect.needed_by)
-        if from_log or defect.level == "problem":
-            explained.add(defect.object)
+            explained.update(finding.needed_by)
+        if from_log or finding.level == "problem":
+            explained.add(finding.object)
     return explained
 
 
@@ -149,7 +152,7 @@ def _finding(
         rule or loglines.rule_of(times[-1].text) or ERROR_LOGGED,
         snapshot.derived(Pods).top(log.pod),
         f"container {log.container} {state}: {line(times[-1].text)}",
-        Evidence(f"log of {log.pod}, container {log.container}", quoted),
+        of_log(log.pod, log.container, quoted),
         because=dict.fromkeys(messages.unreached(snapshot, quoted, log.pod.namespace)),
         since=f"{times[0].at:%Y-%m-%dT%H:%M:%SZ}",
         aside=True,

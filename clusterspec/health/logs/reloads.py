@@ -5,12 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 
-from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Rule
 from clusterspec.health.fields import Pods, containers, is_ready, line
 from clusterspec.health.logs import lines
 from clusterspec.health.logs.levels import without_zero_counts
+from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube.objects import ref_of
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
@@ -98,7 +99,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
                 RELOAD_FAILED,
                 source,
                 f"{workload} has rejected its change, and runs with the earlier content: {line(said[-1])}",
-                *(Evidence(f"log of {log.pod}, container {log.container}", line(text)) for text in said),
+                *(of_log(log.pod, log.container, line(text)) for text in said),
                 related=(workload,),
                 needed_by=(workload,),
                 latent=True,

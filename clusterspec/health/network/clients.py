@@ -8,11 +8,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.fields import Pods, is_ready, line
 from clusterspec.health.logs import lines
+from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND, lacks_port
 from clusterspec.health.references.model import Reference
@@ -45,7 +46,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         client = snapshot.derived(Pods).top(log.pod)
         for setting, failures in failed_calls(snapshot, log.pod, log.text):
             service = setting.target
-            quote = Evidence(f"log of {log.pod}, container {log.container}", line(failures[-1]))
+            quote = of_log(log.pod, log.container, line(failures[-1]))
             if snapshot.lacks(service):
                 yield Finding.of(
                     NOT_FOUND,

@@ -8,6 +8,7 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, is_ready, line
+from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
@@ -74,7 +75,7 @@ def _node(snapshot: Snapshot, pod: Ref) -> str:
 def _failures(snapshot: Snapshot, service: Ref) -> Mapping[Ref, Evidence]:
     """Return the pods that have resolved a Service's name and did not reach it, each with its last such line."""
     return {
-        log.pod: Evidence(f"log of {log.pod}, container {log.container}", line(text))
+        log.pod: of_log(log.pod, log.container, line(text))
         for log in snapshot.logs
         for text in (log.errors if is_ready(snapshot.get(log.pod)) else log.text).splitlines()
         if not messages.NO_NAME.search(text)

@@ -68,7 +68,7 @@ def _program(pod: JsonObject) -> str:
 
 def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
     """Yield the StatefulSets that fail their probes, and whose variables list more members than they have."""
-    failing = {defect.object for defect in known if defect.rule in _FAILED_PROBES and not defect.young}
+    failing = {finding.object for finding in known if finding.rule in _FAILED_PROBES and not finding.young}
     for ref in sorted(failing & snapshot.of("StatefulSet").keys()):
         item = snapshot.get(ref)
         replicas = desired(ref, item)

@@ -9,6 +9,7 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, is_ready, line
+from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.network import corefile
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
@@ -79,7 +80,7 @@ def _failed_lookups(snapshot: Snapshot) -> Mapping[Ref, Mapping[Ref, Evidence]]:
     for log in snapshot.logs:
         said = log.errors if is_ready(snapshot.get(log.pod)) else log.text
         for text in filter(messages.NO_NAME.search, said.splitlines()):
-            quote = Evidence(f"log of {log.pod}, container {log.container}", line(text))
+            quote = of_log(log.pod, log.container, line(text))
             for service in messages.unreached(snapshot, text, log.pod.namespace, anywhere=False):
                 found[service][snapshot.derived(Pods).top(log.pod)] = quote
     return dict(found)

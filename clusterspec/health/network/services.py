@@ -12,6 +12,7 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, desired, is_alive, is_ready, labels, line, template
+from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.network import load_balancers
 from clusterspec.health.network.service_ports import Ports
 from clusterspec.health.nodes import absent_pods
@@ -234,7 +235,7 @@ class Service:
         """Return the errors of the pods beside it that name it as a server, and those of other failed connections."""
         name = re.compile(rf"(?<![\w.-]){re.escape(self.ref.name)}(?![\w-])")
         errors = [
-            Evidence(f"log of {log.pod}, container {log.container}", line(error))
+            of_log(log.pod, log.container, line(error))
             for log in self.snapshot.logs
             if log.pod.namespace == self.ref.namespace
             for error in log.errors.splitlines()

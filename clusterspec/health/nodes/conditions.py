@@ -31,7 +31,7 @@ NEUTRAL = frozenset({"EtcdIsVoter", "SysctlChanged"})
 
 def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the nodes that have no other finding, and a condition that is not as healthy nodes have theirs."""
-    unhealthy = {defect.object for defect in known if defect.rule is NODE_UNHEALTHY}
+    unhealthy = {finding.object for finding in known if finding.rule is NODE_UNHEALTHY}
     for ref, node in snapshot.of("Node").items():
         raised = list(filter(_is_raised, conditions(node)))
         if raised and ref not in unhealthy and not is_away(snapshot, ref):

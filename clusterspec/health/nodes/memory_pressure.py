@@ -52,7 +52,7 @@ class _Sign:
 
 def folded(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
     """Yield these findings, those of a starved node's containers with the node as their cause, and that cause."""
-    failing = {pod for defect in found if _is_an_end(defect) for pod in defect.related}
+    failing = {pod for finding in found if _is_an_end(finding) for pod in finding.related}
     ended = _ended_by_node(snapshot, {node_of(snapshot.get(pod)) for pod in failing})
     starved: dict[Ref, Ref] = {}
     for node, containers in ended.items():
@@ -66,13 +66,13 @@ def folded(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
                 if condition(snapshot.get(node), "MemoryPressure").get("status") != "True":
                     yield _finding(node, sign, near)
                 break
-    for defect in found:
-        nodes = [starved[pod] for pod in defect.related if pod in starved and _is_an_end(defect)]
-        yield replace(defect, because=(*defect.because, *nodes)) if nodes else defect
+    for finding in found:
+        nodes = [starved[pod] for pod in finding.related if pod in starved and _is_an_end(finding)]
+        yield replace(finding, because=(*finding.because, *nodes)) if nodes else finding
 
 
-def _is_an_end(defect: Finding) -> bool:
-    return defect.rule in _ENDS and not defect.young
+def _is_an_end(finding: Finding) -> bool:
+    return finding.rule in _ENDS and not finding.young
 
 
 def _ended_by_node(snapshot: Snapshot, nodes: set[Ref]) -> dict[Ref, list[Container]]:

@@ -104,7 +104,7 @@ def nodes_out_of_service(snapshot: Snapshot) -> Iterator[Finding]:
         elif table(item, "spec").get("unschedulable"):
             remediation = advice_on_cordon(snapshot, node)
             yield Finding.of(CORDONED, node, "it is cordoned, and takes no new pods", remediation=remediation)
-    yield from (defect for defect in findings(snapshot) if defect.rule is NODE_UNHEALTHY)
+    yield from (finding for finding in findings(snapshot) if finding.rule is NODE_UNHEALTHY)
     if snapshot.expectations.before_drain:
         yield from _system_pods_not_ready(snapshot)
 
@@ -125,7 +125,7 @@ def _system_pods_not_ready(snapshot: Snapshot) -> Iterator[Finding]:
 def evictions_unsafe(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the budgets that would stop a drain, and the workloads whose last replicas it would take."""
     yield from disruption_budgets.blocked(snapshot)
-    yield from (defect for defect in findings(snapshot) if defect.rule is BUDGETS_OVERLAP)
+    yield from (finding for finding in findings(snapshot) if finding.rule is BUDGETS_OVERLAP)
     if snapshot.expectations.before_drain:
         yield from _last_replicas(snapshot)
 
@@ -159,14 +159,14 @@ def would_not_come_back(snapshot: Snapshot) -> Iterator[Finding]:
         )
         return is_lasting and any(is_ready(pod) for _, pod in snapshot.derived(Pods).alive(workload))
 
-    for defect in findings(snapshot):
-        is_needed = defect.rule in {NOT_FOUND, KEY_NOT_FOUND} and defect.object.kind in _NEEDED_AT_START
-        if (is_needed or defect.rule is NEXT_POD_UNSCHEDULABLE) and any(
-            map(works, (defect.object, *defect.related))
+    for finding in findings(snapshot):
+        is_needed = finding.rule in {NOT_FOUND, KEY_NOT_FOUND} and finding.object.kind in _NEEDED_AT_START
+        if (is_needed or finding.rule is NEXT_POD_UNSCHEDULABLE) and any(
+            map(works, (finding.object, *finding.related))
         ):
-            yield defect
+            yield finding
     yield from (
-        defect for defect in rescheduling.lost_with_one_node(snapshot) if defect.rule is NO_SPARE_CAPACITY
+        finding for finding in rescheduling.lost_with_one_node(snapshot) if finding.rule is NO_SPARE_CAPACITY
     )
 
 

@@ -6,19 +6,19 @@ import math
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from typing import Any
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.access import rights
-from clusterspec.health.fields import containers, created, is_ready, line, of_event
-from clusterspec.health.logs import causes, crashes
-from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS, ContainerLog
+from clusterspec.health.fields import created, is_ready, line, of_event
+from clusterspec.health.logs import crashes
+from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS
 from clusterspec.health.logs.lines import FULL
 from clusterspec.health.network.services import Service
 from clusterspec.health.pods import image_pulls, restarts
+from clusterspec.health.pods.container_status import ContainerStatus
 from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME
 from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.pods.probes import (
@@ -26,14 +26,12 @@ from clusterspec.health.pods.probes import (
     READINESS_FLAPS,
     READINESS_PROBE_FAILED,
     STARTUP_PROBE_FAILED,
-    Kind,
-    Probe,
 )
 from clusterspec.health.references import messages
 from clusterspec.health.references.pods import of_pod
-from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.health.snapshot import last_seen
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.text import counted
 
 CRASH_LOOP_BACK_OFF = Rule(
@@ -68,75 +66,17 @@ _REMEDIATIONS = (
 _COMMAND_NOT_RUN = (126, 127)
 """The exit codes of a shell for a command that it cannot execute or find."""
 _KILLED_BY = {"startup": STARTUP_PROBE_FAILED, "liveness": LIVENESS_PROBE_FAILED}
-_LOOP_RESTARTS = 3
 _HOUR_SECONDS = 3600
 _DAY_SECONDS = 86400
-_SETTLING_SECONDS = 30
-"""However brief its earlier runs were, a container shows only after so long that it will last."""
 _BACK_OFF_SECONDS = 10
 """The kubelet's first pause. It restarts a container at once unless that has ended just before, too."""
-_LONGEST_BACK_OFF_SECONDS = 300
 _QUIET_INIT_SECONDS = 300
 """For an init container that gives no sign of waiting: it may migrate a database, or set the owner of many files."""
 
 
 @dataclass(frozen=True)
-class Container:
-    """A container of a pod, with its status. grace: the seconds that it may take to become ready."""
-
-    snapshot: Snapshot
-    workload: Ref
-    ref: Ref
-    status: JsonObject
-    grace: float
-
-    @property
-    def pod(self) -> JsonObject:
-        """Its pod."""
-        return self.snapshot.get(self.ref)
-
-    @property
-    def spec(self) -> JsonObject:
-        """Its part of the pod's specification."""
-        return next((spec for spec in containers(self.pod) if spec["name"] == self._name), dict[str, Any]())
-
-    @property
-    def is_init(self) -> bool:
-        """Whether it must end before the others start."""
-        return self.spec in parts(self.pod, "spec", "initContainers") and not self.is_sidecar
-
-    @property
-    def is_sidecar(self) -> bool:
-        """Whether it is an init container that runs beside the others."""
-        return (
-            self.spec in parts(self.pod, "spec", "initContainers")
-            and self.spec.get("restartPolicy") == "Always"
-        )
-
-    @property
-    def ended(self) -> JsonObject:
-        """How it last ended; empty if it never did."""
-        return restarts.last_end(self.status)
-
-    @property
-    def _name(self) -> str:
-        return self.status["name"]
-
-    @property
-    def _restarts(self) -> int:
-        return self.status.get("restartCount", 0)
-
-    @property
-    def _started(self) -> str:
-        return part(self.status, "state", "running").get("startedAt") or ""
-
-    @property
-    def _is_running(self) -> bool:
-        return "running" in part(self.status, "state")
-
-    @property
-    def _is_task(self) -> bool:
-        return part(self.pod, "spec").get("restartPolicy", "Always") != "Always"
+class Container(ContainerStatus):
+    """The findings of a container."""
 
     def findings(self) -> Iterator[Finding]:
         """Yield its failure, and then the findings on other objects that its log proves."""
@@ -188,23 +128,6 @@ class Container:
             since=condition(self.pod, "Ready").get("lastTransitionTime") or "",
         )
 
-    def _events(self, reason: str, beginning: str) -> list[JsonObject]:
-        # spec.containers{app}
-        own = {"", f"{self._name}}}"}
-        return [
-            event
-            for event in self.snapshot.events(self.ref, reason)
-            if part(event, "involvedObject").get("fieldPath", "").partition("{")[2] in own
-            and str(event.get("message")).startswith(beginning)
-        ]
-
-    def _probe(self, kind: Kind) -> Probe:
-        return Probe(kind, self.spec, self._events("Unhealthy", f"{kind.title()} probe"))
-
-    def _log(self, *, previous: bool) -> ContainerLog:
-        text = self.snapshot.log(self.ref, self._name, previous=previous)
-        return ContainerLog(self.snapshot, self.workload, self.ref, self._name, text)
-
     def _read_its_log(self, *, previous: bool = False) -> str:
         options = ("-c", self._name, *(["--previous"] if previous else ()))
         return f"Read its log: `{self.ref.kubectl('logs', *options)}`"
@@ -236,58 +159,6 @@ class Container:
         because = (*named, *messages.blamed(self.snapshot, said, namespace))
         return replace(found, because=tuple(dict.fromkeys(because)))
 
-    def _ended_by_itself(self) -> bool:
-        """Whether it has been restarted, and not for its node."""
-        return bool(self._restarts and self.ended) and not restarts.ended_with_node(
-            self.snapshot, self.pod, self.ended
-        )
-
-    def _is_between_crashes(self) -> bool:
-        """Whether it has ended again and again, and its present run does not show yet that this is over."""
-        ended = self.ended
-        must_last = not self._is_task and not self.is_init
-        if not ended or not (ended.get("exitCode") or must_last) or not self._ended_by_itself():
-            return False
-        since_end, lifetime = self.snapshot.age(ended.get("finishedAt")), restarts.lifetime(ended)
-        is_down = "terminated" in part(self.status, "state")
-        if ended.get("reason") == "OOMKilled":
-            return is_down or since_end < _HOUR_SECONDS
-        if is_down:
-            return lifetime < _HOUR_SECONDS and (
-                bool(ended.get("exitCode")) or self._restarts >= _LOOP_RESTARTS
-            )
-        run = min(since_end, self.snapshot.age(self._started))
-        if lifetime >= _HOUR_SECONDS or run >= max(_SETTLING_SECONDS, 2 * lifetime):
-            return False
-        return self._restarts >= _LOOP_RESTARTS or self._may_be_killed_again(run)
-
-    def _may_be_killed_again(self, run: float) -> bool:
-        """Whether a probe has killed it, and has not passed since. run: the seconds since its start."""
-        killer = self.killer()
-        if killer is None or not (killer.failures or self._restarts > 1):
-            return False
-        if not self.status.get("ready"):
-            return True
-        # Without a readiness probe it is ready until the next kill. A start may fail a probe once or twice.
-        if self._restarts > 1:
-            return killer.has_failed_since(self._started) or run < killer.allowed_seconds
-        at_first_chance = (
-            restarts.lifetime(self.ended) <= killer.allowed_seconds + self._termination_seconds()
-        )
-        return at_first_chance and killer.has_failed_since(self._started)
-
-    def _is_undecided(self) -> bool:
-        """Whether its node has only just come back, or its probe has not failed again yet."""
-        if self.ended.get("reason") == "Unknown":
-            return self.snapshot.age(self.ended.get("finishedAt")) < _LONGEST_BACK_OFF_SECONDS
-        early = (
-            self.status.get("ready")
-            and self._restarts < _LOOP_RESTARTS
-            and self.ended.get("reason") != "OOMKilled"
-        )
-        killer = self.killer() if early else None
-        return killer is not None and not killer.has_failed_since(self._started)
-
     def _may_be_an_accident(self, crash: Finding) -> bool:
         """Whether it is ready after one end, and its other restarts may be spread over a long life."""
         paused = restarts.seconds_between(self.ended.get("finishedAt"), self._started) >= _BACK_OFF_SECONDS
@@ -297,33 +168,6 @@ class Container:
         return (
             crash.rule is CRASH_LOOP_BACK_OFF and bool(self.status.get("ready")) and rarely and not backed_off
         )
-
-    def _termination_seconds(self) -> float:
-        return part(self.pod, "spec").get("terminationGracePeriodSeconds", 30)
-
-    def _killing_probes(self) -> tuple[Probe, Probe]:
-        return self._probe("startup"), self._probe("liveness")
-
-    def killer(self) -> Probe | None:
-        """Return the probe for which the kubelet ended it."""
-        seconds = self._termination_seconds()
-        return next(
-            (probe for probe in self._killing_probes() if probe.has_killed(self.ended, seconds)), None
-        )
-
-    def suspected_killer(self) -> Probe | None:
-        """Return the probe that fits the length of its last run, if no Event and no error tells why that ended."""
-        if self.snapshot.events(self.ref) or (self.ended.get("exitCode") and self.last_words().last_errors()):
-            return None
-        startup, liveness = self._killing_probes()
-        seconds = self._termination_seconds()
-        # The liveness probe begins when the startup probe has passed.
-        waits = ((startup, seconds), (liveness, seconds + startup.allowed_seconds))
-        return next((probe for probe, slack in waits if probe.fits(self.ended, slack)), None)
-
-    def last_words(self) -> ContainerLog:
-        """Return the log of the run that has ended, or its termination message if that tells more."""
-        return causes.last_words(self.snapshot, self.workload, self.ref, self.status)
 
     def crash(self) -> Iterator[Finding]:
         """Yield why it ended, as `findings`."""
@@ -386,17 +230,6 @@ class Container:
         remediation = "Request the memory that it needs, and limit what else runs on its node."
         message = f"has no memory limit, and was killed when its node ran out of memory {how}"
         return self._finding(OOM_KILLED, message, *evidence, remediation=remediation)
-
-    def _seconds_starting(self) -> float:
-        """Return for how long it has been trying to become ready. A restart of its own does not begin anew."""
-        run = self.snapshot.age(self._started)
-        if not self._ended_by_itself():
-            return run
-        unready = self.snapshot.age(condition(self.pod, "Ready").get("lastTransitionTime"))
-        earlier = (
-            unready if self._restarts > 1 else min(unready, self.snapshot.age(self.ended.get("startedAt")))
-        )
-        return max(run, earlier) if math.isfinite(earlier) else run
 
     def _is_unserved(self, ref: Ref) -> bool:
         service = Service(self.snapshot, ref)

@@ -39,11 +39,11 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         if absent:
             yield _without_target(snapshot, ref, absent, has_other=len(targets) > len(absent))
         elif missed := next(_absent_sections(snapshot, ref, written), ""):
-            yield _defect(snapshot, ref, missed, "Correct the sectionName in its targetRef.")
+            yield _finding(snapshot, ref, missed, "Correct the sectionName in its targetRef.")
         elif not written and (
             missed := _nothing_selected(snapshot, ref, tables(spec.get("targetSelectors")))
         ):
-            yield _defect(snapshot, ref, missed, "Correct the selector, or label what it is meant for.")
+            yield _finding(snapshot, ref, missed, "Correct the selector, or label what it is meant for.")
 
 
 def _absent_sections(snapshot: Snapshot, policy: Ref, written: list[JsonObject]) -> Iterator[str]:
@@ -71,7 +71,7 @@ def _nothing_selected(snapshot: Snapshot, policy: Ref, selectors: list[JsonObjec
     return f"its targetSelectors match no {listed(kinds)}" if is_known and not any(selected) else ""
 
 
-def _defect(snapshot: Snapshot, policy: Ref, message: str, remediation: str) -> Finding:
+def _finding(snapshot: Snapshot, policy: Ref, message: str, remediation: str) -> Finding:
     young = snapshot.age(created(snapshot.get(policy))) < TARGET_NOT_FOUND.grace
     return Finding.of(TARGET_NOT_FOUND, policy, message, remediation=remediation, young=young, aside=True)
 

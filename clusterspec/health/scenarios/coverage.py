@@ -108,7 +108,7 @@ def _shows_health(snapshot: Snapshot, check: Check, ref: Ref) -> bool:
     """Whether an object lets a scenario pass while others start. One that only brings a fault must not."""
     item = snapshot.get(ref)
     if check != "workloads":
-        return all(defect.young or defect.suspect for defect in snapshot.derived(by_object).get(ref, ()))
+        return all(finding.young or finding.suspect for finding in snapshot.derived(by_object).get(ref, ()))
     counts = ("readyReplicas", "availableReplicas", "numberReady")
     return is_ready(item) if ref.kind == "Pod" else any(map(table(item, "status").get, counts))
 
@@ -226,11 +226,11 @@ def _lacks_all_pods(snapshot: Snapshot, services: Sequence[Ref]) -> bool:
 def _starting(snapshot: Snapshot, check: Check) -> dict[Ref, None]:
     """Return the objects that have a finding within its grace period, and no problem. A warning decides nothing."""
     problems = (
-        defect for defect in walk.findings(snapshot) if defect.level == "problem" and not defect.suspect
+        finding for finding in walk.findings(snapshot) if finding.level == "problem" and not finding.suspect
     )
-    judged = {defect.object for defect in problems}
-    within_grace = (defect for defect in walk.within_grace(snapshot) if reports(snapshot, check, defect))
-    return dict.fromkeys(defect.object for defect in within_grace if defect.object not in judged)
+    judged = {finding.object for finding in problems}
+    within_grace = (finding for finding in walk.within_grace(snapshot) if reports(snapshot, check, finding))
+    return dict.fromkeys(finding.object for finding in within_grace if finding.object not in judged)
 
 
 def _as_gap(check: Check, starting: dict[Ref, None]) -> Iterator[NotJudged]:

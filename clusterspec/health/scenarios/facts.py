@@ -24,9 +24,9 @@ from clusterspec.probes.workloads.availability import (
 def availability(snapshot: Snapshot) -> Availability:
     """Return the workloads that have a problem, each with its findings as troubles."""
     problems = defaultdict[Ref, list[Finding]](list)
-    for defect in of_scenario(snapshot, "workloads"):
-        if defect.level == "problem":
-            problems[defect.object].append(defect)
+    for finding in of_scenario(snapshot, "workloads"):
+        if finding.level == "problem":
+            problems[finding.object].append(finding)
     unavailable = (
         replace(_counted(snapshot, ref), troubles=tuple(map(_trouble, problems[ref])))
         for ref in sorted(problems, key=lambda ref: (ref.namespace, ref.name, ref.kind))
@@ -39,9 +39,9 @@ def _counted(snapshot: Snapshot, ref: Ref) -> Unhealthy:
     return counted_pods(key, snapshot.get(ref)) if ref.kind in WORKLOADS else Unhealthy(*key)
 
 
-def _trouble(defect: Finding) -> Trouble:
-    pod = next((ref.name for ref in defect.related if ref.kind == "Pod"), "")
-    return Trouble(kind_of_trouble(defect.reason), defect.reason, pod, message=defect.message)
+def _trouble(finding: Finding) -> Trouble:
+    pod = next((ref.name for ref in finding.related if ref.kind == "Pod"), "")
+    return Trouble(kind_of_trouble(finding.reason), finding.reason, pod, message=finding.message)
 
 
 def deleted_claims(snapshot: Snapshot) -> list[Claim]:

@@ -30,14 +30,14 @@ def applications(snapshot: Snapshot, scenarios: Sequence[Scenario]) -> tuple[App
 
 def _state(cause: Cause, states: States) -> str:
     """A chain with an accepted link is accepted as a whole."""
-    chain = (defect for defect in (cause.finding, *cause.symptoms) if defect)
-    return next(filter(None, (states.get((str(defect.object), defect.reason)) for defect in chain)), "")
+    chain = (finding for finding in (cause.finding, *cause.symptoms) if finding)
+    return next(filter(None, (states.get((str(finding.object), finding.reason)) for finding in chain)), "")
 
 
 def _path(cause: Cause) -> tuple[Hop, ...]:
     if cause.finding is None:
         return tuple(Hop(str(ref), "ok") for ref in cause.path)
-    symptoms = {defect.object: defect.reason for defect in cause.symptoms}
+    symptoms = {finding.object: finding.reason for finding in cause.symptoms}
 
     def hop(ref: Ref) -> Hop:
         if cause.finding and ref == cause.finding.object:
@@ -77,7 +77,7 @@ def _workloads(snapshot: Snapshot, states: States) -> Iterator[Application]:
     for finding in walk.findings(snapshot):
         if finding.object.kind in _WORKLOAD_KINDS or finding.object in pods.of:
             causes.setdefault(finding.object, []).append(walk.explain(snapshot, finding))
-    starting = {defect.object for defect in walk.within_grace(snapshot)}
+    starting = {young.object for young in walk.within_grace(snapshot)}
     refs = {*(ref for kind in _WORKLOAD_KINDS for ref in snapshot.of(kind)), *causes}
     for ref in sorted(refs, key=lambda ref: (ref.namespace, ref.name, ref.kind)):
         if snapshot.namespace not in {"", ref.namespace} or is_scratch(snapshot, ref):

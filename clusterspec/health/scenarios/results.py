@@ -54,7 +54,7 @@ def judge(
     problems, warnings = _by_level(stated, snapshot.expectations)
     return Sorted(
         problems,
-        tuple((defect, why) for defect, why in accepted.items()),
+        tuple(accepted.items()),
         warnings,
         frozenset(matched),
     )
@@ -88,9 +88,9 @@ def _by_level(
 def _is_confirmed(cause: Cause) -> bool:
     """Whether a finding of the chain is a problem by itself: a log that names a broken Service has its second fact."""
     return any(
-        defect.level == "problem" and defect.check != "other" and not (defect.suspect or defect.young)
-        for defect in (*cause.symptoms, cause.finding)
-        if defect is not None
+        finding.level == "problem" and finding.check != "other" and not (finding.suspect or finding.young)
+        for finding in (*cause.symptoms, cause.finding)
+        if finding is not None
     )
 
 
@@ -108,8 +108,8 @@ def _stated(snapshot: Snapshot, root: Finding, causes: Sequence[Cause]) -> Findi
     return replace(
         stated.quoting(*further),
         level="problem" if confirmed else "warning",
-        latent=all(defect.latent for defect in (root, *effects)),
-        since=next((defect.since for defect in (root, *effects) if defect.since), ""),
+        latent=all(finding.latent for finding in (root, *effects)),
+        since=next((finding.since for finding in (root, *effects) if finding.since), ""),
         effects=tuple(
             dict.fromkeys(str(effect.object) for effect in effects if effect.object != root.object)
         ),

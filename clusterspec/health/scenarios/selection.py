@@ -33,13 +33,13 @@ _IN_TEMPLATES = frozenset(
 
 def of_scenario(snapshot: Snapshot, check: Check) -> list[Finding]:
     """Return the findings that a scenario reports, before the walk to their causes."""
-    shared = (defect for defect in findings(snapshot) if reports(snapshot, check, defect))
+    shared = (finding for finding in findings(snapshot) if reports(snapshot, check, finding))
     return list(dict.fromkeys((*shared, *on_request(snapshot, check))))
 
 
-def reports(snapshot: Snapshot, check: Check, defect: Finding) -> bool:
+def reports(snapshot: Snapshot, check: Check, finding: Finding) -> bool:
     """Whether a scenario reports a finding of the analysis, which may be that of another scenario too."""
-    return defect.check == check or (check in _SHARED and _SHARED[check](snapshot, defect))
+    return finding.check == check or (check in _SHARED and _SHARED[check](snapshot, finding))
 
 
 def on_request(snapshot: Snapshot, check: Check) -> list[Finding]:
@@ -47,11 +47,11 @@ def on_request(snapshot: Snapshot, check: Check) -> list[Finding]:
     known = snapshot.derived(_requested)
     if check not in known:
         known[check] = [
-            replace(defect, check=check)
-            for defect in (_ON_REQUEST[check](snapshot) if check in _ON_REQUEST else ())
-            if snapshot.namespace in {"", defect.object.namespace}
-            and not is_scratch(snapshot, defect.object)
-            and not snapshot.expectations.is_disabled(defect.reason, defect.rule)
+            replace(finding, check=check)
+            for finding in (_ON_REQUEST[check](snapshot) if check in _ON_REQUEST else ())
+            if snapshot.namespace in {"", finding.object.namespace}
+            and not is_scratch(snapshot, finding.object)
+            and not snapshot.expectations.is_disabled(finding.reason, finding.rule)
         ]
     return known[check]
 
@@ -62,46 +62,46 @@ def _requested(_snapshot: Snapshot) -> dict[Check, list[Finding]]:
 
 def _about_subject(check: Check, wider: Check) -> Callable[[Snapshot, Finding], bool]:
     """All that a wider scenario says of the objects of this one."""
-    return lambda snapshot, defect: (
-        defect.check == wider and scenario_of(check).judges(snapshot, defect.object)
+    return lambda snapshot, finding: (
+        finding.check == wider and scenario_of(check).judges(snapshot, finding.object)
     )
 
 
-def _node_is_down(snapshot: Snapshot, defect: Finding) -> bool:
-    ready = condition(snapshot.get(defect.object), "Ready")
-    return defect.rule is NODE_UNHEALTHY and ready.get("status") != "True"
+def _node_is_down(snapshot: Snapshot, finding: Finding) -> bool:
+    ready = condition(snapshot.get(finding.object), "Ready")
+    return finding.rule is NODE_UNHEALTHY and ready.get("status") != "True"
 
 
-def _claim_is_deleted(_snapshot: Snapshot, defect: Finding) -> bool:
-    return defect.rule is STUCK_TERMINATING and defect.object.kind == "PersistentVolumeClaim"
+def _claim_is_deleted(_snapshot: Snapshot, finding: Finding) -> bool:
+    return finding.rule is STUCK_TERMINATING and finding.object.kind == "PersistentVolumeClaim"
 
 
 def _lacked_by_template(*kinds: str) -> Callable[[Snapshot, Finding], bool]:
-    return lambda snapshot, defect: (
-        defect.rule in {NOT_FOUND, KEY_NOT_FOUND}
-        and defect.object.kind in kinds
-        and not snapshot.derived(pod_templates).keys().isdisjoint(defect.related)
+    return lambda snapshot, finding: (
+        finding.rule in {NOT_FOUND, KEY_NOT_FOUND}
+        and finding.object.kind in kinds
+        and not snapshot.derived(pod_templates).keys().isdisjoint(finding.related)
     )
 
 
 def _several_certificates(snapshot: Snapshot) -> list[Finding]:
     """Inventories accept the findings of this scenario by its own word for them."""
-    written_twice = (defect for defect in findings(snapshot) if defect.rule is WRITTEN_TWICE)
-    return [replace(defect, reason="SeveralCertificates") for defect in written_twice]
+    written_twice = (finding for finding in findings(snapshot) if finding.rule is WRITTEN_TWICE)
+    return [replace(finding, reason="SeveralCertificates") for finding in written_twice]
 
 
 _SHARED: Mapping[Check, Callable[[Snapshot, Finding], bool]] = {
     "nodes": _node_is_down,
-    "node-conditions": lambda _, defect: defect.rule is NODE_UNHEALTHY,
+    "node-conditions": lambda _, finding: finding.rule is NODE_UNHEALTHY,
     "flux": _about_subject("flux", "workloads"),
     "stores": _about_subject("stores", "conditions"),
     "claims": _claim_is_deleted,
     "apis": _about_subject("apis", "conditions"),
-    "memory": lambda _, defect: defect.rule is OOM_KILLED,
+    "memory": lambda _, finding: finding.rule is OOM_KILLED,
     "next-pods": _lacked_by_template(*_IN_TEMPLATES),
     "next-secrets": _lacked_by_template("Secret"),
     "backups": concerns_a_backup,
-    "renewal": lambda _, defect: defect.rule is NOT_RENEWED,
+    "renewal": lambda _, finding: finding.rule is NOT_RENEWED,
 }
 _ON_REQUEST: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
     "next-pods": next_pods.absent_services,

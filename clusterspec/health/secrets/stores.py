@@ -25,7 +25,7 @@ STORE_NOT_VALIDATED = Rule(
 
 def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the stores of which no controller has said whether they work."""
-    reported = {defect.object for defect in known if defect.check == "conditions"}
+    reported = {finding.object for finding in known if finding.check == "conditions"}
     for kind in SCENARIOS["stores"].kinds:
         for ref, store in snapshot.of(kind).items():
             # A manifest that was never applied has no time of creation, and no status.

@@ -101,12 +101,12 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     pods = snapshot.derived(Pods)
     declared = (ref for kind in WORKLOADS for ref in snapshot.of(kind) if pods.top(ref) == ref)
     found = [
-        defect
+        finding
         for ref in dict.fromkeys((*declared, *pods.of))
         if ref.kind not in {"Job", "CronJob"}
         and "deletionTimestamp" not in snapshot.get(ref)["metadata"]
         and not absent_pods.rests(snapshot, ref)
-        for defect in _of_workload(snapshot, ref)
+        for finding in _of_workload(snapshot, ref)
     ]
     return shared_servers.folded(snapshot, [*memory_pressure.folded(snapshot, found)])
 
@@ -115,7 +115,7 @@ def _of_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     found = [*of_pods(snapshot, ref), *starts.evicted(snapshot, ref)]
     if ref.kind in WORKLOADS:
         found += (*refused(snapshot, ref), *rollouts.blocked(snapshot, ref))
-        found += _unexplained(snapshot, ref, [defect for defect in found if defect.object == ref])
+        found += _unexplained(snapshot, ref, [finding for finding in found if finding.object == ref])
         found = [*_with_counts(snapshot, ref, found)]
     yield from found
     for container in snapshot.derived(_with_complaints).get(ref, ()):
@@ -129,14 +129,14 @@ def _of_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 def _with_counts(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the workload's own findings with its number of ready pods, and as latent if enough others serve."""
     item = snapshot.get(ref)
-    troubled = {pod for defect in found for pod in defect.related}
+    troubled = {pod for finding in found for pod in finding.related}
     serving = sum(is_ready(pod) and name not in troubled for name, pod in snapshot.derived(Pods).alive(ref))
     wanted = desired(ref, item)
-    for defect in found:
-        if defect.object != ref:
-            yield defect
+    for finding in found:
+        if finding.object != ref:
+            yield finding
             continue
-        stated = _with_outdated_pod(snapshot, defect) if ref.kind == "StatefulSet" else defect
+        stated = _with_outdated_pod(snapshot, finding) if ref.kind == "StatefulSet" else finding
         message = f"{_ready(ref, item)} of {wanted} ready; {stated.message}"
         yield replace(stated, message=message, latent=0 < wanted <= serving)
 
@@ -208,22 +208,22 @@ def of_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
 
 def _retried(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
     """Yield as warnings the errors that may yet pass. Their findings stay young, so that a rollout is waited for."""
-    lasting = {defect for defect in found if not defect.young}
-    for defect in found:
-        if defect.rule in _RETRIED and defect not in lasting:
-            is_pull = defect.rule is IMAGE_PULL_BACK_OFF
-            events = snapshot.events(defect.related[0], defect.reason)
+    lasting = {finding for finding in found if not finding.young}
+    for finding in found:
+        if finding.rule in _RETRIED and finding not in lasting:
+            is_pull = finding.rule is IMAGE_PULL_BACK_OFF
+            events = snapshot.events(finding.related[0], finding.reason)
             # The first attempts at a volume or a sandbox fail in many a healthy start.
             if is_pull or sum(map(occurrences, events)) >= _FEWEST_ATTEMPTS:
                 yield Finding.of(
                     START_RETRIED,
-                    defect.object,
-                    defect.message,
-                    *defect.evidence,
+                    finding.object,
+                    finding.message,
+                    *finding.evidence,
                     reason="ErrImagePull" if is_pull else "",
-                    remediation=defect.remediation,
-                    related=defect.related,
-                    since=defect.since,
+                    remediation=finding.remediation,
+                    related=finding.related,
+                    since=finding.since,
                     aside=True,
                 )
 
@@ -253,9 +253,9 @@ def _of_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Iterat
             since=since,
         )
     elif found := [
-        defect
+        finding
         for status in statuses(pod)
-        for defect in Container(snapshot, workload, ref, status, grace).findings()
+        for finding in Container(snapshot, workload, ref, status, grace).findings()
     ]:
         yield from found
     else:
@@ -273,10 +273,10 @@ def _unexplained(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iter
         if not excused and not idle.zero_is_meant(snapshot, ref):
             rule = SELECTS_NO_NODE if ref.kind == "DaemonSet" else SCALED_TO_ZERO
             yield Finding.of(rule, ref, "it is scaled to 0")
-    elif any(not defect.young and defect.level == "problem" for defect in found):
+    elif any(not finding.young and finding.level == "problem" for finding in found):
         return
     elif progress.get("reason") == "ProgressDeadlineExceeded" and not excused:
-        yield from (replace(defect, young=False, level="problem") for defect in found if not defect.aside)
+        yield from (replace(finding, young=False, level="problem") for finding in found if not finding.aside)
         if not found:
             yield Finding.of(
                 PROGRESS_DEADLINE_EXCEEDED,
@@ -286,7 +286,7 @@ def _unexplained(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iter
                 remediation=f"Find out why its new pods do not become available: `{ref.kubectl('describe')}`",
                 since=progress.get("lastTransitionTime") or "",
             )
-    elif _ready(ref, item) + excused < desired(ref, item) and not any(defect.young for defect in found):
+    elif _ready(ref, item) + excused < desired(ref, item) and not any(finding.young for finding in found):
         yield _unavailable(snapshot, ref)
 
 

@@ -8,12 +8,13 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
-from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Rule
 from clusterspec.health.admission.refusals import refused
 from clusterspec.health.fields import Pods, containers, created, labels, line, of_condition, of_event
 from clusterspec.health.logs.lines import OMITTED
+from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.nodes import absent_pods
 from clusterspec.health.operators.rules import SUSPENDED
 from clusterspec.health.pods.containers import Container
@@ -103,7 +104,7 @@ def _of_cron_job(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> Iterator
     jobs = _oldest_first(snapshot, ref, "Job")
     found = [*_unfinished(snapshot, ref, jobs), *_last_run(snapshot, ref, cron_job, jobs)]
     yield from found
-    if all(defect.young for defect in found):
+    if all(finding.young for finding in found):
         yield from [*_missed(snapshot, ref, cron_job, jobs)] or _piled_up(snapshot, ref, jobs)
 
 
@@ -121,7 +122,7 @@ def _incomplete_backups(snapshot: Snapshot) -> Iterator[Finding]:
                 BACKUP_INCOMPLETE,
                 ref,
                 f"its last Job succeeded, but left out data: {line(log.text)}",
-                Evidence(f"log of {log.pod}, container {log.container}", line(log.text)),
+                of_log(log.pod, log.container, line(log.text)),
                 latent=True,
             )
 
@@ -169,8 +170,8 @@ def _still_counts(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
 
 def _unfinished(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Finding]:
     found = [*of_pods(snapshot, ref)]
-    found += (defect for job in jobs if not _end(snapshot.get(job)) for defect in refused(snapshot, job))
-    return (replace(defect, check="jobs") if defect.object == ref else defect for defect in found)
+    found += (finding for job in jobs if not _end(snapshot.get(job)) for finding in refused(snapshot, job))
+    return (replace(finding, check="jobs") if finding.object == ref else finding for finding in found)
 
 
 def _last_run(snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]) -> Iterator[Finding]:

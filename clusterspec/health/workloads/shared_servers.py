@@ -13,6 +13,7 @@ from clusterspec.findings.rule import LOGS, Rule
 from clusterspec.health.fields import Pods, is_ready
 from clusterspec.health.logs import crashes
 from clusterspec.health.logs.causes import ContainerLog, last_words
+from clusterspec.health.logs.quotes import log_quotes
 from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, RESOURCE_EXHAUSTED
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.network.service_names import service_named
@@ -125,10 +126,10 @@ def _only(servers: set[Ref]) -> Ref | None:
 def folded(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the findings of all workloads, those of refused clients with their one cause, and that cause."""
     failing = {
-        pod: defect.object
-        for defect in found
-        if not defect.young and any(quote.is_log for quote in defect.evidence)
-        for pod in defect.related
+        pod: finding.object
+        for finding in found
+        if not finding.young and log_quotes(finding)
+        for pod in finding.related
         if pod.kind == "Pod"
     }
     clients = {client.log.workload: client for client in _clients(snapshot, failing)}
@@ -145,9 +146,9 @@ def folded(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
     causes += {cause.object: cause for cause in map(_of_unknown_server, unknown)}.values()
     yield from causes
     cause_of = {workload: cause.object for cause in causes for workload in cause.related}
-    for defect in found:
-        cause = cause_of.get(defect.object) if any(pod in failing for pod in defect.related) else None
-        yield replace(defect, because=(*defect.because, cause)) if cause else defect
+    for finding in found:
+        cause = cause_of.get(finding.object) if any(pod in failing for pod in finding.related) else None
+        yield replace(finding, because=(*finding.because, cause)) if cause else finding
 
 
 def _clients(snapshot: Snapshot, failing: dict[Ref, Ref]) -> Iterator[_Client]:

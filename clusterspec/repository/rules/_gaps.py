@@ -118,25 +118,25 @@ class Rendered:
     def gaps(self) -> Iterator[Gap]:
         """The required references that do not resolve."""
         yield from self._missing()
-        for defect in policy_targets.analyze(self.snapshot):
-            if isinstance(user := self.users.get(defect.object), Object):
-                yield from (Gap(user, Reference(target, "its target"), OBJECT) for target in defect.related)
+        for finding in policy_targets.analyze(self.snapshot):
+            if isinstance(user := self.users.get(finding.object), Object):
+                yield from (Gap(user, Reference(target, "its target"), OBJECT) for target in finding.related)
         for user in self.users.values():
             if isinstance(user, Object):
                 yield from self._of_the_api(user)
 
     def _missing(self) -> Iterator[Gap]:
-        for defect in missing.analyze(self.snapshot):
-            target = defect.related[0] if defect.rule is SERVICE_PORT_NOT_FOUND else defect.object
+        for finding in missing.analyze(self.snapshot):
+            target = finding.related[0] if finding.rule is SERVICE_PORT_NOT_FOUND else finding.object
             item = self.snapshot.get(target)
             for ref, reference in self.references.to[target]:
                 if (user := self.users.get(ref)) is None or not _is_required(user, reference):
                     continue
-                if defect.rule is NOT_FOUND:
+                if finding.rule is NOT_FOUND:
                     yield Gap(user, reference, OBJECT)
-                elif defect.rule is KEY_NOT_FOUND and reference.key not in ("", *item["data"]):
+                elif finding.rule is KEY_NOT_FOUND and reference.key not in ("", *item["data"]):
                     yield Gap(user, reference, KEY, reference.key, tuple(sorted(item["data"])))
-                elif defect.rule is SERVICE_PORT_NOT_FOUND and missing.lacks_port(item, reference):
+                elif finding.rule is SERVICE_PORT_NOT_FOUND and missing.lacks_port(item, reference):
                     ports = (port.get(key) for port in item["spec"]["ports"] for key in ("port", "name"))
                     yield Gap(
                         user, reference, PORT, str(reference.port), tuple(map(str, filter(None, ports)))

@@ -37,7 +37,9 @@ def lines(form, hours=0):
 
 
 def verdict(snapshot):
-    return [defect.reason for defect in health.findings(snapshot)], [log.why for log in snapshot.unread_logs]
+    return [finding.reason for finding in health.findings(snapshot)], [
+        log.why for log in snapshot.unread_logs
+    ]
 
 
 def dumped(text):

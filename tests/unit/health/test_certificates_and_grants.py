@@ -14,7 +14,7 @@ OTHER_ACME = {"acme": {"server": "https://acme.example.org/directory"}}
 
 def levels(site, *reasons):
     found = health.findings(health.of_objects(site.items))
-    return [defect.level for defect in found if defect.reason in reasons]
+    return [finding.level for finding in found if finding.reason in reasons]
 
 
 @pytest.mark.parametrize(

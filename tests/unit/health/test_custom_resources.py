@@ -43,7 +43,7 @@ def snapshot_of(*items, **expectations):
 
 def verdicts(*items, **expectations):
     found = health.findings(snapshot_of(*items, **expectations))
-    return [f"{defect.level} {defect.reason}" for defect in found]
+    return [f"{finding.level} {finding.reason}" for finding in found]
 
 
 CEPH, CNPG, VELERO = "ceph.rook.io/CephCluster", "postgresql.cnpg.io/Cluster", "velero.io/Backup"
@@ -334,7 +334,7 @@ def test_a_class_without_a_controller_is_the_cause_of_its_gateway_and_routes():
     (cause,) = health.roots(snapshot_of(*unserved_gateway(HOUR)))
     assert str(cause.finding.object) == "GatewayClass one"
     assert cause.finding.message.endswith("it names the controller a.example/b")
-    assert {defect.object.kind for defect in cause.symptoms} == {"Gateway", "HTTPRoute"}
+    assert {finding.object.kind for finding in cause.symptoms} == {"Gateway", "HTTPRoute"}
 
 
 def test_a_new_gateway_gets_time_from_its_creation():

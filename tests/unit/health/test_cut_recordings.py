@@ -69,7 +69,7 @@ def test_a_healthy_cluster_that_is_cut_anywhere_is_unknown(tmp_path, form):
 def test_a_problem_before_the_cut_is_found(tmp_path, form):
     content = FORMS[form](cluster())
     snapshot = loaded(tmp_path, content[: len(content) * 9 // 10])
-    assert "CrashLoopBackOff" in [defect.reason for defect in health.findings(snapshot)]
+    assert "CrashLoopBackOff" in [finding.reason for finding in health.findings(snapshot)]
     assert "ends early" in health.from_json(health.to_json(snapshot)).incomplete
 
 

@@ -63,8 +63,8 @@ def test_the_control_plane_needs_its_majority(site):
 
 
 def test_a_misspelt_label_is_no_promise_that_holds(site):
-    (defect,) = on_request(objects.taken(site, failure_domains=("zones",)), "spreading")
-    assert str(defect) == "Label zones: StopsWithDomain: no node has this label"
+    (finding,) = on_request(objects.taken(site, failure_domains=("zones",)), "spreading")
+    assert str(finding) == "Label zones: StopsWithDomain: no node has this label"
 
 
 @pytest.mark.parametrize(

@@ -30,11 +30,11 @@ def snapshot_of(build):
     return build(site) or health.of_objects(site.items, site.logs, taken=datetime.now(UTC))
 
 
-def defects_of(snapshot, rule):
+def findings_of(snapshot, rule):
     """Those of the analyzers, those that only its scenario asks for, and the suspects of a walk from a host."""
     traced = health.trace(snapshot, Site("shop").host, "http").finding
     return [
-        *(defect for defects in snapshot.derived(by_object).values() for defect in defects),
+        *(finding for findings in snapshot.derived(by_object).values() for finding in findings),
         *on_request(snapshot, rule.check),
         *filter(None, [traced]),
     ]
@@ -49,15 +49,15 @@ def test_a_rule_has_both_examples(rule):
 @pytest.mark.parametrize(("rule", "build"), cases(examples.FAILING))
 def test_a_failing_example_is_found(rule, build):
     snapshot = snapshot_of(build)
-    found = defects_of(snapshot, rule)
-    assert rule in [defect.rule for defect in found if not defect.young], list(map(str, found))
+    found = findings_of(snapshot, rule)
+    assert rule in [finding.rule for finding in found if not finding.young], list(map(str, found))
 
 
 @pytest.mark.parametrize(("rule", "build"), cases(examples.HARMLESS))
 def test_a_harmless_example_is_not(rule, build):
     snapshot = snapshot_of(build)
-    found = defects_of(snapshot, rule)
+    found = findings_of(snapshot, rule)
     assert [
-        str(defect) for defect in found if defect.rule is rule and not (defect.young or defect.suspect)
+        str(finding) for finding in found if finding.rule is rule and not (finding.young or finding.suspect)
     ] == []
-    assert [str(defect) for defect in health.findings(snapshot) if defect.level == "problem"] == []
+    assert [str(finding) for finding in health.findings(snapshot) if finding.level == "problem"] == []

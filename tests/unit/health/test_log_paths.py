@@ -118,7 +118,7 @@ def test_the_log_of_a_ready_static_pod_is_read(tmp_path, level, reasons):
         f'{ago(age)} {level}0101 00:00:00.000000 1 sync.go:7] "the queue is gone"\n' for age in GOES_ON
     )
     snapshot = loaded(tmp_path, {"all": as_json(listed(items)), "manager-nuc/app.log": log})
-    assert [(defect.reason, defect.level) for defect in health.findings(snapshot)] == [
+    assert [(finding.reason, finding.level) for finding in health.findings(snapshot)] == [
         (one, "warning") for one in reasons
     ]
     assert (snapshot.unread_logs, snapshot.left_out) == ((), ())

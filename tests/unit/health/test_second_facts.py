@@ -54,7 +54,7 @@ def test_a_service_that_the_error_names_has_no_pods():
     site.workload("queue", replicas=0)
     site.service("queue")
     found = health.findings(with_log(site, log("ERROR dial tcp queue:80: connection refused")))
-    assert [defect.level for defect in found if defect.reason == "CannotConnect"] == ["problem"]
+    assert [finding.level for finding in found if finding.reason == "CannotConnect"] == ["problem"]
 
 
 @pytest.mark.parametrize(("ready_for", "level"), [(600, "problem"), (2, "warning")])
@@ -63,7 +63,7 @@ def test_a_probe_fails_beside_the_error(ready_for, level):
     site.item("Deployment")["status"]["readyReplicas"] = 1
     site.warn("Unhealthy", "Readiness probe failed: HTTP probe failed with statuscode: 500")
     found = health.findings(with_log(site, log("ERROR the queue is gone")))
-    assert [defect.level for defect in found if defect.reason == "ErrorLogged"] == [level]
+    assert [finding.level for finding in found if finding.reason == "ErrorLogged"] == [level]
 
 
 def test_a_request_has_just_failed():
@@ -161,5 +161,5 @@ def test_the_roles_confirm_a_refusal(resources, known, answer):
 def test_own_name_servers_are_a_suspect_when_a_name_fails():
     site = Site("shop")
     site.workload("web", READY, dnsPolicy="None", dnsConfig={"nameservers": ["192.0.2.53"]})
-    (defect,) = health.findings(with_log(site, log(NO_NAME)))
-    assert "suspect: it asks its own name servers 192.0.2.53" in defect.message
+    (finding,) = health.findings(with_log(site, log(NO_NAME)))
+    assert "suspect: it asks its own name servers 192.0.2.53" in finding.message

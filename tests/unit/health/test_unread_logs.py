@@ -43,7 +43,7 @@ def test_each_unread_log_is_saved_with_its_reason(answer, expected):
     taken = with_answers(site_with(3), Answering(lambda *_: answer))
     snapshot = health.from_json(json.loads(json.dumps(health.to_json(taken))))
     assert [log.why for log in snapshot.unread_logs] == [expected[0]] * 3
-    assert [(defect.reason, defect.level) for defect in health.findings(snapshot)] == expected[1]
+    assert [(finding.reason, finding.level) for finding in health.findings(snapshot)] == expected[1]
 
 
 @pytest.mark.parametrize("answer", [(400, "container is waiting to start"), (404, 'pods "web0-0" not found')])

@@ -27,4 +27,4 @@ def names(site):
 
 def starting(site):
     """The workloads that are not judged yet."""
-    return [str(defect.object) for defect in walk.within_grace(taken(site)) if defect.check == "workloads"]
+    return [str(finding.object) for finding in walk.within_grace(taken(site)) if finding.check == "workloads"]

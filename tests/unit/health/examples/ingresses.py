@@ -10,7 +10,7 @@ from clusterspec.health.ingress.ingresses import (
     UNKNOWN_INGRESS_CLASS,
 )
 from clusterspec.health.ingress.proxy_settings import PREFIX_STRIPPED, PUBLIC_URL_INTERNAL
-from clusterspec.health.ingress.rules import HOST_NOT_ROUTED
+from clusterspec.health.ingress.routes import HOST_NOT_ROUTED
 from clusterspec.health.network.policies import BLOCKS_TRAFFIC
 from tests.apiserver.objects import READY
 from tests.apiserver.site import ago, said
