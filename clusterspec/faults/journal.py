@@ -15,6 +15,7 @@ from collections.abc import Generator
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from pathlib import Path
+from typing import TextIO
 
 from clusterspec.faults.fault import SavedState
 from clusterspec.inventory.problem import refusing_unreadable
@@ -91,12 +92,17 @@ def _take(held: contextlib.ExitStack, file: Path) -> Entry | None:
         if not file.exists():
             return None
         with refusing_unreadable():
-            # By the handle, since only that file is locked.
-            found = replace(FORMAT, load=lambda _: json.load(handle)).read(
-                file,
-                lambda data: Entry(
-                    file, data["fault"], data["memo"], data["started"], data.get("identity", "")
-                ),
-            )
+            found = _locked(file, handle)
         held.push(mine.pop_all())
         return found
+
+
+def _locked(file: Path, handle: TextIO) -> Entry:
+    """Read by the handle: the path may have a new entry by now, which its own process has locked."""
+
+    def load(_file: Path) -> object:
+        return json.load(handle)
+
+    return replace(FORMAT, load=load).read(
+        file, lambda data: Entry(file, data["fault"], data["memo"], data["started"], data.get("identity", ""))
+    )

@@ -11,7 +11,7 @@ import pytest
 
 from clusterspec import paths
 from clusterspec.cli import main
-from clusterspec.cli.answer import Failure
+from clusterspec.cli.output import Failure
 from clusterspec.cli.owner import known_reasons
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import distinct, in_order

@@ -3,10 +3,11 @@
 import json
 from dataclasses import replace
 
-from clusterspec.cli.backups import lines
+from clusterspec.cli.backups_table import lines
 from clusterspec.drills import turns
 from clusterspec.health.backups import memory, restores, table
 from clusterspec.health.backups.restores import Drilled
+from clusterspec.reports.console import Style
 from tests.apiserver.site import Site, ago
 from tests.unit.health.backups import objects
 from tests.unit.health.backups.objects import DAY
@@ -45,7 +46,7 @@ def row_after(out, *runs):
         restores.note(out, "home", drilled)
     snapshot = memory.recall(objects.taken(site), out)
     (row,) = table.rows(snapshot)
-    return row, " ".join(" ".join(lines([row], snapshot.taken)).split())
+    return row, " ".join(" ".join(lines([row], snapshot.taken, Style())).split())
 
 
 def passed(age):

@@ -11,8 +11,8 @@ import pytest
 
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.fault import Fault
-from clusterspec.nightly import planting, session
-from clusterspec.nightly.judgement import Shelf, concluded, judged
+from clusterspec.nightly import planted_fault, session
+from clusterspec.nightly.judged_run import Shelf, concluded, judged
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.publication import publication
 from clusterspec.nightly.session import Ended
@@ -126,18 +126,20 @@ def test_each_day_has_the_next_fault_that_can_be_planted() -> None:
     green = judge(run(*named, scenario("d", id="d", tags=("disruptive",))))
     faults = [fault(f"breaks_{name}", name) for name in ("a", "b", "d")]
     faults += [fault("breaks_c", "c", Recording(why_not="not here"))]
-    days = [planting.planned(faults, date.fromordinal(4000 + day), green, target) for day in range(4)]
+    days = [planted_fault.planned(faults, date.fromordinal(4000 + day), green, target) for day in range(4)]
     assert [day and day.fault.slug for day in days] == ["breaks_a", "breaks_b", "breaks_a", "breaks_a"]
     (first, *_) = days
     assert first is not None
     assert first.tests == ("steps/a.py", "steps/b.py", "steps/c.py")
-    assert planting.planned(faults[2:], date.fromordinal(4000), green, target) is None
+    assert planted_fault.planned(faults[2:], date.fromordinal(4000), green, target) is None
 
     noticed = run(scenario("a", Verdict.FAIL, id="a"), *named[1:])
-    assert planting.unseen(first, noticed) == []
-    assert planting.unseen(first, run(*named)) == ["The fault breaks_a was planted, and not noticed by a."]
+    assert planted_fault.unseen(first, noticed) == []
+    assert planted_fault.unseen(first, run(*named)) == [
+        "The fault breaks_a was planted, and not noticed by a."
+    ]
     everything = run(*(scenario(name, Verdict.FAIL, id=name) for name in ("a", "b", "c")))
-    assert planting.unseen(first, everything) == [
+    assert planted_fault.unseen(first, everything) == [
         "The fault breaks_a must not concern b and c, which did not pass."
     ]
 
