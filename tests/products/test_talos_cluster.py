@@ -149,10 +149,8 @@ def test_a_refusal_is_no_pass_if_the_operator_is_refused_too(cluster: Cluster, t
 
 
 def test_the_table_has_the_checks_of_talosctl_and_each_is_broken_here(cluster: Cluster) -> None:
-    assert talos_health.health(HERE, PLANES, cluster.talosconfig, WORKERS).passed == tuple(
-        talos_health.CHECKS
-    )
-    assert [reason for reason, _ in talos_health.CHECKS.values()] == list(BREAKS)
+    assert talos_health.health(HERE, PLANES, cluster.talosconfig, WORKERS).passed == tuple(talos_health.RULES)
+    assert [rule.reason for rule in talos_health.RULES.values()] == list(BREAKS)
 
 
 @pytest.mark.parametrize("reason", BREAKS)

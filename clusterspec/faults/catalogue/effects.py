@@ -13,6 +13,7 @@ from clusterspec.faults.kinds.monitoring import Reconfigured, found
 from clusterspec.faults.kinds.patches import TextReplaced
 from clusterspec.faults.kinds.together import Together
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.observability import dispatch, flows, logs, notifications, series
 from clusterspec.probes.observability.history import Past
@@ -20,6 +21,7 @@ from clusterspec.probes.observability.servers import Backend
 from clusterspec.provisioning.target import Target
 
 _APPS, _CORE = "/apis/apps/v1/namespaces", "/api/v1/namespaces"
+_ALERTMANAGER = Ref("Alertmanager", "", "")
 _AGAIN = "bootstrap/second_run"
 _WHOLE_DAY = "{ times: [{ start_time: '00:00', end_time: '24:00' }] }"
 _EVERY_SECOND = "group_interval: 1s, repeat_interval: 1s"
@@ -169,7 +171,8 @@ OWNER_RECEIVER_MOVED = Fault(
     must_fail=("notifications-delivered",),
     may_fail=(_AGAIN, "notifications-steady"),
     shows=found(
-        "NotDelivered", lambda target: notifications.failing(monitoring.prometheus(target), "", time.time())
+        "NotDelivered",
+        lambda target: notifications.failing(monitoring.prometheus(target), _ALERTMANAGER, time.time()),
     ),
     watched=False,
 )
@@ -192,7 +195,9 @@ NOTIFICATIONS_REPEATED = Fault(
     may_fail=(_AGAIN,),
     shows=found(
         "FlowRunsAway",
-        lambda target: flows.of_notifications(monitoring.prometheus(target), "", _no_past(), time.time()),
+        lambda target: flows.of_notifications(
+            monitoring.prometheus(target), _ALERTMANAGER, _no_past(), time.time()
+        ),
     ),
     watched=False,
 )

@@ -14,7 +14,7 @@ from clusterspec.findings.rule import Rule
 
 ACCEPTED = "an accepted finding"
 """The name of its observation in the record of a run."""
-F = TypeVar("F", Finding, Finding)
+F = TypeVar("F", bound=Finding)
 
 
 class Acceptance(Protocol):

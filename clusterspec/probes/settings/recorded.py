@@ -32,10 +32,22 @@ SETTING_ADDED = Rule(
     "SettingAdded",
     "A role, client, record or the like was added outside Git since the settings were accepted.",
     _UNDO,
+    failing="Somebody has made a policy in Vault by hand.",
+    harmless="A user has signed in for the first time.",
 )
-SETTING_REMOVED = Rule("SettingRemoved", "An object of the accepted settings was removed outside Git.", _UNDO)
+SETTING_REMOVED = Rule(
+    "SettingRemoved",
+    "An object of the accepted settings was removed outside Git.",
+    _UNDO,
+    failing="A client of the identity provider was deleted.",
+    harmless="The removal has been accepted since.",
+)
 SETTING_CHANGED = Rule(
-    "SettingChanged", "A value differs from the accepted one, and Git does not declare it.", _UNDO
+    "SettingChanged",
+    "A value differs from the accepted one, and Git does not declare it.",
+    _UNDO,
+    failing="A project of Harbor was made public.",
+    harmless="Only the time of its last update differs.",
 )
 
 

@@ -35,11 +35,15 @@ SCRAPE_FAILED = Rule(
     "ScrapeFailed",
     "Firecrawl does not answer a request to scrape a page, or answers with an error.",
     remediation="see the logs of its API, its workers and its Playwright service",
+    failing="No worker takes the job, and the request times out.",
+    harmless="The answer is slow, and has the page.",
 )
 WRONG_PAGE = Rule(
     "WrongPage",
     "Firecrawl reports a success, but has got an error page or another website.",
     remediation="its pods must resolve and reach the website",
+    failing="It has got the default page of the ingress controller.",
+    harmless="It has got the page, as Markdown.",
 )
 
 
