@@ -94,9 +94,17 @@ class Steps(NamedTuple):
     makers: dict[tuple[str, str], Step]
 
 
+def _forget_imported(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A module of steps that another test has imported would not declare them again."""
+    for name, module in list(sys.modules.items()):
+        if name.startswith("clusterspec.steps.") and hasattr(module, "scenarios"):
+            monkeypatch.delitem(sys.modules, name)
+
+
 @pytest.fixture
 def found(monkeypatch: pytest.MonkeyPatch) -> Iterator[Steps]:
     """Import the steps without their scenarios, and forget the modules afterwards."""
+    _forget_imported(monkeypatch)
     before, every = set(sys.modules), Steps([], {})
 
     def decorator(kind: str) -> Callable[..., Callable[[Step], Step]]:
