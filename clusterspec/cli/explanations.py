@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-import textwrap
+import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
@@ -18,6 +18,7 @@ from clusterspec.diagnosis import causes
 from clusterspec.diagnosis.known_issue import KnownIssue
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults import catalogue, fault
+from clusterspec.reports.console import Style
 from clusterspec.runner import feature_files
 from clusterspec.suites import Suite
 
@@ -31,7 +32,6 @@ _PROFILES = (
     "decision",
     "planned",
 )
-_WIDTH, _LABEL = 110, 14
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,10 +100,11 @@ def scenario(written: Written, inventory: Path | None) -> Answer:
         "Baseline": list(_pinned(inventory, name.id)),
     }
     steps = list(_gherkin(found))
+    reasons = (line for each in why for line in Style.of(sys.stdout).paragraph(each))
     parts = [
         f"{name.id}: {found.name}\n{written.file}:{found.line_number}",
         "\n".join(f"  {line}" for line in steps),
-        "\n".join([f"Why it matters: {found.feature.name}", *(_wrapped("  ", each) for each in why)]),
+        "\n".join([f"Why it matters: {found.feature.name}", *reasons]),
         "\n".join(_pairs({label: ", ".join(values) for label, values in facts.items()})),
     ]
     data = {
@@ -189,10 +190,4 @@ def _cause(one: KnownIssue) -> Answer:
 
 
 def _pairs(said: Mapping[str, str]) -> Iterator[str]:
-    return (_wrapped(f"{label}:".ljust(_LABEL), text) for label, text in said.items() if text)
-
-
-def _wrapped(start: str, text: str) -> str:
-    return textwrap.fill(
-        text, _WIDTH, initial_indent=start, subsequent_indent=" " * len(start), break_on_hyphens=False
-    )
+    return Style.of(sys.stdout).fields(said)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import textwrap
+import sys
 
 from clusterspec.cli import reference
 from clusterspec.cli.output import Answer
@@ -10,10 +10,8 @@ from clusterspec.findings import catalogue
 from clusterspec.findings.rule import Rule
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.health.settings.reasons import QUOTING, may_be_quoted, quoting
+from clusterspec.reports.console import Style
 from clusterspec.text import listed as in_a_list
-
-_WIDTH = 110
-_LABEL_WIDTH = 15
 
 
 def listed(expectations: Expectations) -> Answer:
@@ -69,11 +67,7 @@ def _relation(reason: str, rule: Rule) -> str:
 
 
 def _lines(rule: Rule) -> list[str]:
-    lines = [f"{rule.reason}: {rule.summary}"]
-    for label, words in reference.facts(rule).items():
-        start = f"{label}:".ljust(_LABEL_WIDTH)
-        lines.append(textwrap.fill(words, _WIDTH, initial_indent=start, subsequent_indent=" " * len(start)))
-    return lines
+    return [f"{rule.reason}: {rule.summary}", *Style.of(sys.stdout).fields(reference.facts(rule))]
 
 
 def _document(rule: Rule) -> dict[str, object]:
