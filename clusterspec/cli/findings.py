@@ -3,26 +3,19 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Iterator, Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
 
 from clusterspec.cli import check_result
-from clusterspec.cli.output import Answer, Status
+from clusterspec.cli.output import Answer
 from clusterspec.cli.session import Ended
 from clusterspec.diagnosis import facts
 from clusterspec.discovery.survey import Survey
-from clusterspec.findings.finding import Finding
 from clusterspec.probes.workloads.availability import Unhealthy
-from clusterspec.reports import console, store
-from clusterspec.reports.causes import cause_of
-from clusterspec.reports.digest import Entry
+from clusterspec.reports import store
 from clusterspec.reports.judge import judge
-from clusterspec.reports.model import Cause
 from clusterspec.reports.publish import PAGE
 from clusterspec.text import sentence
-
-WORDS = {Status.OK: "green", Status.RED: "red", Status.INTERRUPTED: "interrupted"}
 
 
 def answer(ended: Ended, folder: Path, found: Survey, given: argparse.Namespace | None = None) -> Answer:
@@ -38,11 +31,3 @@ def answer(ended: Ended, folder: Path, found: Survey, given: argparse.Namespace 
         "unavailable": [asdict(workload) for workload in facts.facts(recorded, Unhealthy)],
     }
     return check_result.answer(given, run, judge(run), more, folder / PAGE)
-
-
-def of_causes(causes: Sequence[Cause | Finding], shown: set[tuple[str, str]]) -> Iterator[str]:
-    """Yield the lines of those causes whose object and reason are not among the shown ones; they are added."""
-    for cause in causes:
-        if (cause.object, cause.reason) not in shown:
-            shown.add((cause.object, cause.reason))
-            yield from console.of_problem(Entry(cause if isinstance(cause, Cause) else cause_of(cause), ()))
