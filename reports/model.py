@@ -93,7 +93,7 @@ class Attachment:
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
+class Violation:
     """A place in the owner's repository that violates a decision, or where the decision cannot be checked.
 
     ``file`` is relative to the repository; ``level`` is ``violation`` or ``unknown``. ``waived`` is the reason of
@@ -258,7 +258,7 @@ class Scenario:
     clean_up: str = ""
     observations: tuple[Observation, ...] = ()
     attachments: tuple[Attachment, ...] = ()
-    findings: tuple[Finding, ...] = ()
+    findings: tuple[Violation, ...] = ()
     node: str = ""
     broken: bool = False
     rights: tuple[str, ...] = ()

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from clusterspec.reports.model import Decision, Finding, Run
+from clusterspec.reports.model import Decision, Run, Violation
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
 _LEVELS = {"violation": "error", "unknown": "warning"}
@@ -34,7 +34,7 @@ def sarif(run: Run) -> dict[str, Any]:
 
 def document(
     decisions: Sequence[Decision],
-    found: Sequence[Finding],
+    found: Sequence[Violation],
     version: str = "",
     *,
     finished: bool = True,
@@ -75,7 +75,7 @@ def write(file: Path, written: Mapping[str, Any]) -> None:
     file.write_text(json.dumps(written, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
 
 
-def _notifications(found: Iterable[Finding], unjudged: Mapping[str, str]) -> Iterator[dict[str, Any]]:
+def _notifications(found: Iterable[Violation], unjudged: Mapping[str, str]) -> Iterator[dict[str, Any]]:
     """What could not be judged: without these, no result would mean that all holds."""
     for each in found:
         if each.rule == "unread" and not each.waived:
@@ -88,7 +88,7 @@ def _notifications(found: Iterable[Finding], unjudged: Mapping[str, str]) -> Ite
         yield {"level": "warning", "message": {"text": why}, "associatedRule": {"id": rule}}
 
 
-def findings(run: Run) -> Iterator[Finding]:
+def findings(run: Run) -> Iterator[Violation]:
     """All findings, each once, by file and line."""
     every = {finding: None for scenario in run.scenarios for finding in scenario.findings}
     return iter(sorted(every, key=lambda each: (each.file, each.line, each.rule, each.object, each.found)))
@@ -106,7 +106,7 @@ def _rule(decision: Decision) -> dict[str, Any]:
     return rule
 
 
-def _result(finding: Finding, order: list[str]) -> dict[str, Any]:
+def _result(finding: Violation, order: list[str]) -> dict[str, Any]:
     result: dict[str, Any] = {
         "ruleId": finding.rule,
         "level": _LEVELS.get(finding.level, "warning"),
@@ -129,19 +129,19 @@ def _result(finding: Finding, order: list[str]) -> dict[str, Any]:
     return result
 
 
-def message(finding: Finding) -> str:
+def message(finding: Violation) -> str:
     """A finding as one text: the object, the finding, and how to satisfy the rule."""
     wanted = f". Expected: {finding.would_satisfy}" if finding.would_satisfy else ""
     return f"{finding.object}: {finding.found}{wanted}"
 
 
-def _fingerprint(finding: Finding) -> str:
+def _fingerprint(finding: Violation) -> str:
     """Identifies a violation even after its line has moved."""
     parts = (finding.rule, finding.file, finding.object, finding.found)
     return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:32]
 
 
-def github(found: Iterable[Finding]) -> Iterator[str]:
+def github(found: Iterable[Violation]) -> Iterator[str]:
     """GitHub workflow commands, a line each, which annotate the files of a pull request; without waived findings."""
     for each in found:
         if not each.waived:

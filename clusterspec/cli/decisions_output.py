@@ -92,7 +92,7 @@ def _verdict(judgement: Judgement) -> str:
     return _OFF if judgement.rule.applies is settings.switched_off else judgement.verdict.value
 
 
-def _line(found: model.Finding, label: str = "unknown") -> str:
+def _line(found: model.Violation, label: str = "unknown") -> str:
     said = found.found if found.file.endswith(found.object) else f"{found.object}: {found.found}"
     if found.level == "violation":
         said += f". Expected: {found.would_satisfy}"
@@ -103,7 +103,7 @@ def _line(found: model.Finding, label: str = "unknown") -> str:
     return ("./" * line.lstrip().startswith("::") + line).replace("##[", "## [")
 
 
-def _outside_in_short(outside: list[model.Finding], *, verbose: bool) -> list[str]:
+def _outside_in_short(outside: list[model.Violation], *, verbose: bool) -> list[str]:
     if not outside:
         return []
     by_rule = ", ".join(
@@ -115,7 +115,7 @@ def _outside_in_short(outside: list[model.Finding], *, verbose: bool) -> list[st
 
 def _summary(
     checked: Audit,
-    every: list[model.Finding],
+    every: list[model.Violation],
     verdicts: dict[str, str],
     written: Path | None,
     notes: list[str],

@@ -11,7 +11,7 @@ from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.findings.finding import Finding as ObjectFinding
 from clusterspec.findings.ref import Ref
-from clusterspec.reports.model import Finding
+from clusterspec.reports.model import Violation
 
 T = TypeVar("T")
 CHAPTER = 2
@@ -34,7 +34,7 @@ class Evidence:
     scenario: Name
     observed: tuple[facts.JSON, ...] = ()
     snapshots: Mapping[type, object] = field(default_factory=dict[type, object])
-    findings: tuple[Finding, ...] = ()
+    findings: tuple[Violation, ...] = ()
 
     def facts(self, kind: type[T]) -> tuple[T, ...]:
         """Return the observed values of a probe's type, in order."""

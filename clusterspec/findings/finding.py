@@ -11,7 +11,7 @@ from clusterspec.findings.ref import Ref, stored_as_text
 from clusterspec.findings.rule import DESCRIBE, Check, Level, Rule
 
 
-@dataclass(frozen=True, slots=True, eq=False, init=False)
+@dataclass(frozen=True, slots=True, eq=False, init=False, repr=False)
 class Evidence(str):  # noqa: SLOT000 - dataclass makes them
     """The product's own words. As a string it is "source: text".
 

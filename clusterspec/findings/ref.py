@@ -22,7 +22,7 @@ def stored_as_text(kind: type, read: Callable[[str], object]) -> Any:
     )
 
 
-@dataclass(frozen=True, slots=True, order=True, init=False)
+@dataclass(frozen=True, slots=True, order=True, init=False, repr=False)
 class Ref(str):  # noqa: SLOT000 - dataclass makes them
     """An object, in Kubernetes or elsewhere. As a string it is "Deployment shop/wiki" or "Node worker-1".
 

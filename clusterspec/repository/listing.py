@@ -27,21 +27,21 @@ _CAUSES_OF_A_HABIT = 5
 Each = Finding | Unsure | Unread | WaiverProblem
 
 
-def everything(checked: Audit, *, together: bool = True) -> list[model.Finding]:
+def everything(checked: Audit, *, together: bool = True) -> list[model.Violation]:
     """All findings by file and line, the waived ones too."""
     found = [each for one in checked.judgements.values() for each in of_rule(one, together=together)]
     found += (*of_unread(checked, together=together), *of_waivers(checked))
     return sorted(found, key=lambda each: (each.file, each.line, each.rule, each.object, each.found))
 
 
-def of_rule(judgement: Judgement, *, together: bool = True) -> Iterator[model.Finding]:
+def of_rule(judgement: Judgement, *, together: bool = True) -> Iterator[model.Violation]:
     """The violations of a rule, and what it could not judge."""
     slug = judgement.rule.slug
     yield from _listed(slug, (*judgement.findings, *judgement.unsure), together=together)
     yield from (record(slug, each, waiver.reason) for each, waiver in judgement.waived)
 
 
-def of_unread(checked: Audit, *, together: bool = True) -> Iterator[model.Finding]:
+def of_unread(checked: Audit, *, together: bool = True) -> Iterator[model.Violation]:
     """The files that were not read."""
     explained = {finding.unread for judged in checked.judgements.values() for finding in judged.findings}
     unread = (each for each in checked.unread if each not in explained)
@@ -49,12 +49,12 @@ def of_unread(checked: Audit, *, together: bool = True) -> Iterator[model.Findin
     yield from (record(waivers.UNREAD, each, waiver.reason) for each, waiver in checked.waived)
 
 
-def of_waivers(checked: Audit) -> Iterator[model.Finding]:
+def of_waivers(checked: Audit) -> Iterator[model.Violation]:
     """The waivers to correct."""
     return (record(WAIVERS, each) for each in checked.problems)
 
 
-def outside(checked: Audit) -> list[model.Finding]:
+def outside(checked: Audit) -> list[model.Violation]:
     """What is outside the rules, by file and line. It counts for no verdict."""
     found = (record(slug, unsure) for slug, judged in checked.judgements.items() for unsure in judged.outside)
     return sorted(found, key=lambda finding: (finding.file, finding.line))
@@ -72,7 +72,7 @@ def unjudged(checked: Audit) -> dict[str, str]:
 
 def _listed(
     rule: str, every: Iterable[Finding | Unsure | Unread], *, together: bool
-) -> Iterator[model.Finding]:
+) -> Iterator[model.Violation]:
     causes: dict[Hashable, list[Each]] = {}
     for each in every:
         said = each.found if isinstance(each, Finding) else each.why
@@ -99,10 +99,10 @@ def _with_habits_as_one(causes: list[list[Each]]) -> Iterator[list[Each]]:
             yield from of_habit
 
 
-def record(rule: str, each: Each, waived: str = "") -> model.Finding:
+def record(rule: str, each: Each, waived: str = "") -> model.Violation:
     """One finding as reports have it."""
     violation = each if isinstance(each, Finding) else None
-    return model.Finding(
+    return model.Violation(
         rule=rule,
         file=paths.shown(each.place.file),
         line=each.place.line,

@@ -16,13 +16,12 @@ from pytest_bdd.parser import Step as BddStep
 from clusterspec import text
 from clusterspec.diagnosis import facts
 from clusterspec.findings.blame import blamed
-from clusterspec.findings.finding import Finding as ObjectFinding
-from clusterspec.findings.finding import Found
+from clusterspec.findings.finding import Finding, Found
 from clusterspec.health.settings.acceptance import ACCEPTED, Sorted
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverHappened, NeverObserved
 from clusterspec.reports.causes import cause_of
-from clusterspec.reports.model import Attachment, Finding, NotJudged, Observation, Scenario, Step, Verdict
+from clusterspec.reports.model import Attachment, NotJudged, Observation, Scenario, Step, Verdict, Violation
 from clusterspec.runner import asserted, scenarios, verdicts
 from clusterspec.runner.verdicts import Outcome
 from clusterspec.suites import FEATURES
@@ -68,12 +67,12 @@ class Log:
         """Add evidence that is kept already, for several scenarios."""
         self._add(attachment=attachment)
 
-    def find(self, *findings: Finding) -> None:
+    def find(self, *findings: Violation) -> None:
         """Add findings in the repository, each once."""
         fresh = tuple(each for each in dict.fromkeys(findings) if each not in self.scenario.findings)
         self.scenario = replace(self.scenario, findings=(*self.scenario.findings, *fresh))
 
-    def remark(self, found: Sorted[ObjectFinding]) -> None:
+    def remark(self, found: Sorted[Finding]) -> None:
         """Keep the findings that do not fail the scenario, each once: warnings, and those that are accepted."""
         scenario = self.scenario
         known = {(cause.object, cause.reason) for cause in (*scenario.warnings, *scenario.accepted)}

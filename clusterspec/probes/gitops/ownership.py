@@ -195,7 +195,7 @@ def _issued(key: str, metadata: JsonObject, tools: tuple[str, ...]) -> Held | No
     managers = (each.get("manager") for each in parts(metadata, "managedFields"))
     if not certificate or "cert-manager-certificates-issuing" not in managers:
         return None
-    hosts = tuple(filter(None, annotations.get("cert-manager.io/alt-names", "").split(",")))
+    hosts = tuple(filter(None, str(annotations.get("cert-manager.io/alt-names", "")).split(",")))
     return Held(key, tools=tools, certificate=certificate, hosts=hosts)
 
 

@@ -20,7 +20,7 @@ from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults import catalogue
 from clusterspec.faults.words import filled
 from clusterspec.inventory.write import flattened
-from clusterspec.reports.model import Finding
+from clusterspec.reports.model import Violation
 from tests.unit.diagnosis import (
     by_hand_gitops,
     by_hand_identity,
@@ -177,7 +177,7 @@ def test_a_cause_is_recognised_by_its_other_sign(cause: str, snapshots: Sequence
 @pytest.mark.parametrize(("cause", "aspect"), ASPECTS.items())
 def test_a_cause_in_the_repository_is_told_by_the_requirement(cause: str, aspect: str) -> None:
     one, name = discover()[cause], Name("decisions/repository/names", "y")
-    finding = Finding("a-rule", "a.yaml", level="violation", aspect=aspect)
+    finding = Violation("a-rule", "a.yaml", level="violation", aspect=aspect)
     assert one.matches(Evidence(name, findings=(finding,)))
     assert not one.matches(Evidence(name, findings=(replace(finding, aspect="another"),)))
     assert not one.matches(Evidence(name, findings=(replace(finding, waived="known"),)))
@@ -217,13 +217,13 @@ def test_what_no_fault_shows_is_recorded_by_hand() -> None:
 @pytest.mark.parametrize(
     ("finding", "expected"),
     [
-        (Finding("a-rule", "a.yaml", level="violation"), True),
-        (Finding("a-rule", "a.yaml", level="violation", waived="known"), False),
-        (Finding("a-rule", "a.yaml", level="unknown"), False),
+        (Violation("a-rule", "a.yaml", level="violation"), True),
+        (Violation("a-rule", "a.yaml", level="violation", waived="known"), False),
+        (Violation("a-rule", "a.yaml", level="unknown"), False),
     ],
 )
 def test_a_repository_contradicts_a_decision_by_a_violation_without_a_waiver(
-    finding: Finding, *, expected: bool
+    finding: Violation, *, expected: bool
 ) -> None:
     assert contradicted(Evidence(Name("decisions/repository/x", "y"), findings=(finding,))) is expected
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from clusterspec.reports import graphs, sarif
-from clusterspec.reports.model import Decision, Finding, Graph, GraphNode
+from clusterspec.reports.model import Decision, Graph, GraphNode, Violation
 from tests.unit.reports.made import run, scenario
 
-FOUND = Finding("no-rwx", "a b/c.yaml", 7, "PVC x/y", "it is shared, by 2", "RWO", "violation")
+FOUND = Violation("no-rwx", "a b/c.yaml", 7, "PVC x/y", "it is shared, by 2", "RWO", "violation")
 WAIVED = replace(FOUND, line=3, object="PVC x/z", waived="soon gone")
 UNKNOWN = replace(FOUND, rule="unread", line=1, level="unknown", found="not\nYAML", would_satisfy="")
 
