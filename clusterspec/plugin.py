@@ -50,4 +50,4 @@ def pytest_addhooks(pluginmanager: pytest.PytestPluginManager) -> None:
     # Shared steps import each other, so their assertions must be rewritten before the first import.
     pytest.register_assert_rewrite("clusterspec.steps")
     imports.install()
-    register(pluginmanager, (*MACHINERY, *SHARED_STEPS))
+    register(pluginmanager, (*MACHINERY, *SHARED_STEPS, "clusterspec.compat.fixtures"))

@@ -11,7 +11,6 @@ from bench.blind.incidents import Incident
 from bench.corpus.recording import Recording
 from bench.corpus.replay import RecordedApi
 from clusterspec.findings.finding import Finding
-from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.settings import holdings
 
 LOSSES = "nothing-lost"
@@ -67,8 +66,8 @@ def _losses(recording: Recording, group: dict[str, str]) -> list[Statement]:
         path: [item for item in items if item["metadata"]["namespace"] in group]
         for path, items in recording.notes["before"].items()
     }
-    accepted = holdings.held(Listing(RecordedApi(replace(recording, lists=recording.lists | before))))
-    present = holdings.held(Listing(RecordedApi(recording)))
+    accepted = holdings.held(RecordedApi(replace(recording, lists=recording.lists | before)))
+    present = holdings.held(RecordedApi(recording))
     return [Statement(finding, LOSSES, is_problem=True) for finding in holdings.losses(accepted, present)]
 
 

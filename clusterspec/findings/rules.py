@@ -81,3 +81,10 @@ OBJECT_NEARLY_TOO_LARGE = Rule(
     needs=("ConfigMap",),
     permanent=True,
 )
+QUOTA_EXCEEDED = Rule(
+    "QuotaExceeded",
+    summary="A ResourceQuota is used up, and the API refuses an object for it.",
+    remediation="Raise the quota, or ask for less.",
+    failing="The third pod of a Deployment would exceed `requests.cpu`.",
+    harmless="It refused a pod once, and the workload has all its pods now.",
+)

@@ -12,7 +12,6 @@ from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.inventory import Planned
 from clusterspec.probes.capacity import credentials
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import powerdns
 from clusterspec.probes.outcomes import CannotObserve
@@ -70,8 +69,8 @@ class Products:
             IDENTITY: self._of_identity,
             APPLICATION: self._of_applications,
             ZONE: self._of_zone,
-            RBAC: lambda: platform.of_rbac(Listing(self._api)),
-            HOLDINGS: lambda: held(Listing(self._api)),
+            RBAC: lambda: platform.of_rbac(self._api),
+            HOLDINGS: lambda: held(self._api),
         }[source]
         with self._observing(f"the settings of {source}"):
             return of_the_platform(read())

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 
+from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress import hosts
-from clusterspec.probes.cluster.listing import Listing, called
+from clusterspec.kube.fields import place
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import parts
 from clusterspec.probes.settings import holdings
 from clusterspec.probes.settings.recorded import Settings, flat
@@ -20,22 +22,22 @@ _BACKUPS = {
 """Like a CronJob, these are missed by nothing when they are gone."""
 
 
-def held(listing: Listing) -> Settings:
+def held(api: Api) -> Settings:
     """Return `holdings.held`, with the routes and the schedules of backups. Raises CannotObserve."""
-    found = routes.routing(listing.api, {**routes.PLURALS, **_BACKUPS})
-    kept = {name: dict(values) for name, values in holdings.held(listing).items()}
+    found = routes.routing(api, {**routes.PLURALS, **_BACKUPS})
+    kept = {name: dict(values) for name, values in holdings.held(api).items()}
     watched = {*hosts.ROUTE_KINDS, *(kind for kinds in _BACKUPS.values() for kind in kinds)} - {"Ingress"}
     for item in found.items:
         if item["kind"] in watched and not parts(item, "metadata", "ownerReferences"):
-            kept[called(item)] = {}
+            kept[str(Ref(item["kind"], *place(item)))] = {}
     by_route = defaultdict[str, defaultdict[str, set[str]]](lambda: defaultdict(set))
     for host in hosts.of_objects(found.items).values():
         for path in host.served:
-            own, place = by_route[str(path.route)], f"{host.name}{path.value.rstrip('/') or '/'}"
+            own, where = by_route[str(path.route)], f"{host.name}{path.value.rstrip('/') or '/'}"
             if path.route.kind != "Ingress":
-                own["routes"].add(place)
-            own[holdings.GUARDED].update(f"{guard.demands} at {place}" for guard in path.guards)
-            own[holdings.GUARDED].update([f"private network at {place}"] if host.internal else [])
+                own["routes"].add(where)
+            own[holdings.GUARDED].update(f"{guard.demands} at {where}" for guard in path.guards)
+            own[holdings.GUARDED].update([f"private network at {where}"] if host.internal else [])
             own[holdings.GUARDED_BY].update(map(str, path.guards))
     for route in by_route.keys() & kept.keys():
         kept[route] |= flat({key: list(values) for key, values in by_route[route].items()})

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.probes.cluster.listing import Listing
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.network import sockets
 from clusterspec.steps.vocabulary.accepted import Unaccepted
 from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings
@@ -14,9 +14,7 @@ scenarios("networking/listeners.feature")
 
 
 @then("a ready pod of every Service listens on its target port, and not only on loopback")
-def programs_listen(
-    listing: Listing, at_node: At, record: Recorder, some: Some, unaccepted: Unaccepted
-) -> None:
-    found = sockets.listening(some("ready pod of a Service", sockets.backends(listing)), at_node)
+def programs_listen(api: Api, at_node: At, record: Recorder, some: Some, unaccepted: Unaccepted) -> None:
+    found = sockets.listening(some("ready pod of a Service", sockets.backends(api)), at_node)
     record("the number of Services", len({listener.service for listener in found}))
     no_findings(unaccepted(sockets.unreachable(found)))

@@ -7,7 +7,6 @@ from pytest_bdd import scenarios, then
 from clusterspec.health.scenarios import facts
 from clusterspec.health.workloads.stalled_rollouts import rollouts_of
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
-from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.recovery import admission
 from clusterspec.probes.workloads import rollouts
@@ -57,11 +56,9 @@ def workloads_have_replicas(unhealthy: Unhealthy) -> None:
 
 
 @then("no quota and no admission webhook rejects the next pod of a workload")
-def next_pods_are_admitted(
-    api: Api, listing: Listing, record: Recorder, some: Some, unaccepted: Unaccepted
-) -> None:
+def next_pods_are_admitted(api: Api, record: Recorder, some: Some, unaccepted: Unaccepted) -> None:
     found = some("workload", record("the next pods", rollouts.next_pods(api, NOT_OURS)))
-    no_findings(unaccepted(admission.refusals(listing, found)))
+    no_findings(unaccepted(admission.refusals(api, found)))
 
 
 @then("every PodDisruptionBudget allows an eviction while all its pods are healthy")

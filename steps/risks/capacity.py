@@ -17,10 +17,11 @@ from clusterspec.health.operators.descriptions import is_transient
 from clusterspec.inventory import Planned
 from clusterspec.inventory.expectations import expectations_of
 from clusterspec.inventory.planned import as_written
-from clusterspec.kube.fields import name_of
+from clusterspec.kube.objects import Objects
 from clusterspec.probes.capacity import counts, credentials, levels, space
 from clusterspec.probes.capacity.levels import Expiry, Level
-from clusterspec.probes.cluster.listing import Listing
+from clusterspec.probes.cluster import snapshots
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary import etcd
@@ -61,16 +62,17 @@ def ending(inventory: Planned, record: Recorder) -> Ending:
 
 
 @then("no node, volume or container runs out of space, inodes, processes or memory")
-def space_is_left(listing: Listing, at_node: At, away: Away, some: Some, running_out: RunningOut) -> None:
-    places = {node: at_node(node) for node in space.folders(listing) if node not in away}
-    no_findings(running_out(some("level of a node", _measured(listing, places, away))))
+def space_is_left(api: Api, at_node: At, away: Away, some: Some, running_out: RunningOut) -> None:
+    no_findings(running_out(some("level of a node", _measured(api, at_node, away))))
 
 
-def _measured(listing: Listing, places: dict[str, Vantage], away: Away) -> list[Level]:
-    folders = space.folders(listing)
+def _measured(api: Api, at_node: At, away: Away) -> list[Level]:
+    objects = snapshots.take(api, *space.KINDS)
+    folders = space.folders(objects)
+    places = {node: at_node(node) for node in folders if node not in away}
     on_nodes = at_once(lambda node: space.of_folders(places[node], folders[node]), places, most=4)
     of_kubelets = (
-        space.of_kubelet(listing, name_of(node)) for node in listing.all("Node") if name_of(node) not in away
+        space.of_summary(api, objects, node.name) for node in objects.of("Node") if node.name not in away
     )
     return list(chain(*on_nodes.values(), *of_kubelets))
 
@@ -109,24 +111,25 @@ def etcd_has_space(
 
 
 @then("every certificate, kubeconfig and JWT in a Secret or ConfigMap stays valid for the planned days")
-def stored_credentials_last(listing: Listing, inventory: Planned, some: Some, ending: Ending) -> None:
-    window, rotated = timedelta(days=inventory.cluster.days_left), _rotated_by_operators(listing, inventory)
-    no_findings(ending(some("certificate", list(credentials.in_objects(listing, window, rotated)))))
+def stored_credentials_last(api: Api, inventory: Planned, some: Some, ending: Ending) -> None:
+    objects = snapshots.take(api, *credentials.KINDS)
+    window, rotated = timedelta(days=inventory.cluster.days_left), _rotated_by_operators(objects, inventory)
+    no_findings(ending(some("certificate", list(credentials.in_objects(objects, window, rotated)))))
 
 
-def _rotated_by_operators(listing: Listing, inventory: Planned) -> set[str]:
+def _rotated_by_operators(objects: Objects, inventory: Planned) -> set[str]:
     """Return the Secrets that an operator replaces by itself, although they name no owner."""
     described = (
         {"apiVersion": "v1", "kind": "Secret", "metadata": secret["metadata"]}
-        for secret in listing.all("Secret")
+        for secret in objects.all("Secret")
     )
     secrets = Snapshot(described, datetime.now(UTC), {}).expecting(expectations_of(inventory.cluster))
     return {str(ref) for ref, secret in secrets.objects.items() if is_transient(secrets, secret)}
 
 
 @then("every Vault token in a Secret is valid, and stays so for the planned days")
-def vault_tokens_last(listing: Listing, products: Products, ending: Ending, unaccepted: Unaccepted) -> None:
-    ends, dead = credentials.vault_tokens(listing, products.vault())
+def vault_tokens_last(api: Api, products: Products, ending: Ending, unaccepted: Unaccepted) -> None:
+    ends, dead = credentials.vault_tokens(api, products.vault())
     no_findings(unaccepted([*dead, *ending(ends)]))
 
 

@@ -11,7 +11,7 @@ from pytest_bdd import scenarios, then
 from clusterspec.inventory import Planned
 from clusterspec.probes.capacity import levels
 from clusterspec.probes.capacity.levels import Level
-from clusterspec.probes.cluster.listing import Listing
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.together import at_once
 from clusterspec.probes.volumes import mounts, pools
 from clusterspec.steps.vocabulary.accepted import Unaccepted
@@ -28,15 +28,15 @@ def backups_work(unhealthy: Unhealthy) -> None:
 
 @then("every container has the volume of its claim, and can write to it unless it asks not to")
 def claims_are_mounted(
-    listing: Listing, at_node: At, away: Away, record: Recorder, some: Some, unaccepted: Unaccepted
+    api: Api, at_node: At, away: Away, record: Recorder, some: Some, unaccepted: Unaccepted
 ) -> None:
-    found = some("mounted claim", _mounted(listing, at_node, away))
+    found = some("mounted claim", _mounted(api, at_node, away))
     record("the number of mounts", len(found))
     no_findings(unaccepted(mounts.findings(found)))
 
 
-def _mounted(listing: Listing, at_node: At, away: Away) -> list[mounts.Mounted]:
-    declared = mounts.declared(listing)
+def _mounted(api: Api, at_node: At, away: Away) -> list[mounts.Mounted]:
+    declared = mounts.declared(api)
     places = {node: at_node(node) for node in declared if node not in away}
     return [
         *chain(*at_once(lambda node: mounts.observed(places[node], declared[node]), places, most=4).values())
@@ -53,10 +53,10 @@ def pools_have_room(
 
 @pytest.fixture
 def pool_levels(
-    listing: Listing, at_node: At, away: Away, judged_objects: JudgedObjects, unsupported: SayUnsupported
+    api: Api, at_node: At, away: Away, judged_objects: JudgedObjects, unsupported: SayUnsupported
 ) -> list[Level]:
     """Those of LVM on the nodes that mount a claim, and those of Longhorn."""
-    places = {node: at_node(node) for node in mounts.declared(listing) if node not in away}
+    places = {node: at_node(node) for node in mounts.declared(api) if node not in away}
     of_lvm = at_once(lambda node: pools.of_lvm(places[node], node), places, most=4)
     of_longhorn = map(pools.of_longhorn, judged_objects().of("Node.longhorn.io").values())
     found = [*chain(*of_lvm.values()), *chain(*of_longhorn)]

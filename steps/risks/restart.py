@@ -14,12 +14,13 @@ from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.inventory.needs import lacking
 from clusterspec.kube.fields import values_of
-from clusterspec.probes.cluster.listing import Listing
+from clusterspec.probes.cluster import snapshots
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.recovery import changes, databases, images, renewal, unseal
-from clusterspec.probes.recovery.templates import Template, templates
+from clusterspec.probes.recovery.templates import WORKLOADS, Template, templates
 from clusterspec.probes.secret_stores.vault_reader import reading
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary import vault
@@ -35,9 +36,9 @@ JudgedPulls = Callable[[images.Answers], images.Answers]
 
 
 @pytest.fixture
-def next_pods(listing: Listing, record: Recorder, some: Some) -> Templates:
+def next_pods(api: Api, record: Recorder, some: Some) -> Templates:
     """The pod templates of all workloads that will start a pod again."""
-    found = templates(listing)
+    found = templates(snapshots.take(api, *WORKLOADS))
     record("the number of workloads", len(found))
     return some("workload", found)
 
@@ -103,26 +104,26 @@ def judged_pulls(inventory: Planned, remembered: Remembered, record: Recorder, s
 
 @then("the registry of every image of a pod template serves it, with the workload's pull secrets")
 def images_are_pullable(
-    listing: Listing,
+    api: Api,
     next_pods: Templates,
     registries: images.Registries,
     inventory: Planned,
     judged_pulls: JudgedPulls,
 ) -> None:
     preloaded = inventory.cluster.preloaded_images
-    no_findings(images.unpullable(listing, next_pods, registries, preloaded, judged_pulls))
+    no_findings(images.unpullable(api, next_pods, registries, preloaded, judged_pulls))
 
 
 @then("the registry of every image of a ready pod that a drain moves serves it")
 def moved_images_are_pullable(
-    listing: Listing,
+    api: Api,
     next_pods: Templates,
     registries: images.Registries,
     inventory: Planned,
     judged_pulls: JudgedPulls,
 ) -> None:
     moved, preloaded = filter(_has_ready_pods, next_pods), inventory.cluster.preloaded_images
-    no_findings(images.unpullable(listing, moved, registries, preloaded, judged_pulls))
+    no_findings(images.unpullable(api, moved, registries, preloaded, judged_pulls))
 
 
 def _has_ready_pods(template: Template) -> bool:
@@ -132,14 +133,14 @@ def _has_ready_pods(template: Template) -> bool:
 
 @then("every container has the present values of its Secrets and ConfigMaps")
 def values_are_tried(
-    listing: Listing,
+    api: Api,
     next_pods: Templates,
     at_node: At,
     remembered: Remembered,
     some: Some,
     unaccepted: Unaccepted,
 ) -> None:
-    found = some("value that a container reads", list(changes.values(listing, next_pods)))
+    found = some("value that a container reads", list(changes.values(api, next_pods)))
     no_findings(
         unaccepted(changes.untried(found, remembered(str, partial(changes.at_start, found)), at_node))
     )
@@ -147,9 +148,9 @@ def values_are_tried(
 
 @then("every database accepts the password in its Secret")
 def passwords_open(
-    listing: Listing, in_pod: InPod, record: Recorder, unsupported: SayUnsupported, unaccepted: Unaccepted
+    api: Api, in_pod: InPod, record: Recorder, unsupported: SayUnsupported, unaccepted: Unaccepted
 ) -> None:
-    found = databases.logins(listing) or unsupported("no database has its password from a Secret")
+    found = databases.logins(api) or unsupported("no database has its password from a Secret")
     record("the logins", list(map(str, found)))
     no_findings(
         unaccepted(
@@ -161,7 +162,7 @@ def passwords_open(
 @then("the stored unseal keys decrypt what Vault's seal encrypts")
 def keys_unseal(
     administered_vault: VaultServers,
-    listing: Listing,
+    api: Api,
     inventory: Planned,
     record: Recorder,
     unsupported: SayUnsupported,
@@ -171,7 +172,7 @@ def keys_unseal(
     if not record(f"the keys that the {sealed.kind} seal needs", sealed.threshold):
         unsupported(f"Vault has a seal of the type {sealed.kind}, or no Raft storage")
     no_findings(
-        unaccepted(_wrong_keys(listing, sealed, administered_vault.namespace, inventory.vault.unseal_keys))
+        unaccepted(_wrong_keys(api, sealed, administered_vault.namespace, inventory.vault.unseal_keys))
     )
 
 
@@ -181,8 +182,8 @@ def _sample(servers: VaultServers) -> unseal.Sealed:
         return unseal.sample(reader)
 
 
-def _wrong_keys(listing: Listing, sealed: unseal.Sealed, namespace: str, name: str) -> list[Finding]:
-    secret = listing.get("Secret", namespace, name)
+def _wrong_keys(api: Api, sealed: unseal.Sealed, namespace: str, name: str) -> list[Finding]:
+    secret = snapshots.take(api, "Secret").get(Ref("Secret", namespace, name))
     return unseal.wrong_keys(sealed, Ref("Secret", namespace, name), values_of(secret) if secret else None)
 
 
@@ -207,10 +208,11 @@ def surroundings(
     "every issuer has its Secrets, a valid account, a solver that may write its records, and CAA records that allow it"
 )
 def renewals_are_possible(
-    listing: Listing, surroundings: renewal.Surroundings, record: Recorder, some: Some, unaccepted: Unaccepted
+    api: Api, surroundings: renewal.Surroundings, record: Recorder, some: Some, unaccepted: Unaccepted
 ) -> None:
-    some("Certificate", record("the number of Certificates", len(listing.all("Certificate"))))
-    no_findings(unaccepted(renewal.obstacles(listing, surroundings)))
+    objects = snapshots.take(api, *renewal.KINDS)
+    some("Certificate", record("the number of Certificates", len(objects.all("Certificate"))))
+    no_findings(unaccepted(renewal.obstacles(objects, surroundings)))
 
 
 @then("every certificate of cert-manager that is in use has one Certificate")

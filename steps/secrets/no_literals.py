@@ -6,7 +6,7 @@ from pytest_bdd import scenarios, then
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
-from clusterspec.probes.cluster.listing import Listing
+from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores import literals
 from clusterspec.steps.secrets.rules import SECRET_IN_PLAIN_TEXT
@@ -24,15 +24,15 @@ def no_secret_value_elsewhere(api: Api, record: Recorder) -> None:
 
 
 @then("no environment variable contains a password, token or key as a literal")
-def no_literal_variable(api: Api, listing: Listing, record: Recorder, some: Some) -> None:
-    search = record("environment variables with the name of a secret", _searched(api, listing, some))
+def no_literal_variable(api: Api, record: Recorder, some: Some) -> None:
+    search = record("environment variables with the name of a secret", _searched(api, some))
     with blaming(SECRET_IN_PLAIN_TEXT, _first_holder(search)):
         assert [str(literal) for literal in search.found] == []
     some("environment variable with the name of a secret", search.values)
 
 
-def _searched(api: Api, listing: Listing, some: Some) -> literals.Search:
-    some("pod", listing.all("Pod"))
+def _searched(api: Api, some: Some) -> literals.Search:
+    some("pod", snapshots.take(api, "Pod").all("Pod"))
     return literals.of_environments(api)
 
 

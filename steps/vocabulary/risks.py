@@ -5,11 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Protocol, TypeVar
 
-import pytest
-
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.cluster.listing import Listing
-from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores.vault_reader import Reader
 from clusterspec.probes.settings.recorded import Settings
 
@@ -31,9 +27,3 @@ class Remembered(Protocol):
     """Passes what the scenario kept in earlier runs to `update`; keeps and returns the result."""
 
     def __call__(self, kind: type[T], update: Callable[[dict[str, T]], dict[str, T]]) -> dict[str, T]: ...
-
-
-@pytest.fixture
-def listing(api: Api) -> Listing:
-    """The platform's objects; each kind is listed once in a scenario."""
-    return Listing(api)

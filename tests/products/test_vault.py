@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 
 from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.capacity import credentials
 from clusterspec.probes.digests import digest
 from clusterspec.probes.oidc.relying_party import Access, Account
@@ -31,7 +32,7 @@ from tests.ports import free_port
 from tests.products import built
 from tests.products.conftest import certificate, running
 from tests.unit.probes.browser.places import World
-from tests.unit.probes.listings import listing, named, secret
+from tests.unit.probes.listings import api_of, named, secret
 from tests.unit.probes.servers import Authority
 
 HERE = LocalVantage("here")
@@ -209,10 +210,12 @@ def test_unseal_keys_are_tried_without_sealing(
     stored = {f"vault-unseal-{number}": each.encode() for number, each in enumerate(made["keys"])}
     with reading(server.client(made["root_token"])) as reader:
         sealed = unseal.sample(reader)
-    assert unseal.wrong_keys(sealed, "Secret s", {**stored, "vault-root": b"no key"}) == []
-    (wrong,) = unseal.wrong_keys(sealed, "Secret s", {**stored, "vault-unseal-0": b"ab" * 33})
+    assert unseal.wrong_keys(sealed, Ref("Secret", "", "s"), {**stored, "vault-root": b"no key"}) == []
+    (wrong,) = unseal.wrong_keys(sealed, Ref("Secret", "", "s"), {**stored, "vault-unseal-0": b"ab" * 33})
     assert wrong.message.startswith("vault-unseal-0 would not unseal")
-    assert [each.reason for each in unseal.wrong_keys(sealed, "Secret s", None)] == ["UnsealKeyMissing"]
+    assert [each.reason for each in unseal.wrong_keys(sealed, Ref("Secret", "", "s"), None)] == [
+        "UnsealKeyMissing"
+    ]
     server.becomes(State.ACTIVE)
 
 
@@ -252,7 +255,7 @@ def test_tokens_roles_and_settings_are_judged(start: Callable[[str], Server]) ->
             for _ in range(2)
         )
         reader.send("POST", "auth/token/revoke", {"token": revoked}).raise_for_status()
-        cluster = listing(
+        cluster = api_of(
             secret("root", token=token), secret("short", token=short), secret("revoked", token=revoked)
         )
         ends, dead = credentials.vault_tokens(cluster, reader)

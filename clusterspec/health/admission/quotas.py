@@ -8,19 +8,10 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.findings.rules import NOT_FOUND
+from clusterspec.findings.rules import NOT_FOUND, QUOTA_EXCEEDED
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube.quantities import quantity
 from clusterspec.probes.jsonobjects import part
-
-QUOTA_EXCEEDED = Rule(
-    "QuotaExceeded",
-    summary="A ResourceQuota is used up, and the API refuses an object for it.",
-    remediation="Raise the quota, or ask for less.",
-    failing="The third pod of a Deployment would exceed `requests.cpu`.",
-    harmless="It refused a pod once, and the workload has all its pods now.",
-)
 
 
 def with_quota(snapshot: Snapshot, absent: Finding) -> Finding:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.admission.quotas import QUOTA_EXCEEDED
+from clusterspec.findings.rules import QUOTA_EXCEEDED
 from clusterspec.health.fields import Pods, created, desired, line, of_condition, of_event
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References

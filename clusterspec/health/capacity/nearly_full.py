@@ -11,8 +11,8 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.admission import quotas
-from clusterspec.health.scheduling.listing import SnapshotObjects
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.objects import without_ours
 from clusterspec.probes.capacity import counts
 from clusterspec.probes.capacity.levels import Level
 from clusterspec.probes.jsonobjects import part, table
@@ -41,14 +41,14 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding] = ()) -> Iterat
 
 def of_quotas(snapshot: Snapshot) -> Iterable[Level]:
     """Return each resource of each ResourceQuota."""
-    return counts.quotas(snapshot.derived(SnapshotObjects))
+    return counts.quotas(snapshot.derived(without_ours))
 
 
 def of_addresses(
     snapshot: Snapshot, pods: IPv4Network | None = None, services: IPv4Network | None = None
 ) -> Iterator[Level]:
     """Yield the levels of nodes, pools and ConfigMaps. pods, services: their networks, if the owner has named them."""
-    objects, ranges = snapshot.derived(SnapshotObjects), _pod_ranges(snapshot)
+    objects, ranges = snapshot.derived(without_ours), _pod_ranges(snapshot)
     yield from counts.of_nodes(objects, ranges)
     yield from counts.of_networks(objects, pods, services, ranges)
     yield from counts.of_pools(objects)

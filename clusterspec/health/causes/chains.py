@@ -7,8 +7,7 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rules import CORDONED, NOT_FOUND, QUOTA_NEARLY_FULL
-from clusterspec.health.admission.quotas import QUOTA_EXCEEDED
+from clusterspec.findings.rules import CORDONED, NOT_FOUND, QUOTA_EXCEEDED, QUOTA_NEARLY_FULL
 from clusterspec.health.analysis import by_object
 from clusterspec.health.causes.graph import Request, edges, routes
 from clusterspec.health.logs.quotes import log_quotes

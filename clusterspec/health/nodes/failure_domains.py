@@ -15,9 +15,9 @@ from clusterspec.health.backups.objects import Users
 from clusterspec.health.fields import Pods, is_ready, is_scratch, labels
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.nodes.roles import is_control_plane
-from clusterspec.health.scheduling.listing import SnapshotObjects
 from clusterspec.health.scheduling.node_fit import claims_of, homes, node_of, volume_of
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.objects import Objects, without_ours
 from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.probes.recovery.scheduler import Cluster, Pod
 from clusterspec.text import listed
@@ -100,7 +100,7 @@ def loss(snapshot: Snapshot, label: str, value: str) -> Loss:
         for ref, item in snapshot.objects.items()
         if ref not in lost and not (ref.kind == "Pod" and node_of(item) in lost)
     )
-    cluster = Cluster(SnapshotObjects(Snapshot(rest, snapshot.taken, snapshot.complete)))
+    cluster = Cluster(without_ours(Objects(rest, snapshot.taken, snapshot.complete)))
     cluster.begin(())
     stopped: dict[Ref, str] = {}
     moved: list[Ref] = []

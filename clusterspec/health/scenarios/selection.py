@@ -21,7 +21,7 @@ from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.health.scenarios.definitions import scenario_of
 from clusterspec.health.scheduling import rescheduling
-from clusterspec.health.scheduling.listing import pod_templates
+from clusterspec.health.scheduling.pod_templates import pod_templates
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import next_pods, stalled_rollouts
 from clusterspec.kube.conditions import condition

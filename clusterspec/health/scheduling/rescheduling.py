@@ -12,9 +12,10 @@ from clusterspec.health.fields import Pods, labels, line
 from clusterspec.health.nodes import roles
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.scheduling import node_fit
-from clusterspec.health.scheduling.listing import SnapshotObjects, pod_templates
+from clusterspec.health.scheduling.pod_templates import pod_templates
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube.fields import occupies_node
+from clusterspec.kube.objects import without_ours
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.recovery import scheduler
 from clusterspec.probes.recovery.scheduler import Cluster, Pod
@@ -97,9 +98,7 @@ def unschedulable(snapshot: Snapshot) -> Iterator[Finding]:
     if snapshot.namespace or not snapshot.of("Node"):
         return
     # A node that is down has its own finding, or may be away; its taints go when it is back.
-    cluster = Cluster(
-        snapshot.derived(SnapshotObjects), returning={node.name for node in snapshot.of("Node")}
-    )
+    cluster = Cluster(snapshot.derived(without_ours), returning={node.name for node in snapshot.of("Node")})
     stranded = defaultdict[tuple[str, str], list[Ref]](list)
     for workload, template in snapshot.derived(pod_templates).items():
         if not _can_be_simulated(snapshot, workload, template):
@@ -224,7 +223,7 @@ def lost_with_one_node(snapshot: Snapshot) -> Iterator[Finding]:
         for pod in own if template.replicas else ():
             successor = Pod.of(workload.namespace, _admitted(snapshot, template, own), claims_of(pod["spec"]))
             movable[pod["spec"]["nodeName"]].append((workload, successor))
-    cluster = Cluster(snapshot.derived(SnapshotObjects))
+    cluster = Cluster(snapshot.derived(without_ours))
     for node in present:
         cluster.begin((), lost=node.name)
         homeless: list[Evidence] = []

@@ -11,9 +11,9 @@ from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.fields import containers
 from clusterspec.health.operators.descriptions import is_transient
-from clusterspec.health.scheduling.listing import SnapshotObjects, pod_templates
+from clusterspec.health.scheduling.pod_templates import pod_templates
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.kube.objects import ref_of
+from clusterspec.kube.objects import ref_of, running_pods, without_ours
 from clusterspec.probes.jsonobjects import part, parts
 
 NO_CONTROLLER = Rule(
@@ -81,7 +81,7 @@ def absent_services(snapshot: Snapshot) -> Iterator[Finding]:
 
 def without_controller(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the pods that are meant to keep running, and that nothing would create again."""
-    for pod in snapshot.derived(SnapshotObjects).running_pods():
+    for pod in running_pods(snapshot.derived(without_ours)):
         lasting = pod["spec"].get("restartPolicy", "Always") == "Always"
         if lasting and not parts(pod, "metadata", "ownerReferences") and not is_transient(snapshot, pod):
             message = f"nothing creates it again if the node {pod['spec']['nodeName']} is drained or lost"

@@ -16,10 +16,10 @@ from clusterspec.findings.rules import (
     TOO_MANY_PODS,
 )
 from clusterspec.kube.fields import name_of
+from clusterspec.kube.objects import Objects, ref_of, running_pods
 from clusterspec.kube.quantities import quantity
 from clusterspec.probes.capacity.levels import BYTES, Level
 from clusterspec.probes.cluster.etcd import Status
-from clusterspec.probes.cluster.listing import Objects, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.network.metallb import AddressPool
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -42,54 +42,54 @@ _ETCD_QUOTA = 2 * 2**30
 """Its default; etcd reports its quota from version 3.6 on."""
 
 
-def quotas(listing: Objects) -> Iterator[Level]:
+def quotas(objects: Objects) -> Iterator[Level]:
     """Yield each resource of each ResourceQuota."""
-    for item in listing.all("ResourceQuota"):
+    for item in objects.all("ResourceQuota"):
         for key, hard in part(item, "status", "hard").items():
             used, unit = (
                 quantity(part(item, "status", "used").get(key)),
                 BYTES * key.endswith(("memory", "storage")),
             )
-            yield Level(called(item), key, used, quantity(hard), QUOTA_NEARLY_FULL, "Raise the quota.", unit)
+            yield Level(ref_of(item), key, used, quantity(hard), QUOTA_NEARLY_FULL, "Raise the quota.", unit)
 
 
 Ranges = Mapping[str, Sequence[str]]
 """The ranges for pods by node, as `probes.network.pod_ranges` returns them. None stands for the Nodes' own."""
 
 
-def _of_each(listing: Objects, ranges: Ranges | None) -> Ranges:
+def _of_each(objects: Objects, ranges: Ranges | None) -> Ranges:
     if ranges is not None:
         return ranges
     return {
-        name_of(node): [own] for node in listing.all("Node") if (own := part(node, "spec").get("podCIDR"))
+        name_of(node): [own] for node in objects.all("Node") if (own := part(node, "spec").get("podCIDR"))
     }
 
 
-def of_nodes(listing: Objects, ranges: Ranges | None = None) -> Iterator[Level]:
+def of_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Level]:
     """Yield the pods of each node, and the addresses of its ranges."""
-    ranges = _of_each(listing, ranges)
-    pods = Counter(pod["spec"]["nodeName"] for pod in listing.running_pods())
+    ranges = _of_each(objects, ranges)
+    pods = Counter(pod["spec"]["nodeName"] for pod in running_pods(objects))
     addressed = Counter(
-        pod["spec"]["nodeName"] for pod in listing.running_pods() if not pod["spec"].get("hostNetwork")
+        pod["spec"]["nodeName"] for pod in running_pods(objects) if not pod["spec"].get("hostNetwork")
     )
-    for node in listing.all("Node"):
+    for node in objects.all("Node"):
         most, name = quantity(part(node, "status", "allocatable").get("pods")), name_of(node)
-        yield Level(called(node), "pods", pods[name], most, TOO_MANY_PODS, "Raise maxPods, or add a node.")
+        yield Level(ref_of(node), "pods", pods[name], most, TOO_MANY_PODS, "Raise maxPods, or add a node.")
         if written := ", ".join(ranges.get(name, ())):
             size, advice = (
                 sum(ip_network(each).num_addresses - _RESERVED for each in ranges[name]),
                 "Give nodes larger ranges, or add a node.",
             )
             yield Level(
-                called(node), f"addresses of {written}", addressed[name], size, POD_RANGE_NEARLY_FULL, advice
+                ref_of(node), f"addresses of {written}", addressed[name], size, POD_RANGE_NEARLY_FULL, advice
             )
 
 
 def of_networks(
-    listing: Objects, pods: IPv4Network | None, services: IPv4Network | None, ranges: Ranges | None = None
+    objects: Objects, pods: IPv4Network | None, services: IPv4Network | None, ranges: Ranges | None = None
 ) -> Iterator[Level]:
     """Yield the ranges of the pod network, the addresses of the Service network, and the node ports."""
-    given = [ip_network(each) for own in _of_each(listing, ranges).values() for each in own]
+    given = [ip_network(each) for own in _of_each(objects, ranges).values() for each in own]
     if pods is not None and (inside := [each.num_addresses for each in given if each[0] in pods]):
         used, most = len(inside), pods.num_addresses // max(inside)
         yield Level(
@@ -100,7 +100,7 @@ def of_networks(
             POD_RANGE_NEARLY_FULL,
             "Widen the network.",
         )
-    every = [part(each, "spec") for each in listing.all("Service")]
+    every = [part(each, "spec") for each in objects.all("Service")]
     if services is not None:
         used, advice = sum(each.get("clusterIP", "None") != "None" for each in every), "Add a ServiceCIDR."
         yield Level(
@@ -116,13 +116,13 @@ def of_networks(
     yield Level(Ref("Network", "", "nodes"), "node ports", len(ports), _NODE_PORTS, POOL_NEARLY_FULL, advice)
 
 
-def of_pools(listing: Objects) -> Iterator[Level]:
+def of_pools(objects: Objects) -> Iterator[Level]:
     """Yield MetalLB's pools that assign addresses by themselves; one with a single address is meant to be full."""
     given = (
-        one for each in listing.all("Service") for one in parts(each, "status", "loadBalancer", "ingress")
+        one for each in objects.all("Service") for one in parts(each, "status", "loadBalancer", "ingress")
     )
     taken = {ip_address(each["ip"]) for each in given if each.get("ip")}
-    for item in listing.all("IPAddressPool"):
+    for item in objects.all("IPAddressPool"):
         spec = part(item, "spec")
         try:
             ends = AddressPool(name_of(item), tuple(spec.get("addresses") or ())).ranges
@@ -134,7 +134,7 @@ def of_pools(listing: Objects) -> Iterator[Level]:
             used = sum(
                 one.version == version and int(one) in each for one in taken for version, each in numbers
             )
-            yield Level(called(item), "addresses", used, size, POOL_NEARLY_FULL, "Add addresses to the pool.")
+            yield Level(ref_of(item), "addresses", used, size, POOL_NEARLY_FULL, "Add addresses to the pool.")
 
 
 def notable_size(config_map: JsonObject) -> int:
@@ -144,11 +144,11 @@ def notable_size(config_map: JsonObject) -> int:
     return size if size > _LARGEST // 4 else 0
 
 
-def of_config_maps(listing: Objects) -> Iterator[Level]:
+def of_config_maps(objects: Objects) -> Iterator[Level]:
     """Yield the ConfigMaps that have more than a quarter of the size that the API accepts."""
-    for item in listing.all("ConfigMap"):
+    for item in objects.all("ConfigMap"):
         if size := item.get(SIZE_FIELD) or notable_size(item):
-            yield Level(called(item), "size", size, _LARGEST, OBJECT_NEARLY_TOO_LARGE, "Split it.", BYTES)
+            yield Level(ref_of(item), "size", size, _LARGEST, OBJECT_NEARLY_TOO_LARGE, "Split it.", BYTES)
 
 
 def of_etcd(states: Mapping[str, Status | NetworkFailure], vantage: str) -> Iterator[Level]:

@@ -15,8 +15,10 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import name_of, namespace_of, values_of
+from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.cluster.listing import Listing, called
+from clusterspec.probes.cluster import snapshots
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.secret_stores.vault_reader import Reader
 
@@ -34,24 +36,26 @@ _CLIENT = re.compile(rb"""client-certificate-data"?:\s*"?([A-Za-z0-9+/=]+)""")
 _JWT = re.compile(rb"\beyJ[\w-]+\.(eyJ[\w-]+)\.[\w-]+")
 _TOKEN = re.compile(rb"(?<![\w.])(hv[sb]\.[\w-]{24,}|s\.[A-Za-z0-9]{24})(?![\w.-])")
 _FOLDERS = 8
+KINDS = ("Certificate", "Secret", "ConfigMap")
+"""Those that `in_objects` reads."""
 
 
-def in_objects(listing: Listing, window: timedelta, rotated: Collection[str] = ()) -> Iterator[Expiry]:
+def in_objects(objects: Objects, window: timedelta, rotated: Collection[str] = ()) -> Iterator[Expiry]:
     """Yield the ends of certificates and JWTs.
 
     Left out are the Secrets of Certificates, whose renewal has scenarios of its own, and, until it has ended, what a
     controller owns and was made to last less than the window. rotated: further objects that count as owned.
     """
-    renewed = {(namespace_of(each), each["spec"]["secretName"]) for each in listing.all("Certificate")}
+    renewed = {(namespace_of(each), each["spec"]["secretName"]) for each in objects.all("Certificate")}
     now = datetime.now(UTC)
-    for item in (*listing.all("Secret"), *listing.all("ConfigMap")):
+    for item in (*objects.all("Secret"), *objects.all("ConfigMap")):
         if item["kind"] == "Secret" and (namespace_of(item), name_of(item)) in renewed:
             continue
-        owned = bool(parts(item, "metadata", "ownerReferences")) or called(item) in rotated
+        owned = bool(parts(item, "metadata", "ownerReferences")) or ref_of(item) in rotated
         for key, value in values_of(item).items():
             for what, begins, ends in _lifetimes(value):
                 if not (owned and ends - begins < window and ends > now):
-                    yield Expiry(called(item), f"{what} in its key {key}", ends)
+                    yield Expiry(ref_of(item), f"{what} in its key {key}", ends)
 
 
 def _lifetimes(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
@@ -85,24 +89,25 @@ def _is_authority(certificate: x509.Certificate) -> bool:
         return certificate.issuer == certificate.subject
 
 
-def vault_tokens(listing: Listing, vault: Reader) -> tuple[list[Expiry], list[Finding]]:
+def vault_tokens(api: Api, vault: Reader) -> tuple[list[Expiry], list[Finding]]:
     """Look up every token of Vault that a Secret holds; return their ends, and those that Vault does not know.
 
     The administrator looks them up, which uses up none of their uses. Raises CannotObserve.
     """
+    objects = snapshots.take(api, "Secret")
     ends, dead = list[Expiry](), list[Finding]()
-    for item in listing.all("Secret"):
+    for item in objects.all("Secret"):
         for key, value in values_of(item).items():
             for token in set(_TOKEN.findall(value)):
                 reply = vault.send("POST", "auth/token/lookup", {"token": token.decode()})
                 answer = parsed(reply.content) or {}
                 if reply.status_code == HTTPStatus.OK:
-                    ends += _of_token(called(item), key, part(answer, "data"))
+                    ends += _of_token(ref_of(item), key, part(answer, "data"))
                 elif re.search(r"(bad|invalid) token", str(answer.get("errors"))) and vault.get(
                     "auth/token/lookup-self"
                 ):
                     message = f"Vault does not know the token in its key {key}: it has ended, or was revoked"
-                    dead.append(Finding.of(TOKEN_INVALID, called(item), message))
+                    dead.append(Finding.of(TOKEN_INVALID, ref_of(item), message))
                 else:
                     raise vault.unseen("auth/token/lookup", f"HTTP {reply.status_code}")
     return ends, dead

@@ -12,12 +12,13 @@ from collections.abc import Iterator, Mapping
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import namespace_of
+from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.kube.quantities import quantity
 from clusterspec.probes.capacity.levels import BYTES, Level
-from clusterspec.probes.cluster.listing import Listing, called
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.recovery.templates import claims_of, templates
+from clusterspec.probes.recovery.templates import WORKLOADS, claims_of, templates
 from clusterspec.probes.vantage import Vantage
 
 DISK_NEARLY_FULL = Rule(
@@ -69,20 +70,20 @@ for folder; do
   echo "$@"
 done
 """
+KINDS = ("Node", "Pod", "PersistentVolumeClaim", "PersistentVolume", *WORKLOADS)
+"""Those that `of_summary` and `folders` read."""
 
 
-def of_kubelet(listing: Listing, node: str) -> list[Level]:
+def of_summary(api: Api, objects: Objects, node: str) -> list[Level]:
     """Return the levels in the summary of a node's kubelet. Raises CannotObserve."""
     proxy = f"/api/v1/nodes/{node}/proxy"
-    summary = listing.api.get(f"the summary of {node}", f"{proxy}/stats/summary") or {}
-    settings = part(
-        listing.api.get(f"the kubelet's settings of {node}", f"{proxy}/configz") or {}, "kubeletconfig"
-    )
+    summary = api.get(f"the summary of {node}", f"{proxy}/stats/summary") or {}
+    settings = part(api.get(f"the kubelet's settings of {node}", f"{proxy}/configz") or {}, "kubeletconfig")
     found = list(_of_node(Ref("Node", "", node), part(summary, "node"), part(settings, "evictionHard")))
-    workloads = templates(listing)
+    workloads = templates(objects)
     for stats in parts(summary, "pods"):
-        if pod := listing.get("Pod", stats["podRef"]["namespace"], stats["podRef"]["name"]):
-            owner = next((Ref.read(one.workload) for one in workloads if one.owns(pod)), called(pod))
+        if pod := objects.get(Ref("Pod", stats["podRef"]["namespace"], stats["podRef"]["name"])):
+            owner = next((one.workload for one in workloads if one.owns(pod)), ref_of(pod))
             found += _of_pod(owner, pod, stats)
     return found
 
@@ -147,15 +148,15 @@ def _of_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
             yield Level(owner, f"files and logs of {name}", used, most, VOLUME_NEARLY_FULL, advice, BYTES)
 
 
-def folders(listing: Listing) -> dict[str, dict[Ref, JsonObject]]:
+def folders(objects: Objects) -> dict[str, dict[Ref, JsonObject]]:
     """Return the volumes in use that are folders of a node: by the node, and by their claims as findings name them."""
     found: dict[str, dict[Ref, JsonObject]] = {}
-    for pod in listing.all("Pod"):
+    for pod in objects.all("Pod"):
         for name in claims_of(pod["spec"]):
-            claim = listing.get("PersistentVolumeClaim", namespace_of(pod), name) or {}
-            volume = listing.get("PersistentVolume", "", part(claim, "spec").get("volumeName", "")) or {}
+            claim = objects.get(Ref("PersistentVolumeClaim", namespace_of(pod), name))
+            volume = objects.get(Ref("PersistentVolume", "", part(claim, "spec").get("volumeName", "")))
             if part(volume, "spec", "hostPath") and (node := pod["spec"].get("nodeName")):
-                found.setdefault(node, {})[called(claim)] = volume["spec"]
+                found.setdefault(node, {})[ref_of(claim)] = volume["spec"]
     return found
 
 

@@ -61,25 +61,18 @@ _SELECTORS = {"Secret": {"fieldSelector": "type!=helm.sh/release.v1"}}
 """Helm's records are large, and nothing refers to them."""
 
 
-def take(api: Api, *kinds: str, namespace: str = "") -> Objects:
+def take(api: Api, *kinds: str) -> Objects:
     """Return the objects of these kinds, without those of scenarios, by one list of each and no other request.
 
-    A kind that the cluster lacks has no objects. namespace: only those in it; all kinds must then have one.
-
-    Raises:
-        CannotObserve: a list has failed.
-
+    A kind that the cluster lacks has no objects. Raises CannotObserve.
     """
-    items = [item for kind in kinds for item in _listed(api, kind, namespace) if not is_ours(item)]
-    complete = dict.fromkeys(kinds, (namespace or EVERYWHERE,))
-    return Objects(items, datetime.now(UTC), complete, namespace=namespace)
+    items = [item for kind in kinds for item in _listed(api, kind) if not is_ours(item)]
+    return Objects(items, datetime.now(UTC), dict.fromkeys(kinds, (EVERYWHERE,)))
 
 
-def _listed(api: Api, kind: str, namespace: str) -> list[JsonObject]:
-    group, _, plural = _PATHS[kind].rpartition("/")
-    path = f"{group}/namespaces/{namespace}/{plural}" if namespace else _PATHS[kind]
+def _listed(api: Api, kind: str) -> list[JsonObject]:
     try:
-        found = api.list(f"every {kind}", path, **cast("Any", _SELECTORS.get(kind, {})))
+        found = api.list(f"every {kind}", _PATHS[kind], **cast("Any", _SELECTORS.get(kind, {})))
     except CannotObserve as error:
         if not error.because.startswith("not found"):
             raise

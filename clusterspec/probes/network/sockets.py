@@ -14,7 +14,9 @@ from clusterspec.findings.order import in_order
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import labels_of, namespace_of
-from clusterspec.probes.cluster.listing import Listing, called
+from clusterspec.kube.objects import ref_of, running_pods
+from clusterspec.probes.cluster import snapshots
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
@@ -59,14 +61,15 @@ class Backend:
     new: bool
 
 
-def backends(listing: Listing) -> list[Backend]:
+def backends(api: Api) -> list[Backend]:
     """Return them, without those of headless Services, whose ports may be for show, and of sandboxed pods."""
+    objects = snapshots.take(api, "Pod", "Service")
     pods = defaultdict[str, list[JsonObject]](list)
-    for pod in (one for one in listing.running_pods() if not one["spec"].get("runtimeClassName")):
+    for pod in (one for one in running_pods(objects) if not one["spec"].get("runtimeClassName")):
         pods[namespace_of(pod)].append(pod)
     return [
         found
-        for service in listing.all("Service")
+        for service in objects.all("Service")
         if (selector := part(service, "spec", "selector")) and service["spec"].get("clusterIP") != "None"
         for pod in pods[namespace_of(service)]
         if selector.items() <= labels_of(pod).items()
@@ -85,7 +88,7 @@ def _backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
         if ports and ids and (one["type"], one["status"]) == ("Ready", "True"):
             new = datetime.now(UTC) - datetime.fromisoformat(one["lastTransitionTime"]) < _STARTING
             process = pod["spec"]["nodeName"], ids[0].rpartition("/")[2]
-            yield Backend(called(service), called(pod), *process, ports, new)
+            yield Backend(ref_of(service), ref_of(pod), *process, ports, new)
 
 
 def listening(found: Sequence[Backend], at_node: Callable[[str], Vantage]) -> dict[Backend, list[Socket]]:

@@ -3,47 +3,59 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from functools import cache, partial
 
 from clusterspec.findings.finding import Finding
-from clusterspec.probes.cluster.listing import Listing, called
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.findings.rules import QUOTA_EXCEEDED
+from clusterspec.kube.objects import Objects, ref_of
+from clusterspec.probes.cluster import rights, snapshots
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.workloads.rollouts import NextPod
 
+NEXT_POD_REFUSED = Rule(
+    "NextPodRefused",
+    summary="The API refuses the next pod of a workload in a dry run.",
+    remediation="Correct its pod template, so that the API accepts it.",
+    failing="A webhook that was installed after the pods had started rejects their template.",
+    harmless="The webhook exempts the namespace of the workload.",
+)
 _WEBHOOKS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
 
 
-def webhooks(listing: Listing) -> list[tuple[JsonObject, JsonObject]]:
+def webhooks(objects: Objects) -> list[tuple[JsonObject, JsonObject]]:
     """Return every admission webhook with its configuration."""
     return [
         (item, webhook)
         for kind in _WEBHOOKS
-        for item in listing.all(kind)
+        for item in objects.all(kind)
         for webhook in parts(item, "webhooks")
     ]
 
 
-def refusals(listing: Listing, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
+def refusals(api: Api, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
     """Yield the quota or the webhook that refuses a next pod, or else its workload."""
-    listing.may_list(*_WEBHOOKS)
+    # They are listed only if one refuses, but a role must serve that day too.
+    rights.need(*snapshots.rights_to_list(*_WEBHOOKS))
+    configurations = cache(partial(snapshots.take, api, *_WEBHOOKS))
     for pod in (pod for pod in next_pods if pod.refused):
-        culprit, reason = pod.workload, "NextPodRefused"
-        remediation = "Correct its pod template, so that the API accepts it."
+        workload = Ref.read(pod.workload)
+        message = f"the API refuses the next pod of the {workload}: {pod.refused}"
         if pod.quota:
-            culprit, reason = (
-                f"ResourceQuota {pod.workload.split()[1].partition('/')[0]}/{pod.quota}",
-                "QuotaExceeded",
-            )
-            remediation = "Raise the quota, or lower what the workload requests."
+            quota = Ref("ResourceQuota", workload.namespace, pod.quota)
+            advice = "Raise the quota, or lower what the workload requests."
+            yield Finding.of(QUOTA_EXCEEDED, quota, message, remediation=advice)
         elif pod.webhook:
-            culprit = next(
-                (called(item) for item, webhook in webhooks(listing) if webhook["name"] == pod.webhook),
-                culprit,
-            )
-            is_down = "failed calling webhook" in pod.refused
-            remediation = (
+            named = (item for item, webhook in webhooks(configurations()) if webhook["name"] == pod.webhook)
+            advice = (
                 f"Bring back the server of the webhook {pod.webhook}."
-                if is_down
+                if "failed calling webhook" in pod.refused
                 else f"Change the pod template as the webhook {pod.webhook} demands, or exempt the workload."
             )
-        message = f"the API refuses the next pod of the {pod.workload}: {pod.refused}"
-        yield Finding(culprit, reason, message, remediation)
+            yield Finding.of(
+                NEXT_POD_REFUSED, next(map(ref_of, named), workload), message, remediation=advice
+            )
+        else:
+            yield Finding.of(NEXT_POD_REFUSED, workload, message)

@@ -13,15 +13,26 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.order import in_order
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import namespace_of, values_of
-from clusterspec.probes.cluster import rights
-from clusterspec.probes.cluster.listing import Listing, called
+from clusterspec.kube.objects import ref_of, running_pods
+from clusterspec.probes.cluster import rights, snapshots
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.digests import digest
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import Reading, Template, containers_of, readings
 from clusterspec.probes.vantage import Vantage
 
+CHANGED_SINCE_START = Rule(
+    "ChangedSinceStart",
+    summary="A container runs with an earlier value of a Secret or ConfigMap, so no start has tried the present one.",
+    remediation="Restore the value, or restart the workload while you can watch it.",
+    failing="A key that a container has as a variable was emptied after its start.",
+    harmless="The Secret was written again with the same value.",
+)
 _FOLLOWED = re.compile(rb"-----BEGIN [A-Z ]*(CERTIFICATE|PRIVATE KEY)|^\s*reload\b", re.MULTILINE)
 """Certificates are renewed under running programs, and CoreDNS' plug-in `reload` follows its file."""
 _RELOADS = re.compile(r"reload|sidecar|watch", re.IGNORECASE)
@@ -42,12 +53,12 @@ _STAMP = re.compile(r"\.\.(\d{4})_(\d\d)_(\d\d)_(\d\d)_(\d\d)_(\d\d)")
 class Value:
     """One key that a started container reads. written: the last write to its source; both times as in the API."""
 
-    workload: str
+    workload: Ref
     node: str
     container_id: str
     started: str
     reading: Reading
-    source: str
+    source: Ref
     key: str
     written: str
     content: bytes = field(repr=False)
@@ -63,30 +74,33 @@ class Value:
         return digest(self.container_id.encode() + self.content)
 
 
-def values(listing: Listing, templates: Sequence[Template]) -> Iterator[Value]:
+def values(api: Api, templates: Sequence[Template]) -> Iterator[Value]:
     """Yield what the containers of workloads have read, except files that their pods follow."""
-    for pod in listing.running_pods():
+    objects = snapshots.take(api, "Pod", "Secret", "ConfigMap")
+    for pod in running_pods(objects):
         owner = next((one.workload for one in templates if one.owns(pod)), None)
+        if owner is None:
+            continue
         statuses = [
             *parts(pod, "status", "initContainerStatuses"),
             *parts(pod, "status", "containerStatuses"),
         ]
         by_name = {each["name"]: each for each in statuses}
         words = " ".join(f"{each['name']} {each.get('args')}" for each in containers_of(pod["spec"]))
-        for reading in readings(pod["spec"]) if owner else ():
+        for reading in readings(pod["spec"]):
             status = by_name.get(reading.container, {})
             started = (part(status, "state", "running") or part(status, "state", "terminated")).get(
                 "startedAt"
             )
-            source = listing.get(reading.kind, namespace_of(pod), reading.name)
-            if not started or source is None or (reading.how == "folder" and _RELOADS.search(words)):
+            source = objects.get(Ref(reading.kind, namespace_of(pod), reading.name))
+            if not started or not source or (reading.how == "folder" and _RELOADS.search(words)):
                 continue
             process = (pod["spec"]["nodeName"], status.get("containerID", "").rpartition("/")[2], started)
             read = {key: each for key, each in values_of(source).items() if reading.key in {"", key}}
             if reading.how != "folder" or not any(map(_FOLLOWED.search, read.values())):
                 # Unseal keys are tried, by `unseal`.
                 for key, content in (each for each in read.items() if "unseal" not in each[0]):
-                    yield Value(str(owner), *process, reading, called(source), key, _written(source), content)
+                    yield Value(owner, *process, reading, ref_of(source), key, _written(source), content)
 
 
 def _written(source: JsonObject) -> str:
@@ -120,7 +134,7 @@ def untried(
     for one in found:
         if known[one.name] != one.fingerprint if one.name in known else _differs(one, on_node):
             changed.setdefault((one.source, one.workload), []).append(one)
-    return sorted(map(_finding, changed.values()))
+    return in_order(map(_finding, changed.values()))
 
 
 def _differs(one: Value, on_node: Callable[..., str]) -> bool:
@@ -140,11 +154,11 @@ def _differs(one: Value, on_node: Callable[..., str]) -> bool:
 def _finding(changed: Sequence[Value]) -> Finding:
     # Of a folder, the kubelet tells only that some file is new.
     one, keys = changed[0], " or ".join(sorted({each.key for each in changed}))
-    return Finding(
+    return Finding.of(
+        CHANGED_SINCE_START,
         one.source,
-        "ChangedSinceStart",
         f"{one.workload} runs with an earlier value of {keys}: no start has tried the present one"
         + ", which is empty" * (not any(each.content for each in changed)),
-        f"Restore the value, or restart {one.workload} while you can watch it.",
-        (f"written at {one.written}; the container {one.reading.container} reads it as a {one.reading.how}",),
+        f"written at {one.written}; the container {one.reading.container} reads it as a {one.reading.how}",
+        remediation=f"Restore the value, or restart {one.workload} while you can watch it.",
     )

@@ -11,14 +11,25 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import name_of, namespace_of, values_of
+from clusterspec.kube.objects import Objects, ref_of, running_pods
 from clusterspec.probes import refusals
-from clusterspec.probes.cluster.listing import Listing, called
+from clusterspec.probes.cluster import snapshots
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import readings
 from clusterspec.probes.vantage import Vantage
 
+PASSWORD_REJECTED = Rule(
+    "PasswordRejected",
+    summary="A database rejects the password in its Secret, so no client could start.",
+    remediation="Restore the password, or set the new one in the database.",
+    failing="The Secret got a new password after PostgreSQL had made its folder.",
+    harmless="The password was changed in the Secret and in the database.",
+)
 _MYSQL = (
     'MYSQL_PWD=$(cat) "$(command -v mariadb || echo mysql)" --no-defaults -h"$1" -u"{user}" -e "select 1"'
 )
@@ -35,13 +46,13 @@ _REFUSED = re.compile(r".*(Access denied|password authentication failed|WRONGPAS
 
 @dataclass(frozen=True, slots=True)
 class Login:
-    """A password of a database, and the container that can try it. secret: as findings name it."""
+    """A password of a database, and the container that can try it."""
 
     namespace: str
     pod: str
     container: str
     address: str
-    secret: str
+    secret: Ref
     key: str
     script: str = field(repr=False)
     password: bytes = field(repr=False)
@@ -50,26 +61,28 @@ class Login:
         return f"{self.namespace}/{self.pod} by the key {self.key} of the {self.secret}"
 
 
-def logins(listing: Listing) -> list[Login]:
+def logins(api: Api) -> list[Login]:
     """Return the logins of the running databases that have their password from a Secret."""
-    return [login for pod in listing.running_pods() for login in _of_pod(listing, pod)]
+    objects = snapshots.take(api, "Pod", "Secret")
+    return [login for pod in running_pods(objects) for login in _of_pod(objects, pod)]
 
 
-def _of_pod(listing: Listing, pod: JsonObject) -> Iterator[Login]:
+def _of_pod(objects: Objects, pod: JsonObject) -> Iterator[Login]:
     images = {
         each["name"]: re.split(r"[:@]", each["image"].rpartition("/")[2])[0]
         for each in parts(pod, "spec", "containers")
     }
     for reading in readings(pod["spec"]):
-        secret = listing.get("Secret", namespace_of(pod), reading.name) if reading.kind == "Secret" else None
-        if secret is None or reading.how != "variable" or not (address := part(pod, "status").get("podIP")):
+        secret = objects.get(Ref(reading.kind, namespace_of(pod), reading.name))
+        is_variable = reading.kind == "Secret" and reading.how == "variable"
+        if not secret or not is_variable or not (address := part(pod, "status").get("podIP")):
             continue
         for key, value in values_of(secret).items():
             variable = reading.target if reading.key == key else "" if reading.key else reading.target + key
             for image, name, script in _LOGINS:
                 if re.fullmatch(image, images.get(reading.container, "")) and re.fullmatch(name, variable):
                     place = (namespace_of(pod), name_of(pod), reading.container, address)
-                    yield Login(*place, called(secret), key, script, value)
+                    yield Login(*place, ref_of(secret), key, script, value)
 
 
 def refused(found: Sequence[Login], inside: Callable[[Login], Vantage]) -> list[Finding]:
@@ -78,8 +91,7 @@ def refused(found: Sequence[Login], inside: Callable[[Login], Vantage]) -> list[
     for login in found:
         if said := _refusal(login, inside(login)):
             message = f"the database {login.namespace}/{login.pod} rejects its key {login.key}: no client could start"
-            advice = "Restore the password, or set the new one in the database."
-            findings.append(Finding(login.secret, "PasswordRejected", message, advice, (said,)))
+            findings.append(Finding.of(PASSWORD_REJECTED, login.secret, message, said))
     return findings
 
 

@@ -11,13 +11,19 @@ from base64 import b64encode
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
+from functools import cache, partial
 from http import HTTPStatus
 from pathlib import Path
 from urllib.parse import urlencode, urlsplit
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.order import distinct, in_order
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import name_of, values_of
-from clusterspec.probes.cluster.listing import Listing
+from clusterspec.kube.objects import Objects
+from clusterspec.probes.cluster import rights, snapshots
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import parsed, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.recovery import scheduler
@@ -26,6 +32,27 @@ from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous, http, redirects
 
+IMAGE_NOT_FOUND = Rule(
+    "ImageNotFound",
+    summary="The registry no longer has the image of a pod template, so only a node that has it can start the pod.",
+    remediation="Push the image again, name one that exists, or renew the pull secret.",
+    failing="The tag of a running Deployment was deleted in its registry.",
+    harmless="The image is in no registry by design, and loaded on every node that the pod may use.",
+)
+IMAGE_PULL_DENIED = Rule(
+    "ImagePullDenied",
+    summary="The registry refuses the pull secrets of a pod template.",
+    remediation="Push the image again, name one that exists, or renew the pull secret.",
+    failing="The token in the pull secret of a running Deployment was revoked.",
+    harmless="The first of two pull secrets is refused, and the second is accepted.",
+)
+REGISTRY_UNREACHABLE = Rule(
+    "RegistryUnreachable",
+    summary="The registry of the image of a pod template does not answer.",
+    remediation="Push the image again, name one that exists, or renew the pull secret.",
+    failing="The name of the registry no longer resolves.",
+    harmless="The registry answers a node, but not the workstation.",
+)
 _HUB, _HUB_API = "docker.io", "registry-1.docker.io"
 _TYPES = (
     "application/vnd.oci.image.index.v1+json",
@@ -36,7 +63,7 @@ _TYPES = (
 _LISTED = 50
 """A kubelet lists so many images at most, by default."""
 _DENIED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
-_REASONS = {401: "ImagePullDenied", 403: "ImagePullDenied", 404: "ImageNotFound"}
+_BY_STATUS = {401: IMAGE_PULL_DENIED, 403: IMAGE_PULL_DENIED, 404: IMAGE_NOT_FOUND}
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,7 +174,7 @@ def for_nodes_only(answers: Answers) -> set[Pull]:
 
 
 def unpullable(
-    listing: Listing,
+    api: Api,
     templates: Iterable[Template],
     registries: Registries,
     preloaded: Sequence[str] = (),
@@ -161,55 +188,60 @@ def unpullable(
         CannotObserve: there is no finding, and a registry is busy or limits the rate.
 
     """
-    listing.may_list("Node", "ServiceAccount", "Secret")
-    found: set[Finding] = set()
+    # A kind is listed only if a template needs it, but a role must serve any cluster.
+    rights.need(*snapshots.rights_to_list("Node", "ServiceAccount", "Secret"))
+    take = cache(partial(snapshots.take, api))
+    found: list[Finding] = []
     users: dict[Pull, list[tuple[Template, str]]] = {}
     for one in templates:
         for container in containers_of(one.spec):
             written = str(container.get("image", ""))
             if any(fnmatchcase(written, pattern) for pattern in preloaded):
-                found.update(_not_loaded(listing, one, written, container.get("imagePullPolicy")))
+                found += _not_loaded(take("Node"), one, written, container.get("imagePullPolicy"))
             else:
                 image = Image.of(written)
-                pull = Pull(image, tuple(_logins(listing, one, image.registry)))
+                pull = Pull(image, tuple(_logins(take, one, image.registry)))
                 users.setdefault(pull, []).append((one, written))
     unclear: list[str] = []
     for pull, reply in judged(at_once(registries.answer, users, most=8)).items():
-        reason = "RegistryUnreachable" if isinstance(reply, NetworkFailure) else _REASONS.get(reply.status)
+        rule = REGISTRY_UNREACHABLE if isinstance(reply, NetworkFailure) else _BY_STATUS.get(reply.status)
         said = (
             f"{pull.image.registry}: {reply if isinstance(reply, NetworkFailure) else f'HTTP {reply.status}'}"
         )
-        if reason:
-            advice = "Push the image again, name one that exists, or renew the pull secret."
+        if rule:
             for one, written in users[pull]:
-                found.add(Finding(one.workload, reason, f"{written} cannot be pulled ({said})", advice))
+                found.append(Finding.of(rule, one.workload, f"{written} cannot be pulled ({said})"))
         elif isinstance(reply, http.Response) and reply.status != HTTPStatus.OK:
             unclear.append(said)
     if unclear and not found:
-        raise CannotObserve("the images", listing.api.vantage.name, "; ".join(sorted(set(unclear))))
-    return sorted(found)
+        raise CannotObserve("the images", api.vantage.name, "; ".join(sorted(set(unclear))))
+    return in_order(distinct(found))
 
 
-def _not_loaded(listing: Listing, one: Template, written: str, policy: object) -> Iterator[Finding]:
+def _not_loaded(objects: Objects, one: Template, written: str, policy: object) -> Iterator[Finding]:
     if policy == "Always":
         message = f"{written} is in no registry, and its imagePullPolicy is Always"
-        yield Finding(one.workload, "ImageNotFound", message, "Set imagePullPolicy to IfNotPresent.")
+        yield Finding.of(
+            IMAGE_NOT_FOUND, one.workload, message, remediation="Set imagePullPolicy to IfNotPresent."
+        )
     lacking = [
         name_of(node)
-        for node in listing.all("Node")
+        for node in objects.all("Node")
         if not any(scheduler.objections(one.spec, node))
         and len(images := parts(node, "status", "images")) < _LISTED
         and Image.of(written) not in {Image.of(name) for each in images for name in each.get("names") or ()}
     ]
     if lacking:
         message = f"{written} is in no registry, and not on {', '.join(lacking)}"
-        yield Finding(one.workload, "ImageNotFound", message, "Load the image on these nodes.")
+        yield Finding.of(IMAGE_NOT_FOUND, one.workload, message, remediation="Load the image on these nodes.")
 
 
-def _logins(listing: Listing, one: Template, registry: str) -> Iterator[str]:
-    account = listing.get("ServiceAccount", one.namespace, one.spec.get("serviceAccountName", "default"))
-    for named in parts(one.spec, "imagePullSecrets") or parts(account or {}, "imagePullSecrets"):
-        secret = listing.get("Secret", one.namespace, named.get("name", ""))
+def _logins(take: Callable[[str], Objects], one: Template, registry: str) -> Iterator[str]:
+    account = take("ServiceAccount").get(
+        Ref("ServiceAccount", one.namespace, one.spec.get("serviceAccountName", "default"))
+    )
+    for named in parts(one.spec, "imagePullSecrets") or parts(account, "imagePullSecrets"):
+        secret = take("Secret").get(Ref("Secret", one.namespace, named.get("name", "")))
         values = values_of(secret) if secret else {}
         auths = part(parsed(values.get(".dockerconfigjson", b"")) or {}, "auths")
         for server, login in (auths or parsed(values.get(".dockercfg", b"")) or {}).items():

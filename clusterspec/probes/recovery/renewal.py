@@ -20,8 +20,11 @@ import dns.tsig
 import dns.update
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.order import distinct, in_order
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import labels_of, namespace_of, values_of
-from clusterspec.probes.cluster.listing import Listing, called
+from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.nameservers import dns as names
 from clusterspec.probes.network.pinned import Pinned
@@ -30,6 +33,57 @@ from clusterspec.probes.recovery import acme
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 
+ISSUER_MISSING = Rule(
+    "IssuerMissing",
+    summary="The issuer of a Certificate does not exist, so its next renewal will fail.",
+    remediation="Name an issuer that exists.",
+    failing="The ClusterIssuer of a valid Certificate was deleted.",
+    harmless="The Certificate names an external issuer of another API group.",
+)
+SECRET_MISSING = Rule(
+    "SecretMissing",
+    summary="An issuer lacks a Secret, or a key of one, that the next renewal needs.",
+    remediation="Restore it.",
+    failing="The Secret with the key of a Ready issuer's solver was deleted.",
+    harmless="The Secret of a ClusterIssuer is in the namespace of cert-manager, not in that of the Certificate.",
+)
+ACME_ACCOUNT_UNUSABLE = Rule(
+    "AcmeAccountUnusable",
+    summary="The ACME server does not accept the account of an issuer.",
+    remediation="Correct the server, or delete the Secret of the account's key to register anew.",
+    failing="The account of a Ready issuer was deactivated.",
+    harmless="The server rejects a nonce once, and then knows the account.",
+)
+NO_SOLVER = Rule(
+    "NoSolver",
+    summary="No solver of its issuer is for a name of a Certificate.",
+    remediation="Add a solver, or widen a selector.",
+    failing="A Certificate has a wildcard, and its issuer solves only by HTTP.",
+    harmless="The selector of one solver leaves the name out, and another solver has none.",
+)
+SOLVER_REFUSED = Rule(
+    "SolverRefused",
+    summary="The DNS server does not let a solver write the record of a challenge.",
+    remediation="Give the solver the address and the present key of the DNS server.",
+    failing="The TSIG key was replaced on the server, but not in the solver's Secret.",
+    harmless="The server accepts the key, and refuses the trial update only for its prerequisite.",
+)
+CAA_FORBIDS = Rule(
+    "CaaForbids",
+    summary="The CAA records of a name do not permit the authority of its issuer.",
+    remediation="Add the authority to the CAA records.",
+    failing="The zone permits only another authority.",
+    harmless="The zone permits only another authority, but the name has records of its own that permit this one.",
+)
+CHALLENGE_DIVERTED = Rule(
+    "ChallengeDiverted",
+    summary="A CNAME leads the challenge of a Certificate to a name where no solver writes.",
+    remediation="Remove the record, or set cnameStrategy: Follow.",
+    failing="`_acme-challenge` is an alias that remains from an earlier provider.",
+    harmless="The alias comes from a wildcard, which the record of the challenge will hide.",
+)
+KINDS = ("Certificate", "Issuer", "ClusterIssuer", "Secret", "Service")
+"""Those that `obstacles` reads."""
 _TSIG = {"HMACMD5": "hmac-md5.sig-alg.reg.int", "HMACSHA1": "hmac-sha1"}
 _OWN = {"", "cert-manager.io"}
 
@@ -49,30 +103,30 @@ class Surroundings:
     folder: Path
 
 
-def obstacles(listing: Listing, around: Surroundings) -> list[Finding]:
+def obstacles(objects: Objects, around: Surroundings) -> list[Finding]:
     """Return what would stop a renewal. Raises CannotObserve."""
     found: list[Finding] = []
     users: dict[str, tuple[JsonObject, list[JsonObject]]] = {}
-    for certificate in listing.all("Certificate"):
+    for certificate in objects.all("Certificate"):
         named = part(certificate, "spec", "issuerRef")
         kind = named.get("kind") or "Issuer"
         if named.get("group", "") not in _OWN or kind not in {"Issuer", "ClusterIssuer"}:
             continue
-        if issuer := listing.get(kind, namespace_of(certificate) if kind == "Issuer" else "", named["name"]):
-            users.setdefault(called(issuer), (issuer, []))[1].append(certificate)
+        if issuer := objects.get(
+            Ref(kind, namespace_of(certificate) if kind == "Issuer" else "", named["name"])
+        ):
+            users.setdefault(ref_of(issuer), (issuer, []))[1].append(certificate)
         else:
             message = f"its {kind} {named['name']} does not exist"
-            found.append(
-                Finding(called(certificate), "IssuerMissing", message, "Name an issuer that exists.")
-            )
+            found.append(Finding.of(ISSUER_MISSING, ref_of(certificate), message))
     for issuer, certificates in users.values():
-        found += _Issuer(listing, around, issuer).obstacles(certificates)
-    return sorted(set(found))
+        found += _Issuer(objects, around, issuer).obstacles(certificates)
+    return in_order(distinct(found))
 
 
 @dataclass(frozen=True, slots=True)
 class _Issuer:
-    listing: Listing
+    objects: Objects
     around: Surroundings
     item: JsonObject
 
@@ -81,7 +135,7 @@ class _Issuer:
         if missing := [each for each in _references(spec) if self._value(each) is None]:
             for each in missing:
                 what = f"Secret {self._namespace}/{each['name']}" + (f", key {each['key']}" * ("key" in each))
-                yield self._finding("SecretMissing", f"the next renewal needs the {what}", "Restore it.")
+                yield self._finding(SECRET_MISSING, f"the next renewal needs the {what}")
         elif settings := part(spec, "acme"):
             yield from self._of_acme(settings, certificates)
 
@@ -90,14 +144,14 @@ class _Issuer:
         return namespace_of(self.item) or self.around.namespace
 
     def _value(self, reference: JsonObject) -> bytes | None:
-        secret = self.listing.get("Secret", self._namespace, reference["name"])
+        secret = self.objects.get(Ref("Secret", self._namespace, reference["name"]))
         values = values_of(secret) if secret else {}
         return values.get(
             reference.get("key") or "tls.key", None if "key" in reference or not secret else b""
         )
 
-    def _finding(self, reason: str, message: str, remediation: str) -> Finding:
-        return Finding(called(self.item), reason, message, remediation)
+    def _finding(self, rule: Rule, message: str) -> Finding:
+        return Finding.of(rule, ref_of(self.item), message)
 
     def _of_acme(self, settings: JsonObject, certificates: list[JsonObject]) -> Iterator[Finding]:
         verify: bool | Path = not settings.get("skipTLSVerify")
@@ -107,28 +161,22 @@ class _Issuer:
         key = self._value(part(settings, "privateKeySecretRef")) or b""
         account = acme.account(self.around.outside, settings["server"], key, verify)
         if account.refusal:
-            advice = "Correct the server, or delete the Secret of the account's key to register anew."
-            yield self._finding("AcmeAccountUnusable", f"{settings['server']}: {account.refusal}", advice)
+            yield self._finding(ACME_ACCOUNT_UNUSABLE, f"{settings['server']}: {account.refusal}")
         used: list[tuple[JsonObject, str]] = []
         for certificate in certificates:
             spec = part(certificate, "spec")
             for name in dict.fromkeys(filter(None, (*(spec.get("dnsNames") or ()), spec.get("commonName")))):
                 solver = _solver(parts(settings, "solvers"), certificate, name)
                 if solver is None:
-                    message = f"no solver of {called(self.item)} is for {name}"
-                    yield Finding(
-                        called(certificate), "NoSolver", message, "Add a solver, or widen a selector."
-                    )
+                    message = f"no solver of {ref_of(self.item)} is for {name}"
+                    yield Finding.of(NO_SOLVER, ref_of(certificate), message)
                     continue
                 if "dns01" in solver and all(solver is not each for each, _ in used):
                     used.append((solver, name.removeprefix("*.")))
                 yield from self._of_name(certificate, name, solver, account.identities)
         for solver, name in used:
             if refusal := self._refusal(part(solver, "dns01"), name):
-                advice = "Give the solver the address and the present key of the DNS server."
-                yield self._finding(
-                    "SolverRefused", f"no challenge for {name} can be written: {refusal}", advice
-                )
+                yield self._finding(SOLVER_REFUSED, f"no challenge for {name} can be written: {refusal}")
 
     def _ask(self, name: str, rdtype: str) -> names.Answer:
         answer = self.around.ask(name, rdtype)
@@ -145,9 +193,8 @@ class _Issuer:
                 host = urlsplit(str(self.item["spec"]["acme"]["server"])).hostname or ""
                 if not acme.is_permitted(records, identities or _upwards(host), wildcard=name != plain):
                     message = f"it does not permit {host} to issue for the names below it"
-                    evidence = (*records, f"the issuer: {called(self.item)}")
-                    advice = "Add the authority to the CAA records."
-                    yield Finding(f"DNS record {domain} CAA", "CaaForbids", message, advice, evidence)
+                    evidence = (*records, f"the issuer: {ref_of(self.item)}")
+                    yield Finding.of(CAA_FORBIDS, Ref("DNS", "", f"record {domain} CAA"), message, *evidence)
                 break
         challenge = f"_acme-challenge.{plain}"
         if "dns01" in solver and part(solver, "dns01").get("cnameStrategy") != "Follow":
@@ -155,10 +202,9 @@ class _Issuer:
             # The challenge's own record will hide a wildcard.
             if alias and alias != self._ask(f"_clusterspec-absent.{plain}", "CNAME").data("CNAME"):
                 message = (
-                    f"it leads the challenge of {called(certificate)} to {alias[0]}, where no solver writes"
+                    f"it leads the challenge of {ref_of(certificate)} to {alias[0]}, where no solver writes"
                 )
-                advice = "Remove the record, or set cnameStrategy: Follow."
-                yield Finding(f"DNS record {challenge} CNAME", "ChallengeDiverted", message, advice)
+                yield Finding.of(CHALLENGE_DIVERTED, Ref("DNS", "", f"record {challenge} CNAME"), message)
 
     def _refusal(self, solver: JsonObject, name: str) -> str:
         """Try the credential of a solver for PowerDNS' API or for RFC 2136; others are not tried."""
@@ -173,8 +219,8 @@ class _Issuer:
     def _place(self, host: str) -> Vantage:
         """A node, which does not resolve the names of Services."""
         name, _, rest = host.partition(".")
-        service = self.listing.get("Service", rest.partition(".")[0] or self.around.namespace, name)
-        address = part(service or {}, "spec").get("clusterIP", "None")
+        service = self.objects.get(Ref("Service", rest.partition(".")[0] or self.around.namespace, name))
+        address = part(service, "spec").get("clusterIP", "None")
         return Pinned(self.around.inside, host if address == "None" else address)
 
     def _by_update(self, solver: JsonObject, zone: str) -> str:

@@ -11,10 +11,11 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from clusterspec.findings.ref import Ref
 from clusterspec.kube.fields import labels_of, name_of, namespace_of
+from clusterspec.kube.objects import Objects, ref_of, running_pods
 from clusterspec.kube.quantities import quantity
 from clusterspec.kube.selectors import meets, selects
-from clusterspec.probes.cluster.listing import Objects, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.recovery.templates import claims_of
 
@@ -51,20 +52,20 @@ class Pod:
 class Cluster:
     """The nodes, and the pods on them. returning: those that count as Ready, even if they are not."""
 
-    def __init__(self, listing: Objects, returning: Collection[str] = ()) -> None:
-        self.listing = listing
+    def __init__(self, objects: Objects, returning: Collection[str] = ()) -> None:
+        self.objects = objects
         self.nodes = {
             name_of(node): _returned(node) if name_of(node) in returning else node
-            for node in listing.all("Node")
+            for node in objects.all("Node")
         }
         self.room = {
             name: {key: quantity(value) for key, value in part(node, "status", "allocatable").items()}
             for name, node in self.nodes.items()
         }
         self._running = defaultdict[str, dict[str, Pod]](dict)
-        for pod in listing.running_pods():
+        for pod in running_pods(objects):
             running = Pod.of(namespace_of(pod), pod, claims_of(pod["spec"]))
-            self._running[pod["spec"]["nodeName"]][called(pod)] = running
+            self._running[pod["spec"]["nodeName"]][ref_of(pod)] = running
         self.pods: dict[str, list[Pod]] = {}
         self._requested: dict[str, defaultdict[str, float]] = {}
         self._changed = set(self.nodes)
@@ -74,7 +75,7 @@ class Cluster:
 
     def begin(self, without: Iterable[JsonObject], lost: str = "") -> None:
         """Return to the present state, without some pods and perhaps without a node."""
-        gone = {called(pod): part(pod, "spec").get("nodeName", "") for pod in without}
+        gone = {ref_of(pod): part(pod, "spec").get("nodeName", "") for pod in without}
         # Only the nodes that differ are counted again: this is called for every workload of a cluster.
         for node in (self._changed | {*gone.values()}) & self.nodes.keys():
             self.pods[node], self._requested[node] = [], defaultdict(float)
@@ -141,15 +142,15 @@ class Cluster:
                     yield f"{INSUFFICIENT}{resource}"
 
     def _of_volume(self, namespace: str, claim: str, node: JsonObject) -> Iterator[str]:
-        bound = part(self.listing.get("PersistentVolumeClaim", namespace, claim) or {}, "spec").get(
+        bound = part(self.objects.get(Ref("PersistentVolumeClaim", namespace, claim)), "spec").get(
             "volumeName"
         )
-        volume = part(self.listing.get("PersistentVolume", "", bound) or {}, "spec") if bound else {}
+        volume = part(self.objects.get(Ref("PersistentVolume", "", bound)), "spec") if bound else {}
         if not _is_among(node, part(volume, "nodeAffinity", "required")):
             yield f"the volume of the claim {claim} is elsewhere"
         if driver := part(volume, "csi").get("driver"):
-            registered = parts(self.listing.get("CSINode", "", name_of(node)) or {}, "spec", "drivers")
-            if self.listing.all("CSINode") and driver not in {each["name"] for each in registered}:
+            registered = parts(self.objects.get(Ref("CSINode", "", name_of(node))), "spec", "drivers")
+            if self.objects.all("CSINode") and driver not in {each["name"] for each in registered}:
                 yield f"the CSI driver {driver} is not registered"
 
     def _domain(self, node: str, term: JsonObject) -> str | None:

@@ -6,19 +6,22 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Literal
 
+from clusterspec.findings.ref import Ref
 from clusterspec.kube.fields import labels_of, name_of, namespace_of
+from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.kube.selectors import selects
-from clusterspec.probes.cluster.listing import Objects, called
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
 
+WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob")
+"""The kinds that have a template."""
 _SOURCES = {"secret": "Secret", "configMap": "ConfigMap"}
 
 
 @dataclass(frozen=True, slots=True)
 class Template:
-    """The next pod of a workload. workload: as findings name it. replicas: 1 for a CronJob, 0 for a DaemonSet."""
+    """The next pod of a workload. replicas: 1 for a CronJob, 0 for a DaemonSet."""
 
-    workload: str
+    workload: Ref
     replicas: int
     item: JsonObject = field(repr=False, compare=False)
     pod: JsonObject = field(repr=False, compare=False)
@@ -55,7 +58,7 @@ class Template:
         return [*claims_of(self.spec), *named]
 
     def __str__(self) -> str:
-        return self.workload
+        return str(self.workload)
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,16 +80,16 @@ class Reading:
     volume: str = ""
 
 
-def templates(listing: Objects) -> tuple[Template, ...]:
+def templates(objects: Objects) -> tuple[Template, ...]:
     """Return the templates of all workloads that will start a pod again: not those at 0 replicas, or suspended."""
     found: list[Template] = []
-    for kind in ("Deployment", "StatefulSet", "DaemonSet", "CronJob"):
-        for item in listing.all(kind):
+    for kind in WORKLOADS:
+        for item in objects.all(kind):
             spec = part(item, "spec")
             if spec.get("replicas") != 0 and not spec.get("suspend"):
                 pod = part(part(spec, "jobTemplate", "spec") or spec, "template")
                 found.append(
-                    Template(called(item), spec.get("replicas", int(kind != "DaemonSet")), item, pod)
+                    Template(ref_of(item), spec.get("replicas", int(kind != "DaemonSet")), item, pod)
                 )
     return tuple(found)
 

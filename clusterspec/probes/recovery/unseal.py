@@ -21,8 +21,24 @@ from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.secret_stores.vault_reader import Reader
 
+UNSEAL_KEY_MISSING = Rule(
+    "UnsealKeyMissing",
+    summary="The Secret with the unseal keys has fewer of them than Vault needs.",
+    remediation="Store Vault's present keys in the Secret before a server restarts, or rekey Vault while it runs.",
+    failing="It has two shares, and the threshold is three.",
+    harmless="It has three of five shares, and the threshold is three.",
+)
+UNSEAL_KEY_WRONG = Rule(
+    "UnsealKeyWrong",
+    summary="A stored unseal key would not unseal Vault, so a restarted server stays sealed.",
+    remediation="Store Vault's present keys in the Secret before a server restarts, or rekey Vault while it runs.",
+    failing="Vault was rekeyed, and the Secret has the earlier shares.",
+    harmless="The Secret also has the root token, which is no share.",
+)
 KINDS = frozenset({"shamir", "static"})
 """The seals whose keys the cluster can hold."""
 _SNAPSHOT = "sys/storage/raft/snapshot"
@@ -65,17 +81,14 @@ def sample(active: Reader) -> Sealed:
     return Sealed(kind, int(status["t"]) if kind == "shamir" else 1, plain, blob)
 
 
-def wrong_keys(sealed: Sealed, secret: str, values: Mapping[str, bytes] | None) -> list[Finding]:
-    """Return why a Secret would not unseal Vault. secret: as findings name it. values: None if it is missing."""
+def wrong_keys(sealed: Sealed, secret: Ref, values: Mapping[str, bytes] | None) -> list[Finding]:
+    """Return why a Secret would not unseal Vault. values: None if it is missing."""
     keys = {
         name: _decoded(value) for name, value in (values or {}).items() if re.search(r"unseal[^.]*$", name)
     }
-    advice = (
-        "Store Vault's present keys in the Secret before a server restarts, or rekey Vault while it runs."
-    )
     if len(keys) < sealed.threshold:
         held = "does not exist" if values is None else f"has {len(keys)} unseal keys"
-        return [Finding(secret, "UnsealKeyMissing", f"it {held}, and Vault needs {sealed.threshold}", advice)]
+        return [Finding.of(UNSEAL_KEY_MISSING, secret, f"it {held}, and Vault needs {sealed.threshold}")]
     chosen = itertools.islice(itertools.combinations(keys, sealed.threshold), _COMBINATIONS)
     opening = {
         name for names in chosen if _opens(sealed, _combined([keys[one] for one in names])) for name in names
@@ -83,8 +96,8 @@ def wrong_keys(sealed: Sealed, secret: str, values: Mapping[str, bytes] | None) 
     # An unsealer sends the shares in order, so a single wrong one may stop it.
     wrong = sorted(keys.keys() - opening) if sealed.kind == "shamir" or not opening else []
     message = f"{', '.join(wrong)} would not unseal Vault: a restarted server stays sealed"
-    evidence = (f"the {sealed.kind} seal of the running Vault has encrypted a snapshot with another key",)
-    return [Finding(secret, "UnsealKeyWrong", message, advice, evidence)] if wrong else []
+    evidence = f"the {sealed.kind} seal of the running Vault has encrypted a snapshot with another key"
+    return [Finding.of(UNSEAL_KEY_WRONG, secret, message, evidence)] if wrong else []
 
 
 def _decoded(value: bytes) -> bytes:

@@ -7,8 +7,10 @@ from collections.abc import Mapping
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.kube.objects import ref_of
 from clusterspec.kube.routes import ingress_paths
-from clusterspec.probes.cluster.listing import Listing, called
+from clusterspec.probes.cluster import snapshots
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import claims_of
@@ -88,12 +90,13 @@ _PARTS = {
 }
 
 
-def held(listing: Listing) -> Settings:
+def held(api: Api) -> Settings:
     """Return the claims, CronJobs, Ingresses, Services and workloads, without those that come and go with an owner."""
-    cluster = part(listing.get("Namespace", "", "kube-system") or {}, "metadata").get("uid", "")
-    items = (item for kind in _KINDS for item in listing.all(kind))
+    objects = snapshots.take(api, "Namespace", *_KINDS)
+    cluster = part(objects.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
+    items = (item for kind in _KINDS for item in objects.all(kind))
     return {
-        str(called(item)): _kept(item, cluster)
+        str(ref_of(item)): _kept(item, cluster)
         for item in items
         if not parts(item, "metadata", "ownerReferences")
     }

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections import defaultdict
 
-from clusterspec.probes.cluster.listing import Listing, called
+from clusterspec.probes.cluster import snapshots
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.roles import rule_text
 from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.nameservers import powerdns
@@ -84,10 +85,10 @@ def of_zone(inside: Vantage, zone: str) -> Settings:
     return {**found, f"DNS zone {zone}": flat(dict(powerdns.zone_settings(inside, zone)))}
 
 
-def of_rbac(listing: Listing) -> Settings:
+def of_rbac(api: Api) -> Settings:
     """Return the rules of all roles, and the subjects of all bindings."""
     kinds = ("ClusterRole", "Role", "ClusterRoleBinding", "RoleBinding")
-    return {called(item): _of_rbac(item) for kind in kinds for item in listing.all(kind)}
+    return {str(ref): _of_rbac(item) for ref, item in snapshots.take(api, *kinds).objects.items()}
 
 
 def _of_rbac(item: JsonObject) -> dict[str, str]:

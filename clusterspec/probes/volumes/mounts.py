@@ -12,7 +12,9 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import namespace_of
-from clusterspec.probes.cluster.listing import Listing, called
+from clusterspec.kube.objects import Objects, ref_of, running_pods
+from clusterspec.probes.cluster import snapshots
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
@@ -93,10 +95,11 @@ class Mounted:
     statfs: str
 
 
-def declared(listing: Listing) -> dict[str, list[Mount]]:
+def declared(api: Api) -> dict[str, list[Mount]]:
     """Return the mounts of claims in all running containers, by node."""
+    objects = snapshots.take(api, "Pod", "PersistentVolumeClaim", "PersistentVolume")
     found = defaultdict[str, list[Mount]](list)
-    for pod in listing.running_pods():
+    for pod in running_pods(objects):
         claims = {
             volume["name"]: part(volume, "persistentVolumeClaim") for volume in parts(pod, "spec", "volumes")
         }
@@ -109,14 +112,14 @@ def declared(listing: Listing) -> dict[str, list[Mount]]:
         for container in parts(pod, "spec", "containers"):
             for mount in parts(container, "volumeMounts") if running.get(container["name"]) else ():
                 if source := claims.get(mount["name"]):
-                    claim = listing.get("PersistentVolumeClaim", namespace_of(pod), source["claimName"]) or {}
+                    claim = objects.get(Ref("PersistentVolumeClaim", namespace_of(pod), source["claimName"]))
                     only_read = (
-                        mount.get("readOnly") or source.get("readOnly") or _is_read_only(listing, claim)
+                        mount.get("readOnly") or source.get("readOnly") or _is_read_only(objects, claim)
                     )
                     found[pod["spec"]["nodeName"]].append(
                         Mount(
                             Ref("PersistentVolumeClaim", namespace_of(pod), source["claimName"]),
-                            called(pod),
+                            ref_of(pod),
                             container["name"],
                             running[container["name"]].rpartition("/")[2],
                             posixpath.normpath(posixpath.join("/", mount["mountPath"])),
@@ -126,11 +129,9 @@ def declared(listing: Listing) -> dict[str, list[Mount]]:
     return dict(found)
 
 
-def _is_read_only(listing: Listing, claim: JsonObject) -> bool:
+def _is_read_only(objects: Objects, claim: JsonObject) -> bool:
     """Whether a claim, or its volume, is meant only to be read."""
-    volume = part(
-        listing.get("PersistentVolume", "", part(claim, "spec").get("volumeName", "")) or {}, "spec"
-    )
+    volume = part(objects.get(Ref("PersistentVolume", "", part(claim, "spec").get("volumeName", ""))), "spec")
     return (
         part(claim, "spec").get("accessModes") == ["ReadOnlyMany"]
         or "ro" in (volume.get("mountOptions") or ())

@@ -1,18 +1,31 @@
-"""Objects of a made-up cluster, as `Listing` gets them."""
+"""Objects of a made-up cluster."""
 
 from base64 import b64encode
+from datetime import UTC, datetime
 from types import SimpleNamespace
 
-from clusterspec.probes.cluster.listing import _PATHS, Listing
+from clusterspec import health
+from clusterspec.kube.objects import EVERYWHERE
+from clusterspec.probes.cluster import snapshots
+from clusterspec.probes.cluster.snapshots import _PATHS
 
 APP = {"app": "wiki"}
 
 
-def listing(*objects):
+def api_of(*objects):
     def listed(_what, path, **_selectors):
         return [each for each in objects if _PATHS[each["kind"]] == path]
 
-    return Listing(SimpleNamespace(list=listed, vantage=SimpleNamespace(name="here")))
+    return SimpleNamespace(list=listed, vantage=SimpleNamespace(name="here"))
+
+
+def objects_of(*objects, kinds=_PATHS):
+    return snapshots.take(api_of(*objects), *kinds)
+
+
+def snapshot_of(*objects):
+    items = [*objects_of(*objects).objects.values()]
+    return health.of_objects(items, taken=datetime.now(UTC), complete=dict.fromkeys(_PATHS, (EVERYWHERE,)))
 
 
 def item(kind, name, namespace="shop", metadata=(), **more):

@@ -11,7 +11,7 @@ from clusterspec.faults.kinds.certificates import made
 from clusterspec.probes.capacity import counts, credentials, levels, space
 from clusterspec.probes.capacity.levels import DAY, Level
 from clusterspec.probes.cluster.etcd import Status
-from tests.unit.probes.listings import item, listing, named, node, secret, workload
+from tests.unit.probes.listings import api_of, item, named, node, objects_of, secret, workload
 
 START = datetime(2026, 1, 1, tzinfo=UTC).timestamp()
 
@@ -51,7 +51,10 @@ def test_frequent_runs_neither_make_a_trend_nor_fill_the_history():
 
 
 def test_the_ranges_that_count_are_those_of_the_cni():
-    cluster, ranges = listing(node("a", podCIDR="10.1.0.0/24"), *workload(on="aaaaa")), {"a": ["10.2.0.0/29"]}
+    cluster, ranges = (
+        objects_of(node("a", podCIDR="10.1.0.0/24"), *workload(on="aaaaa")),
+        {"a": ["10.2.0.0/29"]},
+    )
     assert today(counts.of_nodes(cluster)) == []
     assert today(counts.of_nodes(cluster, ranges)) == ["Node a: PodRangeNearlyFull"]
     assert today(counts.of_networks(cluster, ip_network("10.2.0.0/29"), None, ranges)) == [
@@ -80,7 +83,7 @@ def test_quotas_pods_ranges_and_pools():
             ("wide", "2001:db8::/64"),
         )
     ]
-    cluster = listing(quota, *taken, *pools, node("a", podCIDR="10.1.0.0/29"), *workload(on="aaaaa"))
+    cluster = objects_of(quota, *taken, *pools, node("a", podCIDR="10.1.0.0/29"), *workload(on="aaaaa"))
     assert today(counts.quotas(cluster)) == ["ResourceQuota shop/q: QuotaNearlyFull"]
     assert today(counts.of_pools(cluster)) == ["IPAddressPool shop/small: PoolNearlyFull"]
     assert today(counts.of_nodes(cluster)) == ["Node a: PodRangeNearlyFull"]
@@ -127,9 +130,10 @@ def test_the_summary_of_a_kubelet(used, expected):
         "volume": [volume],
         "containers": [{"name": "web", "memory": {"rssBytes": used}}],
     }
-    cluster = listing(*workload(container={"resources": {"limits": {"memory": "100"}}}))
-    cluster.api.get = lambda _what, path: {"node": {"fs": disk}, "pods": [pod]} if "summary" in path else {}
-    assert today(space.of_kubelet(cluster, "a")) == expected
+    cluster = objects_of(*workload(container={"resources": {"limits": {"memory": "100"}}}), kinds=space.KINDS)
+    api = api_of()
+    api.get = lambda _what, path: {"node": {"fs": disk}, "pods": [pod]} if "summary" in path else {}
+    assert today(space.of_summary(api, cluster, "a")) == expected
 
 
 def jwt(**claims):
@@ -140,7 +144,7 @@ def test_ends_are_recognised_by_the_form_of_a_value():
     now = datetime.now(UTC)
     soon, late = (made(["a.example"], by="an authority", days=days)[0] for days in (3, 300))
     hour = {"iat": int(now.timestamp()), "exp": int(now.timestamp()) + 3600}
-    cluster = listing(
+    cluster = objects_of(
         secret("chain", crt=late + soon),
         secret(
             "fine",

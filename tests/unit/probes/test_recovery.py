@@ -9,13 +9,27 @@ from types import SimpleNamespace
 
 import pytest
 
+from clusterspec.findings.order import in_order
+from clusterspec.health.scenarios.selection import of_scenario
+from clusterspec.health.scheduling import rescheduling
+from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.outcomes import CannotObserve, TimedOut
-from clusterspec.probes.recovery import acme, changes, databases, images, placement, references, renewal
-from clusterspec.probes.recovery.templates import templates
+from clusterspec.probes.recovery import acme, admission, changes, databases, images, renewal
+from clusterspec.probes.recovery.templates import WORKLOADS, templates
 from clusterspec.probes.vantage import Completed
 from clusterspec.probes.workloads.rollouts import NextPod
-from tests.unit.probes.listings import APP, item, listing, named, node, secret, workload
+from tests.unit.probes.listings import (
+    APP,
+    api_of,
+    item,
+    named,
+    node,
+    objects_of,
+    secret,
+    snapshot_of,
+    workload,
+)
 from tests.unit.probes.servers import Authority, serving
 
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
@@ -32,9 +46,12 @@ CLAIM = item("PersistentVolumeClaim", "data", spec={"volumeName": "disk"})
 NO_NODE = ["Deployment shop/wiki: NextPodUnschedulable"]
 
 
-def judged(look, *objects):
-    cluster = listing(*objects)
-    return look(cluster, templates(cluster))
+def judged(check, *objects):
+    return in_order(of_scenario(snapshot_of(*objects), check))
+
+
+def next_pods(api):
+    return templates(snapshots.take(api, *WORKLOADS))
 
 
 def asks(memory):
@@ -68,20 +85,16 @@ def asks(memory):
 )
 def test_what_a_template_names_must_exist(container, pod, expected):
     settings = item("ConfigMap", "settings", data={"a": "1"})
-    assert (
-        named(judged(references.missing_objects, settings, *workload(container=container, **pod))) == expected
-    )
+    assert named(judged("next-pods", settings, *workload(container=container, **pod))) == expected
 
 
 def test_a_missing_key_names_the_workload_and_no_value():
-    (found,) = judged(
-        references.missing_secrets, secret("login", user="canary"), *workload(container=FROM_KEY)
-    )
+    (found,) = judged("next-secrets", secret("login", user="canary"), *workload(container=FROM_KEY))
     assert (found.object, found.reason) == ("Secret shop/login", "KeyNotFound")
     assert "it has only user" in found.message
     assert "canary" not in repr(found)
     assert "Deployment shop/wiki" in found.message
-    assert judged(references.missing_secrets, *workload(on=(), container=FROM_KEY)) == []
+    assert judged("next-secrets", *workload(on=(), container=FROM_KEY)) == []
 
 
 @pytest.mark.parametrize(
@@ -137,7 +150,7 @@ def test_a_missing_key_names_the_workload_and_no_value():
     ],
 )
 def test_pods_must_find_a_node_again(objects, expected, words):
-    found = judged(placement.unschedulable, *objects)
+    found = in_order(rescheduling.unschedulable(snapshot_of(*objects)))
     assert named(found) == expected
     assert all(words in each.message for each in found)
 
@@ -154,7 +167,10 @@ def test_pods_must_find_a_node_again(objects, expected, words):
     ],
 )
 def test_the_loss_of_a_node(objects, expected):
-    assert named(judged(placement.lost_with_one_node, node("a"), node("b"), *objects)) == expected
+    assert (
+        named(in_order(rescheduling.lost_with_one_node(snapshot_of(node("a"), node("b"), *objects))))
+        == expected
+    )
 
 
 @pytest.mark.parametrize(
@@ -181,13 +197,13 @@ def test_a_webhook_that_must_admit_its_own_pods(more, blocks):
         "rules": [rule],
         **more,
     }
-    cluster = listing(
+    cluster = (
         item("MutatingWebhookConfiguration", "h", "", webhooks=[hook]),
         item("Namespace", "shop", ""),
         item("Service", "s", spec={"selector": APP}),
         *workload(),
     )
-    assert bool(references.webhooks_in_their_own_way(cluster)) is blocks
+    assert bool(judged("webhooks", *cluster)) is blocks
 
 
 @pytest.mark.parametrize(
@@ -196,8 +212,8 @@ def test_a_webhook_that_must_admit_its_own_pods(more, blocks):
 def test_a_certificate_in_use_needs_one_writer(writers, expected):
     issued = secret("tls", {"annotations": {"cert-manager.io/certificate-name": "c0"}})
     certificates = [item("Certificate", f"c{each}", spec={"secretName": "tls"}) for each in range(writers)]
-    cluster = listing(issued, item("Ingress", "wiki", spec={"tls": [{"secretName": "tls"}]}), *certificates)
-    assert [each.reason for each in references.without_renewal(cluster)] == expected
+    cluster = (issued, item("Ingress", "wiki", spec={"tls": [{"secretName": "tls"}]}), *certificates)
+    assert [each.reason for each in judged("renewal", *cluster)] == expected
 
 
 def place(stdout, status=0, ran=None):
@@ -209,10 +225,10 @@ def place(stdout, status=0, ran=None):
 
 
 def values(content, written, container=FROM_KEY, **pod):
-    cluster = listing(
+    cluster = api_of(
         secret("login", {"creationTimestamp": written}, url=content), *workload(container=container, **pod)
     )
-    return list(changes.values(cluster, templates(cluster)))
+    return list(changes.values(cluster, next_pods(cluster)))
 
 
 @pytest.mark.parametrize(
@@ -247,14 +263,14 @@ def test_an_earlier_run_tells_a_restored_file_from_a_changed_one():
 def test_the_password_of_a_database_is_on_no_command_line():
     variable = {"name": "POSTGRES_PASSWORD", "valueFrom": {"secretKeyRef": {"name": "login", "key": "p"}}}
     server = {"image": "docker.io/bitnami/postgresql:16", "env": [variable]}
-    logins, ran = databases.logins(listing(secret("login", p="canary"), *workload(container=server))), []
+    logins, ran = databases.logins(api_of(secret("login", p="canary"), *workload(container=server))), []
     refusal = place('FATAL:  password authentication failed for user "wiki"', 2, ran)
     assert named(databases.refused(logins, refusal)) == ["Secret shop/login: PasswordRejected"]
     assert [("canary" in str(argv), stdin) for argv, stdin in ran] == [(False, b"canary")]
     assert databases.refused(logins, place("1")) == []
     with pytest.raises(CannotObserve):
         databases.refused(logins, place("", 127))
-    assert databases.logins(listing(secret("login", p="x"), *workload(container={"env": [variable]}))) == []
+    assert databases.logins(api_of(secret("login", p="x"), *workload(container={"env": [variable]}))) == []
 
 
 @pytest.mark.parametrize(
@@ -309,7 +325,7 @@ def test_the_registry_is_asked_with_the_pull_secrets(registry, here):
             "pull",
             **{".dockerconfigjson": json.dumps({"auths": {host: {"username": "u", "password": password}}})},
         )
-        cluster = listing(
+        cluster = api_of(
             login,
             *workload(
                 container={"image": f"{host}/{image}"}, imagePullSecrets=[{"name": "pull"}] * bool(password)
@@ -318,7 +334,7 @@ def test_the_registry_is_asked_with_the_pull_secrets(registry, here):
         return [
             each.reason
             for each in images.unpullable(
-                cluster, templates(cluster), images.Registries([here], lambda _: roots)
+                cluster, next_pods(cluster), images.Registries([here], lambda _: roots)
             )
         ]
 
@@ -347,13 +363,13 @@ def test_only_a_node_may_get_what_is_denied_to_anybody_or_out_of_reach(registry,
     [(["wiki:1"], "IfNotPresent", 0), ([], "IfNotPresent", 1), (["wiki:1"], "Always", 1)],
 )
 def test_a_preloaded_image_must_be_on_every_node(on_b, policy, expected):
-    cluster = listing(
+    cluster = api_of(
         node("a", images=["docker.io/library/wiki:1"]),
         node("b", images=on_b),
         *workload(container={"imagePullPolicy": policy}),
     )
     assert (
-        len(images.unpullable(cluster, templates(cluster), images.Registries([], lambda _: None), ["wiki:*"]))
+        len(images.unpullable(cluster, next_pods(cluster), images.Registries([], lambda _: None), ["wiki:*"]))
         == expected
     )
 
@@ -391,7 +407,9 @@ def test_a_renewal_by_the_webhook_for_powerdns(web, here, tmp_path, monkeypatch)
             return Answer("NOERROR", tuple(each for each in known if each.startswith(f"{name}. {rdtype} ")))
 
         certificate = item("Certificate", "wiki", spec={"issuerRef": {"name": "ca"}, "dnsNames": [name]})
-        cluster = listing(item("Issuer", "ca", spec={"acme": settings}), certificate, *secrets)
+        cluster = objects_of(
+            item("Issuer", "ca", spec={"acme": settings}), certificate, *secrets, kinds=renewal.KINDS
+        )
         return named(
             renewal.obstacles(cluster, renewal.Surroundings("cert-manager", here, here, ask, tmp_path))
         )
@@ -410,11 +428,11 @@ def test_a_renewal_by_the_webhook_for_powerdns(web, here, tmp_path, monkeypatch)
 
 
 def test_what_refuses_a_next_pod_is_named():
-    hooks = listing(item("ValidatingWebhookConfiguration", "policy", "", webhooks=[{"name": "h"}]))
+    hooks = api_of(item("ValidatingWebhookConfiguration", "policy", "", webhooks=[{"name": "h"}]))
     refused = (
         NextPod("Deployment shop/wiki", "no", **each) for each in ({"quota": "q"}, {"webhook": "h"}, {})
     )
-    assert named(references.refusals(hooks, [NextPod("CronJob shop/fine"), *refused])) == [
+    assert named(admission.refusals(hooks, [NextPod("CronJob shop/fine"), *refused])) == [
         "ResourceQuota shop/q: QuotaExceeded",
         "ValidatingWebhookConfiguration policy: NextPodRefused",
         "Deployment shop/wiki: NextPodRefused",
@@ -429,6 +447,6 @@ def test_what_refuses_a_next_pod_is_named():
     ],
 )
 def test_a_webhook_that_is_down_gets_other_advice_than_one_that_denies(refusal, advice):
-    hooks = listing(item("ValidatingWebhookConfiguration", "policy", "", webhooks=[{"name": "h"}]))
-    (finding,) = references.refusals(hooks, [NextPod("Deployment shop/wiki", refusal, webhook="h")])
+    hooks = api_of(item("ValidatingWebhookConfiguration", "policy", "", webhooks=[{"name": "h"}]))
+    (finding,) = admission.refusals(hooks, [NextPod("Deployment shop/wiki", refusal, webhook="h")])
     assert finding.remediation.startswith(advice)

@@ -21,7 +21,7 @@ from clusterspec.resources import baseline
 from clusterspec.resources.run import Run, host_label
 from tests.described.readers import description
 from tests.recorded import answers
-from tests.unit.probes.listings import item, listing, named
+from tests.unit.probes.listings import api_of, item, named
 
 
 def test_secrets_and_ids_are_not_kept():
@@ -94,7 +94,7 @@ def test_a_role_that_only_git_has_written_is_no_difference():
     def role(verb, *managers):
         writers = {"managedFields": [{"manager": each} for each in managers]}
         return platform.of_rbac(
-            listing(item("Role", "r", "shop", writers, rules=[{"verbs": [verb], "resources": ["pods"]}]))
+            api_of(item("Role", "r", "shop", writers, rules=[{"verbs": [verb], "resources": ["pods"]}]))
         )
 
     accepted = role("get", "kustomize-controller")
@@ -262,7 +262,7 @@ def test_the_file_of_accepted_settings(tmp_path):
 
 def holding(*objects, volume="one", cluster="first"):
     claim = item("PersistentVolumeClaim", "data", spec={"volumeName": volume})
-    return holdings.held(listing(item("Namespace", "kube-system", "", {"uid": cluster}), claim, *objects))
+    return holdings.held(api_of(item("Namespace", "kube-system", "", {"uid": cluster}), claim, *objects))
 
 
 @pytest.mark.parametrize(

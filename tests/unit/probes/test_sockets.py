@@ -7,7 +7,7 @@ import pytest
 from clusterspec.probes.network import sockets
 from clusterspec.probes.outcomes import CannotObserve
 from tests.apiserver.site import said
-from tests.unit.probes.listings import item, listing
+from tests.unit.probes.listings import api_of, item
 
 ANY, LOOPBACK = "00000000:1F90", "0100007F:1F90"
 
@@ -31,7 +31,7 @@ def reasons(*tables, ready=600, **more):
     ]
     done = SimpleNamespace(returncode=0, stdout="".join(f"{at} {one}\n" for at, one in enumerate(tables)))
     found = sockets.listening(
-        sockets.backends(listing(service, *pods)), lambda _: SimpleNamespace(run=lambda _: done)
+        sockets.backends(api_of(service, *pods)), lambda _: SimpleNamespace(run=lambda _: done)
     )
     return [one.reason for one in sockets.unreachable(found)]
 

@@ -7,11 +7,12 @@ from dataclasses import replace
 import pytest
 
 from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.health.access import grants
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.strangers import providers, rbac, visitor
+from clusterspec.probes.strangers import providers, visitor
 from clusterspec.probes.web.http import Response
 from tests.recorded import answers
-from tests.unit.probes.listings import item, listing, named, workload
+from tests.unit.probes.listings import item, named, snapshot_of, workload
 
 ANONYMOUS, EVERY = (
     {"kind": "Group", "name": f"system:{each}"} for each in ("unauthenticated", "authenticated")
@@ -26,7 +27,9 @@ def bound(subject, *rules):
     binding = item(
         "ClusterRoleBinding", "b", "", subjects=[subject], roleRef={"kind": "ClusterRole", "name": "r"}
     )
-    return listing(binding, item("ClusterRole", "r", "", rules=rules), *workload(serviceAccountName="wiki"))
+    return snapshot_of(
+        binding, item("ClusterRole", "r", "", rules=rules), *workload(serviceAccountName="wiki")
+    )
 
 
 @pytest.mark.parametrize(
@@ -54,18 +57,18 @@ def bound(subject, *rules):
     ],
 )
 def test_rights_of_anybody(subject, granted, reason):
-    assert [each.reason for each in rbac.granted_to_anybody(bound(subject, granted))] == [reason] * bool(
+    assert [each.reason for each in grants.granted_to_anybody(bound(subject, granted))] == [reason] * bool(
         reason
     )
 
 
 def test_a_pod_that_may_do_everything():
     account = {"kind": "ServiceAccount", "name": "wiki", "namespace": "shop"}
-    assert named(rbac.administering_pods(bound(account, rule("*", "*")), ())) == [
+    assert named(grants.administering_pods(bound(account, rule("*", "*")), ())) == [
         "ClusterRoleBinding b: PodAdministersCluster"
     ]
-    assert not named(rbac.administering_pods(bound(account, rule("*", "*")), {"shop"}))
-    assert not named(rbac.administering_pods(bound(account, rule("list", "*")), ()))
+    assert not named(grants.administering_pods(bound(account, rule("*", "*")), {"shop"}))
+    assert not named(grants.administering_pods(bound(account, rule("list", "*")), ()))
 
 
 @pytest.fixture

@@ -7,12 +7,13 @@ import pytest
 from clusterspec.health.ingress import hosts
 from clusterspec.health.references import policy_targets
 from clusterspec.probes.cluster import resources
-from clusterspec.probes.cluster.listing import Listing
+from clusterspec.probes.cluster.snapshots import _PATHS
 from clusterspec.probes.nameservers.published import hosts_of
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.settings.holdings import losses
 from clusterspec.probes.web import routes as listing_routes
 from clusterspec.websites import baseline, routes
+from tests.unit.probes.listings import api_of
 from tests.unit.websites.routes import (
     gateway,
     ingress,
@@ -45,10 +46,7 @@ def test_route_has_what_an_ingress_has():
 def held(monkeypatch):
     def of(*items, forbidden=()):
         monkeypatch.setattr(listing_routes, "routing", lambda *_: listing_routes.Routing(items, forbidden))
-        monkeypatch.setattr(
-            Listing, "_listed", lambda _, kind: [entry for entry in items if entry["kind"] == kind]
-        )
-        return baseline.held(Listing(None))
+        return baseline.held(api_of(*(entry for entry in items if entry["kind"] in _PATHS)))
 
     return of
 

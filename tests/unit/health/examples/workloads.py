@@ -1,7 +1,7 @@
 from datetime import UTC, datetime
 
 from clusterspec import health
-from clusterspec.health.admission.quotas import QUOTA_EXCEEDED
+from clusterspec.findings.rules import QUOTA_EXCEEDED
 from clusterspec.health.admission.refusals import (
     ADMISSION_DENIED,
     FAILED_CREATE,

@@ -1,0 +1,20 @@
+"""Lets the probes that take their own snapshot be called with a `Listing`, as they were."""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Callable
+from typing import Any
+
+
+def by_its_api(probe: Callable[..., Any]) -> Callable[..., Any]:
+    """The first parameter was `listing`."""
+
+    @functools.wraps(probe)
+    def call(*given: Any, **named: Any) -> Any:
+        if "listing" in named:
+            given = (named.pop("listing"),)
+        return probe(*(getattr(first, "api", first) for first in given[:1]), *given[1:], **named)
+
+    vars(call)["former_names"] = {"listing": "api"}
+    return call
