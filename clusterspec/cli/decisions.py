@@ -64,7 +64,7 @@ def _decisions(given: argparse.Namespace) -> Answer:
 
 def _refuse_wrong(given: argparse.Namespace) -> None:
     from clusterspec.repository import settings
-    from clusterspec.repository.rule import discover
+    from clusterspec.repository.decision import discover
 
     if not given.repository.is_dir():
         raise Failure(f"{given.repository} is not a folder")

@@ -15,7 +15,7 @@ from clusterspec.reports import columns, model, sarif
 from clusterspec.reports.console import Style
 from clusterspec.repository import audit, catalogue, checking, listing, settings, waivers
 from clusterspec.repository.audit import Audit, Judgement, Verdict
-from clusterspec.repository.rule import Rule, discover
+from clusterspec.repository.decision import Decision, discover
 from clusterspec.text import clean, counted
 
 _OFF = "off"
@@ -160,7 +160,7 @@ def write_sarif(checked: Audit, file: Path) -> None:
     sarif.write(file, sarif.document(on, found, paths.version(), unjudged=listing.unjudged(checked)))
 
 
-def rules(every: Iterable[Rule]) -> Answer:
+def rules(every: Iterable[Decision]) -> Answer:
     """Each rule, whether it is on, and its decision."""
     rows = [
         {

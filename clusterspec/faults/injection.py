@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import TypeVar
 
 from clusterspec.compat.keywords import method
-from clusterspec.faults import former, reach
 from clusterspec.faults import journal as journals
+from clusterspec.faults import old_journals, reach
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.fault import Fault, SavedState
 from clusterspec.faults.kinds.base import FaultKind
@@ -165,7 +165,7 @@ def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILE
         except Problem as problem:
             raise CannotInject(str(problem)) from None
         for entry in entries:
-            fault = known.get(former.SLUGS.get(entry.fault, entry.fault))
+            fault = known.get(old_journals.SLUGS.get(entry.fault, entry.fault))
             if fault is None:
                 raise CannotInject(f"{entry.file} names a fault that is not in the catalogue")
             if entry.identity in {"", target.identity} or fault.kind.outlives_rebuild:
@@ -177,8 +177,8 @@ def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILE
 
 def _revert_leftover(fault: Fault, target: Target, entry: journals.Entry, progress: Progress) -> None:
     memo = entry.memo
-    if isinstance(fault.kind, FaultKind | Together) and former.is_former(memo):
-        found = former.translated(memo)
+    if isinstance(fault.kind, FaultKind | Together) and old_journals.is_former(memo):
+        found = old_journals.translated(memo)
         if found is None:
             raise CannotInject(
                 f"{fault.slug} was left in the target by an earlier release, in a form that only that one can revert\n"

@@ -15,11 +15,11 @@ from enum import Enum
 from fnmatch import fnmatchcase
 
 from clusterspec.repository import baseline
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.reading import limits
 from clusterspec.repository.reading.hcl import Block
 from clusterspec.repository.reading.paths import NOT_APPLIED, within
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.values import Document, Object, Place, Unread
 from clusterspec.repository.waivers import UNREAD, Waiver, WaiverProblem, Waivers
 
@@ -46,12 +46,12 @@ class Judgement:
     does not judge, since something beyond the files may define it.
     """
 
-    rule: Rule
+    rule: Decision
     verdict: Verdict
-    findings: tuple[Finding, ...] = ()
+    findings: tuple[Violation, ...] = ()
     unsure: tuple[Unsure, ...] = ()
     unread: tuple[Unread, ...] = ()
-    waived: tuple[tuple[Finding | Unsure, Waiver], ...] = ()
+    waived: tuple[tuple[Violation | Unsure, Waiver], ...] = ()
     why: str = ""
     seconds: float = 0.0
     outside: tuple[Unsure, ...] = ()
@@ -93,7 +93,7 @@ class Audit:
         return ", ".join(f"{number} {name}" for name, number in parts.items() if number)
 
 
-def audit(repository: Repository, rules: Iterable[Rule], waivers: Waivers, today: date) -> Audit:
+def audit(repository: Repository, rules: Iterable[Decision], waivers: Waivers, today: date) -> Audit:
     """Check every rule."""
     permits = _Permits(waivers)
     every = [(each, permits.of(UNREAD, each)) for each in repository.unread]
@@ -116,7 +116,7 @@ class _Permits:
         self.left = Counter(waivers.baseline)
         self._earlier = Counter(waivers.earlier)
 
-    def of(self, rule: str, each: Finding | Unsure | Unread) -> Waiver | None:
+    def of(self, rule: str, each: Violation | Unsure | Unread) -> Waiver | None:
         was_there = self._was_there(rule, each)
         if waiver := self._waivers.of_finding(rule, each.object):
             self.used.add(waiver)
@@ -131,7 +131,7 @@ class _Permits:
             return Waiver(each.place, rule, each.object, IN_BASELINE, date.max)
         return Waiver(each.place, rule, each.object, EARLIER, date.max) if was_there else None
 
-    def _was_there(self, rule: str, each: Finding | Unsure | Unread) -> bool:
+    def _was_there(self, rule: str, each: Violation | Unsure | Unread) -> bool:
         if not self._earlier:
             return False
         identity = baseline.identity(rule, each)
@@ -139,7 +139,9 @@ class _Permits:
         return self._earlier[identity] >= 0
 
 
-def _judge(rule: Rule, repository: Repository, unread: tuple[Unread, ...], permits: _Permits) -> Judgement:
+def _judge(
+    rule: Decision, repository: Repository, unread: tuple[Unread, ...], permits: _Permits
+) -> Judgement:
     began = time.perf_counter()
     try:
         with _deadline():
@@ -174,31 +176,31 @@ def _deadline() -> Generator[None]:
         signal.signal(signal.SIGVTALRM, before)
 
 
-def _hold(rule: Rule, repository: Repository, unread: tuple[Unread, ...], permits: _Permits) -> Judgement:
+def _hold(rule: Decision, repository: Repository, unread: tuple[Unread, ...], permits: _Permits) -> Judgement:
     missing = tuple(filter(rule.is_hidden_by, unread))
     reason = rule.applies(repository)
     if reason:
         # The rule may apply to an unreadable file.
         verdict = Verdict.UNKNOWN if missing else Verdict.DOES_NOT_APPLY
         return Judgement(rule, verdict, unread=missing, why=reason)
-    findings: list[Finding] = []
+    violations: list[Violation] = []
     unsure: list[Unsure] = []
     outside: list[Unsure] = []
-    waived: list[tuple[Finding | Unsure, Waiver]] = []
+    waived: list[tuple[Violation | Unsure, Waiver]] = []
     for each in sorted(set(rule.check(repository)), key=lambda one: (one.place, one.object, str(one))):
-        if isinstance(each, Finding) and each.unread is not None and each.unread not in unread:
+        if isinstance(each, Violation) and each.unread is not None and each.unread not in unread:
             continue
         if waiver := permits.of(rule.slug, each):
             waived.append((each, waiver))
         elif each.minor and rule.lenient:
             continue
-        elif isinstance(each, Finding):
-            findings.append(each)
+        elif isinstance(each, Violation):
+            violations.append(each)
         elif each.outside or rule.only_where_read:
             outside.append(each)
         else:
             unsure.append(each)
-    verdict = Verdict.FAIL if findings else Verdict.UNKNOWN if unsure or missing else Verdict.PASS
+    verdict = Verdict.FAIL if violations else Verdict.UNKNOWN if unsure or missing else Verdict.PASS
     return Judgement(
-        rule, verdict, tuple(findings), tuple(unsure), missing, tuple(waived), outside=tuple(outside)
+        rule, verdict, tuple(violations), tuple(unsure), missing, tuple(waived), outside=tuple(outside)
     )

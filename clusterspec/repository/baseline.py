@@ -14,8 +14,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from clusterspec.repository import stored
+from clusterspec.repository.decision import Unsure, Violation
 from clusterspec.repository.reading import paths
-from clusterspec.repository.rule import Finding, Unsure
 from clusterspec.repository.values import Unread
 from clusterspec.state import atomic
 from clusterspec.state.formats import Format
@@ -37,14 +37,14 @@ class Entry(NamedTuple):
     digest: str
 
 
-def entry(rule: str, each: Finding | Unsure | Unread) -> Entry:
+def entry(rule: str, each: Violation | Unsure | Unread) -> Entry:
     """The entry of a finding."""
-    said = _CHANGES.sub("", each.found if isinstance(each, Finding) else each.why)
+    said = _CHANGES.sub("", each.found if isinstance(each, Violation) else each.why)
     digest = hashlib.sha256(paths.shown(said).encode()).hexdigest()[:12]
     return Entry(rule, paths.shown(each.place.file), paths.shown(_CHANGES.sub("", each.object)), digest)
 
 
-def identity(rule: str, each: Finding | Unsure | Unread) -> Entry:
+def identity(rule: str, each: Violation | Unsure | Unread) -> Entry:
     """What makes a finding the same as one of another commit: not its file, which may have moved.
 
     Something unread is another one if its text has changed: then the change itself was not read.

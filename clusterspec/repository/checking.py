@@ -10,9 +10,9 @@ from pathlib import Path
 from clusterspec.reports import model
 from clusterspec.repository import baseline, catalogue, settings, stored, waivers
 from clusterspec.repository.audit import Audit, audit
+from clusterspec.repository.decision import Decision, discover
 from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Rule, discover
 from clusterspec.repository.settings import Settings
 from clusterspec.repository.waivers import Waivers
 
@@ -27,7 +27,7 @@ class Terms:
     """What a repository is held against: every rule, switched on or not, and what is permitted."""
 
     root: Path
-    rules: tuple[Rule, ...]
+    rules: tuple[Decision, ...]
     waivers: Waivers
     provided: tuple[str, ...] = ()
 

@@ -8,8 +8,8 @@ from dataclasses import replace
 from clusterspec.reports import model
 from clusterspec.repository import waivers
 from clusterspec.repository.audit import Audit, Judgement
+from clusterspec.repository.decision import Unsure, Violation
 from clusterspec.repository.reading import paths
-from clusterspec.repository.rule import Finding, Unsure
 from clusterspec.repository.values import Unread
 from clusterspec.repository.waivers import WaiverProblem
 from clusterspec.text import listed
@@ -24,7 +24,7 @@ _SHOWN = 3
 _CAUSES_OF_A_HABIT = 5
 """So many are no slips: the owner decides once whether to change the habit, and the lines would bury the others."""
 
-Each = Finding | Unsure | Unread | WaiverProblem
+Each = Violation | Unsure | Unread | WaiverProblem
 
 
 def everything(checked: Audit, *, together: bool = True) -> list[model.Violation]:
@@ -71,11 +71,11 @@ def unjudged(checked: Audit) -> dict[str, str]:
 
 
 def _listed(
-    rule: str, every: Iterable[Finding | Unsure | Unread], *, together: bool
+    rule: str, every: Iterable[Violation | Unsure | Unread], *, together: bool
 ) -> Iterator[model.Violation]:
     causes: dict[Hashable, list[Each]] = {}
     for each in every:
-        said = each.found if isinstance(each, Finding) else each.why
+        said = each.found if isinstance(each, Violation) else each.why
         causes.setdefault((type(each), each.cause or (each.place, said)) if together else each, []).append(
             each
         )
@@ -91,7 +91,7 @@ def _listed(
 def _with_habits_as_one(causes: list[list[Each]]) -> Iterator[list[Each]]:
     habits: dict[str, list[list[Each]]] = {}
     for cause in causes:
-        habits.setdefault(cause[0].habit if isinstance(cause[0], Finding) else "", []).append(cause)
+        habits.setdefault(cause[0].habit if isinstance(cause[0], Violation) else "", []).append(cause)
     for habit, of_habit in habits.items():
         if habit and len(of_habit) >= _CAUSES_OF_A_HABIT:
             yield [finding for cause in of_habit for finding in cause]
@@ -101,15 +101,15 @@ def _with_habits_as_one(causes: list[list[Each]]) -> Iterator[list[Each]]:
 
 def record(rule: str, each: Each, waived: str = "") -> model.Violation:
     """One finding as reports have it."""
-    violation = each if isinstance(each, Finding) else None
+    violation = each if isinstance(each, Violation) else None
     return model.Violation(
         rule=rule,
         file=paths.shown(each.place.file),
         line=each.place.line,
         object=paths.shown(each.object),
-        found=paths.shown(each.found if isinstance(each, Finding) else each.why),
+        found=paths.shown(each.found if isinstance(each, Violation) else each.why),
         would_satisfy=paths.shown(violation.would_satisfy) if violation else _WANTED[type(each)],
-        level="violation" if isinstance(each, Finding | WaiverProblem) else "unknown",
+        level="violation" if isinstance(each, Violation | WaiverProblem) else "unknown",
         waived=waived,
         aspect=violation.aspect if violation else "",
     )

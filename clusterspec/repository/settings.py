@@ -17,8 +17,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from clusterspec.repository import stored
+from clusterspec.repository.decision import Decision
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Rule
 from clusterspec.state.formats import Format
 
 NAME = "clusterspec-decisions.toml"
@@ -41,12 +41,12 @@ class Settings:
     exclude: tuple[str, ...] = ()
     provided: tuple[str, ...] = ()
 
-    def is_on(self, rule: Rule) -> bool:
+    def is_on(self, rule: Decision) -> bool:
         """Whether a rule is checked."""
         wanted = not rule.optional or rule.slug in self.enable or ALL in self.enable
         return wanted and rule.slug not in self.disable
 
-    def applied(self, rules: Iterable[Rule]) -> tuple[Rule, ...]:
+    def applied(self, rules: Iterable[Decision]) -> tuple[Decision, ...]:
         """The rules; those that are off apply to no repository."""
         return tuple(
             replace(each, lenient={each.slug, ALL}.isdisjoint(self.enable))

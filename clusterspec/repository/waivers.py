@@ -38,9 +38,6 @@ _KEYS = ("rule", "object", "reason", "expires")
 _HEADER = re.compile(r"^\s*\[\[\s*[\"']?waiver[\"']?\s*\]\]")
 
 
-BadWaivers = stored.BadFile
-
-
 @dataclass(frozen=True, slots=True)
 class Waiver:
     """One waiver. ``place`` is where it stands."""
@@ -108,7 +105,7 @@ class Waivers:
 
 
 def load(path: Path, shown: str) -> Waivers:
-    """Read a file of waivers; ``shown`` is its name in messages. Raises ``BadWaivers``."""
+    """Read a file of waivers; ``shown`` is its name in messages. Raises ``stored.BadFile``."""
     document, text = stored.toml(path, shown, FORMAT)
     lines = [number for number, line in enumerate(text.split("\n"), 1) if _HEADER.match(line)]
     wrong = [
@@ -122,7 +119,7 @@ def load(path: Path, shown: str) -> Waivers:
         or len(lines) != len(listed)
         or not all(isinstance(each, dict) for each in listed)
     ):
-        raise BadWaivers(f"{shown}: each waiver is a table under a line [[waiver]]")
+        raise stored.BadFile(f"{shown}: each waiver is a table under a line [[waiver]]")
     found: list[Waiver] = []
     for at, table in zip(lines, listed, strict=True):
         if complaints := list(_complaints(table)):
@@ -130,7 +127,7 @@ def load(path: Path, shown: str) -> Waivers:
         else:
             found.append(Waiver(Place(shown, at), **table))
     if wrong:
-        raise BadWaivers("\n".join(wrong))
+        raise stored.BadFile("\n".join(wrong))
     return Waivers(tuple(found))
 
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 import yaml
 
-from clusterspec.faults import former
+from clusterspec.faults import old_journals
 from clusterspec.faults.injection import revert_leftovers
 from clusterspec.inventory import Credential, load
 from clusterspec.probes.kubernetes import Api
@@ -85,7 +85,7 @@ def test_a_fault_that_an_earlier_version_left_is_reverted(apiserver, tmp_path):
     )
     try:
         # Its symptom would end only with a pod, and no controller runs here.
-        kind, memo = former.translated(json.loads(changed.read_text())["memo"])
+        kind, memo = old_journals.translated(json.loads(changed.read_text())["memo"])
         kind.revert(target, memo)
         assert revert_leftovers(target, stored / "faults") == ("second_default_class",)
         assert apiserver.request("GET", f"{deployments}/metrics-server")["spec"]["replicas"] == 1

@@ -25,9 +25,9 @@ from clusterspec.fixtures.repository import FEATURES, decisions
 from clusterspec.provisioning.lab.lab import REPOSITORY
 from clusterspec.repository import settings
 from clusterspec.repository.audit import Audit, Verdict, audit
+from clusterspec.repository.decision import discover
 from clusterspec.repository.read import read
 from clusterspec.repository.reading.kustomize import Rendered, Renderer
-from clusterspec.repository.rule import discover
 from clusterspec.repository.waivers import Waivers
 
 HERE = Path(__file__).parent

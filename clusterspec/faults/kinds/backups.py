@@ -62,21 +62,21 @@ class LastStartBackdated(OfBackup):
 
     days: int
 
-    def _look(self, target: Target, at: str) -> str | None:
-        return _last_start(target, at)
+    def _save(self, target: Target, place: str) -> str | None:
+        return _last_start(target, place)
 
-    def _harm(self, target: Target, at: str, _was: str | None) -> None:
+    def _inject(self, target: Target, place: str, _saved: str | None) -> None:
         then = (datetime.now(UTC) - timedelta(days=self.days)).strftime("%Y-%m-%dT%H:%M:%SZ")
-        send(target, "PATCH", f"{at}/status", {"status": {"lastScheduleTime": then}})
+        send(target, "PATCH", f"{place}/status", {"status": {"lastScheduleTime": then}})
 
-    def _undo(self, target: Target, at: str, was: str | None) -> None:
-        if not self._undone(target, at, was):
-            send(target, "PATCH", f"{at}/status", {"status": {"lastScheduleTime": was}})
+    def _revert(self, target: Target, place: str, saved: str | None) -> None:
+        if not self._is_reverted(target, place, saved):
+            send(target, "PATCH", f"{place}/status", {"status": {"lastScheduleTime": saved}})
 
-    def _undone(self, target: Target, at: str, was: str | None) -> bool:
+    def _is_reverted(self, target: Target, place: str, saved: str | None) -> bool:
         """A start that was due meanwhile may have followed."""
-        now = _last_start(target, at)
-        return now == was or (now or "") > (datetime.now(UTC) - timedelta(days=1)).isoformat()
+        now = _last_start(target, place)
+        return now == saved or (now or "") > (datetime.now(UTC) - timedelta(days=1)).isoformat()
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,12 +86,12 @@ class BackupRun(OfBackup):
     pod: Mapping[str, Any] = field(default_factory=dict[str, Any])
     fails: bool = False
 
-    def _harm(self, target: Target, at: str, _was: None) -> None:
-        cron_job = get(target, at) or {}
+    def _inject(self, target: Target, place: str, _saved: None) -> None:
+        cron_job = get(target, place) or {}
         metadata, template = cron_job["metadata"], part(cron_job, "spec", "jobTemplate", "spec", "template")
         owner = {"apiVersion": "batch/v1", "kind": "CronJob", "controller": True}
         owner |= {"name": metadata["name"], "uid": metadata["uid"]}
-        jobs, _, name = _job_path(at).rpartition("/")
+        jobs, _, name = _job_path(place).rpartition("/")
         changed = merged(template, resolved(target, template, {"spec": self.pod}))
         job = {
             "metadata": {"name": name, "ownerReferences": [owner]},
@@ -107,46 +107,46 @@ class BackupRun(OfBackup):
         if bool(ended.over) != self.fails:
             raise LookupError(f"the run was to {'fail' if self.fails else 'succeed'}: {ended}")
 
-    def _undo(self, target: Target, at: str, _was: None) -> None:
-        send(target, "DELETE", _job_path(at), {"propagationPolicy": "Foreground"}, fine=(NOT_FOUND,))
+    def _revert(self, target: Target, place: str, _saved: None) -> None:
+        send(target, "DELETE", _job_path(place), {"propagationPolicy": "Foreground"}, fine=(NOT_FOUND,))
 
-    def _undone(self, target: Target, at: str, _was: None) -> bool:
-        return get(target, _job_path(at)) is None
+    def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
+        return get(target, _job_path(place)) is None
 
 
 @dataclass(frozen=True, slots=True)
 class RepositoryKept(OfBackup):
     """The repository is copied, and the copy takes its place afterwards. A later part of the fault changes it."""
 
-    def _look(self, target: Target, at: str) -> str:
-        return _repository(target, at)
+    def _save(self, target: Target, place: str) -> str:
+        return _repository(target, place)
 
-    def _harm(self, target: Target, _at: str, was: str) -> None:
-        folder, kept = _folders(target, was)
+    def _inject(self, target: Target, _place: str, saved: str) -> None:
+        folder, kept = _folders(target, saved)
         if not kept.exists():
             partial = folder.with_suffix(".partial")
             shutil.rmtree(partial, ignore_errors=True)
             reach.lab(target).run(["cp", "--archive", folder, partial])
             partial.rename(kept)
 
-    def _undo(self, target: Target, _at: str, was: str) -> None:
-        folder, kept = _folders(target, was)
+    def _revert(self, target: Target, _place: str, saved: str) -> None:
+        folder, kept = _folders(target, saved)
         shutil.rmtree(folder.with_suffix(".partial"), ignore_errors=True)
         if kept.exists():
             shutil.rmtree(folder, ignore_errors=True)
             kept.rename(folder)
 
-    def _undone(self, target: Target, _at: str, was: str) -> bool:
-        return not _folders(target, was)[1].exists()
+    def _is_reverted(self, target: Target, _place: str, saved: str) -> bool:
+        return not _folders(target, saved)[1].exists()
 
 
 @dataclass(frozen=True, slots=True)
 class PacksDamaged(RepositoryKept):
     """The first byte of each pack has changed, so the newest backup is hit whichever packs it uses."""
 
-    def _harm(self, target: Target, at: str, was: str) -> None:
-        super(PacksDamaged, self)._harm(target, at, was)
-        folder, kept = _folders(target, was)
+    def _inject(self, target: Target, place: str, saved: str) -> None:
+        super(PacksDamaged, self)._inject(target, place, saved)
+        folder, kept = _folders(target, saved)
         for pack in kept.glob("data/*/*"):
             content = pack.read_bytes()
             (folder / pack.relative_to(kept)).write_bytes(bytes([content[0] ^ 1]) + content[1:])
@@ -156,17 +156,17 @@ class PacksDamaged(RepositoryKept):
 class StoreFilled(OfBackup):
     """The repository is on a file system without a free block."""
 
-    def _look(self, target: Target, at: str) -> str:
-        return f"{backup_store.DISK}/{_repository(target, at)}"
+    def _save(self, target: Target, place: str) -> str:
+        return f"{backup_store.DISK}/{_repository(target, place)}"
 
-    def _harm(self, target: Target, _at: str, was: str) -> None:
-        _on_store(target, _FILL, was)
+    def _inject(self, target: Target, _place: str, saved: str) -> None:
+        _on_store(target, _FILL, saved)
 
-    def _undo(self, target: Target, _at: str, was: str) -> None:
-        _on_store(target, f'if {_MOUNTED}; then umount --lazy "$1"; fi', was)
+    def _revert(self, target: Target, _place: str, saved: str) -> None:
+        _on_store(target, f'if {_MOUNTED}; then umount --lazy "$1"; fi', saved)
 
-    def _undone(self, target: Target, _at: str, was: str) -> bool:
-        return not _on_store(target, f"if {_MOUNTED}; then echo mounted; fi", was)
+    def _is_reverted(self, target: Target, _place: str, saved: str) -> bool:
+        return not _on_store(target, f"if {_MOUNTED}; then echo mounted; fi", saved)
 
 
 def _last_start(target: Target, cron_job: str) -> str | None:

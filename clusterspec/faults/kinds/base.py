@@ -43,50 +43,50 @@ class FaultKind(ABC):
 
     def before(self, target: Target) -> SavedState:
         """Return the memo: the state of each place, and the reconcilers to suspend."""
-        was = {at: self._look(target, at) for at in self._where(target)}
-        if not was:
+        saved = {place: self._save(target, place) for place in self._where(target)}
+        if not saved:
             raise LookupError(f"{target.name} has nothing that {self} could change")
-        reconcilers = [found for at in was for found in self._reconcilers(target, at)]
-        return {"was": was, "held": reconcilers}
+        reconcilers = [found for place in saved for found in self._reconcilers(target, place)]
+        return {"was": saved, "held": reconcilers}
 
     def inject(self, target: Target, memo: SavedState) -> None:
         """Suspend the reconcilers, then change each place."""
         for reconciler in memo["held"]:
             self._hold_off(target, reconciler)
-        for at, was in memo["was"].items():
-            self._harm(target, at, was)
+        for place, saved in memo["was"].items():
+            self._inject(target, place, saved)
 
     def revert(self, target: Target, memo: SavedState) -> None:
         """Restore each place, then resume the reconcilers."""
-        for at, was in memo["was"].items():
-            self._undo(target, at, was)
+        for place, saved in memo["was"].items():
+            self._revert(target, place, saved)
         for reconciler in memo["held"]:
             self._release(target, reconciler)
 
     def reverted(self, target: Target, memo: SavedState) -> bool:
         """Return whether every place has its original state."""
-        return all(self._undone(target, at, was) for at, was in memo["was"].items())
+        return all(self._is_reverted(target, place, saved) for place, saved in memo["was"].items())
 
     def _where(self, _target: Target, /) -> Iterable[str]:
         return ("",)
 
-    def _look(self, _target: Target, _at: str, /) -> Any:
+    def _save(self, _target: Target, _place: str, /) -> Any:
         """Return what is needed to restore a place. Raises LookupError if it does not have the expected state."""
         return None
 
     @abstractmethod
-    def _harm(self, target: Target, at: str, was: Any, /) -> None:
+    def _inject(self, target: Target, place: str, saved: Any, /) -> None:
         """Change one place; idempotent."""
 
     @abstractmethod
-    def _undo(self, target: Target, at: str, was: Any, /) -> None:
+    def _revert(self, target: Target, place: str, saved: Any, /) -> None:
         """Restore one place, even after a partial change."""
 
     @abstractmethod
-    def _undone(self, target: Target, at: str, was: Any, /) -> bool:
+    def _is_reverted(self, target: Target, place: str, saved: Any, /) -> bool:
         """Return whether a place has its original state."""
 
-    def _reconcilers(self, _target: Target, _at: str, /) -> Iterable[Any]:
+    def _reconcilers(self, _target: Target, _place: str, /) -> Iterable[Any]:
         """Return, as JSON, the controllers that would reconcile a place."""
         return ()
 
@@ -103,35 +103,35 @@ class Change(FaultKind):
     __slots__ = ()
 
     @abstractmethod
-    def _read(self, target: Target, at: str, /) -> Any:
+    def _read(self, target: Target, place: str, /) -> Any:
         """Return the value of a place, as JSON."""
 
     @abstractmethod
-    def _alter(self, target: Target, at: str, was: Any, /) -> Any:
+    def _alter(self, target: Target, place: str, saved: Any, /) -> Any:
         """Return the changed value."""
 
     @abstractmethod
-    def _write(self, target: Target, at: str, value: Any, /) -> None:
+    def _write(self, target: Target, place: str, value: Any, /) -> None:
         """Write a value; idempotent."""
 
-    def _settled(self, _target: Target, _at: str, /) -> bool:
+    def _settled(self, _target: Target, _place: str, /) -> bool:
         """Return whether the written value is in effect."""
         return True
 
     def _same(self, one: Any, other: Any, /) -> bool:
         return bool(one == other)
 
-    def _look(self, target: Target, at: str, /) -> Any:
-        was = self._read(target, at)
-        if self._same(self._alter(target, at, was), was):
-            raise LookupError(f"{at or self} has nothing that would change")
-        return was
+    def _save(self, target: Target, place: str, /) -> Any:
+        saved = self._read(target, place)
+        if self._same(self._alter(target, place, saved), saved):
+            raise LookupError(f"{place or self} has nothing that would change")
+        return saved
 
-    def _harm(self, target: Target, at: str, was: Any, /) -> None:
-        self._write(target, at, self._alter(target, at, was))
+    def _inject(self, target: Target, place: str, saved: Any, /) -> None:
+        self._write(target, place, self._alter(target, place, saved))
 
-    def _undo(self, target: Target, at: str, was: Any, /) -> None:
-        self._write(target, at, was)
+    def _revert(self, target: Target, place: str, saved: Any, /) -> None:
+        self._write(target, place, saved)
 
-    def _undone(self, target: Target, at: str, was: Any, /) -> bool:
-        return self._same(self._read(target, at), was) and self._settled(target, at)
+    def _is_reverted(self, target: Target, place: str, saved: Any, /) -> bool:
+        return self._same(self._read(target, place), saved) and self._settled(target, place)

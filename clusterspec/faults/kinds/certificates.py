@@ -50,22 +50,22 @@ class OtherAuthority(OfCluster, Change):
         certificate(target, self.service)
         return None if acme.environment == "production" else "staging is already in use"
 
-    def _objects(self, target: Target, _at: str) -> Iterable[str]:
+    def _objects(self, target: Target, _place: str) -> Iterable[str]:
         return _issuer(target), _bundle(target)[0]
 
-    def _read(self, target: Target, _at: str) -> Json:
+    def _read(self, target: Target, _place: str) -> Json:
         issuer = _issuer(target)
         asked = reach.api(target).get(issuer, issuer) or {}
         path, key = _bundle(target)
         roots = (get(target, path) or {"data": {}})["data"].get(key, "")
         return {"directory": asked["spec"]["acme"]["server"], "bundle": str(roots)}
 
-    def _alter(self, target: Target, _at: str, was: Json) -> Json:
+    def _alter(self, target: Target, _place: str, saved: Json) -> Json:
         acme = _acme(target)
         roots = acme.staging.roots.read_text() if acme.staging.roots else ""
-        return {"directory": acme.other.directory, "bundle": was["bundle"] + roots}
+        return {"directory": acme.other.directory, "bundle": saved["bundle"] + roots}
 
-    def _write(self, target: Target, _at: str, value: Json) -> None:
+    def _write(self, target: Target, _place: str, value: Json) -> None:
         send(target, "PATCH", _issuer(target), {"spec": {"acme": {"server": value["directory"]}}})
         path, key = _bundle(target)
         send(target, "PATCH", path, {"data": {key: value["bundle"]}})
@@ -73,7 +73,7 @@ class OtherAuthority(OfCluster, Change):
         wanted = certificate(target, self.service)
         forget(target, secret_path(wanted.namespace, wanted.secret))
 
-    def _settled(self, target: Target, _at: str) -> bool:
+    def _settled(self, target: Target, _place: str) -> bool:
         wanted = certificate(target, self.service)
         return _is_issued(target, wanted) and not _shows_other(target, wanted.names[0])
 
@@ -98,21 +98,21 @@ class UntrustedCertificate(FaultKind):
         wanted = certificate(target, self.service)
         return (secret_path(wanted.namespace, wanted.secret),)
 
-    def _harm(self, target: Target, at: str, _was: None) -> None:
+    def _inject(self, target: Target, place: str, _saved: None) -> None:
         wanted = certificate(target, self.service)
         names, days = list(wanted.names), -1 if self.expired else 90
         shown, key = made(names, by=names[0] if self.expired else UNTRUSTED, days=days)
-        send(target, "PATCH", at, {"data": {"tls.crt": _encoded(shown), "tls.key": _encoded(key)}})
+        send(target, "PATCH", place, {"data": {"tls.crt": _encoded(shown), "tls.key": _encoded(key)}})
         if self.expired:
             group = f"/apis/cert-manager.io/v1/namespaces/{wanted.namespace}/certificates"
             late = {"status": {"renewalTime": LONG_AGO}}
             send(target, "PATCH", f"{group}/{wanted.name}/status", late)
 
-    def _undo(self, target: Target, at: str, _was: None) -> None:
+    def _revert(self, target: Target, place: str, _saved: None) -> None:
         if self._is_untrusted(target):
-            forget(target, at)
+            forget(target, place)
 
-    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+    def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         # cert-manager sets the next time of renewal, which differs from the earlier one.
         wanted = certificate(target, self.service)
         overdue = self.expired and wanted.renewal is not None and wanted.renewal <= datetime.now(tz=UTC)

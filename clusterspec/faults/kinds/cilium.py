@@ -66,9 +66,9 @@ class AgentConfigured(Change):
         pod = (agents(target).pods() or {}).get(node)
         return pod if pod and pod.ready else None
 
-    def _read(self, target: Target, at: str) -> str | None:
+    def _read(self, target: Target, place: str) -> str | None:
         """Return the value with which the agent has started; None unless it is ready."""
-        if (pod := self._agent(target, at)) is None:
+        if (pod := self._agent(target, place)) is None:
             return None
         return (
             agents(target)
@@ -77,24 +77,24 @@ class AgentConfigured(Change):
             .stdout.strip()
         )
 
-    def _alter(self, _target: Target, _at: str, _was: object) -> str:
+    def _alter(self, _target: Target, _place: str, _saved: object) -> str:
         return self.value
 
-    def _write(self, target: Target, at: str, value: object) -> None:
+    def _write(self, target: Target, place: str, value: object) -> None:
         collection, name = (
             filled(target, f"{API}/namespaces/{NAMESPACE}/ciliumnodeconfigs"),
-            f"{at}-{self.key}",
+            f"{place}-{self.key}",
         )
         if value == self.value:
             spec = {
-                "nodeSelector": {"matchLabels": {"kubernetes.io/hostname": at}},
+                "nodeSelector": {"matchLabels": {"kubernetes.io/hostname": place}},
                 "defaults": {self.key: value},
             }
             override = {"apiVersion": "cilium.io/v2", "kind": "CiliumNodeConfig", "metadata": {"name": name}}
             send(target, "POST", collection, {**override, "spec": spec}, fine=(CONFLICT,))
         else:
             send(target, "DELETE", f"{collection}/{name}", None, fine=(NOT_FOUND,))
-        if self._read(target, at) != value and (old := (agents(target).pods() or {}).get(at)):
+        if self._read(target, place) != value and (old := (agents(target).pods() or {}).get(place)):
             send(
                 target,
                 "DELETE",
@@ -103,7 +103,10 @@ class AgentConfigured(Change):
                 fine=(NOT_FOUND,),
             )
         eventually(
-            lambda: self._agent(target, at), bool, expected=f"the agent on {at} is ready", timeouts=_STARTED
+            lambda: self._agent(target, place),
+            bool,
+            expected=f"the agent on {place} is ready",
+            timeouts=_STARTED,
         )
 
 
@@ -117,7 +120,7 @@ class EndpointRemoved(FaultKind):
     def _why_not(self, target: Target) -> str | None:
         return None if agents(target).pods() else f"{target.name} has no Cilium"
 
-    def _harm(self, target: Target, _at: str, _was: None) -> None:
+    def _inject(self, target: Target, _place: str, _saved: None) -> None:
         namespace = filled(target, self.namespace)
         path = f"{API}/namespaces/{namespace}/ciliumendpoints/{self.pod}"
         eventually(
@@ -129,10 +132,10 @@ class EndpointRemoved(FaultKind):
         if get(target, path):
             send(target, "DELETE", path, None, fine=(NOT_FOUND,))
 
-    def _undo(self, target: Target, _at: str, _was: None) -> None:
+    def _revert(self, target: Target, _place: str, _saved: None) -> None:
         pass
 
-    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+    def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return (
             get(target, f"{API}/namespaces/{filled(target, self.namespace)}/ciliumendpoints/{self.pod}")
             is None

@@ -16,15 +16,15 @@ from clusterspec.provisioning.target import Target
 class MemberAdded(FaultKind):
     """etcd has one more member, which never starts: a quorum needs one member more."""
 
-    def _harm(self, target: Target, _at: str, _was: None) -> None:
+    def _inject(self, target: Target, _place: str, _saved: None) -> None:
         if not _never_started(target):
             _etcdctl(target, "member", "add", "absent", filled(target, "--peer-urls=https://{spare}:2380"))
 
-    def _undo(self, target: Target, _at: str, _was: None) -> None:
+    def _revert(self, target: Target, _place: str, _saved: None) -> None:
         for member in _never_started(target):
             _etcdctl(target, "member", "remove", member)
 
-    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+    def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return not _never_started(target)
 
 
@@ -32,13 +32,13 @@ class MemberAdded(FaultKind):
 class AlarmsDisarmed(FaultKind):
     """Changes nothing; its reverting ends the alarms that another part of the fault has raised."""
 
-    def _harm(self, target: Target, _at: str, _was: None) -> None:
+    def _inject(self, target: Target, _place: str, _saved: None) -> None:
         pass
 
-    def _undo(self, target: Target, _at: str, _was: None) -> None:
+    def _revert(self, target: Target, _place: str, _saved: None) -> None:
         _etcdctl(target, "alarm", "disarm")
 
-    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+    def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return not alarms(target)
 
 

@@ -13,7 +13,6 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds.base import FaultKind
@@ -57,34 +56,34 @@ class FileChanged(FaultKind):
     def _where(self, target: Target) -> Iterable[str]:
         return hosts.select(target, self.on)
 
-    def _look(self, target: Target, at: str) -> str:
-        file = self._files(target, at)[0]
+    def _save(self, target: Target, host: str) -> str:
+        file = self._files(target, host)[0]
         text = file.read_text()
-        for pattern, _ in self._pairs(target, at):
+        for pattern, _ in self._pairs(target, host):
             if not re.search(pattern, text):
-                raise LookupError(f"{file} of {at} contains no match of {pattern!r}")
+                raise LookupError(f"{file} of {host} contains no match of {pattern!r}")
         return filled(target, self.restarts)
 
-    def _harm(self, target: Target, at: str, was: str) -> None:
-        for file in self._files(target, at):
-            change(file, partial(_replaced, self._pairs(target, at)))
-        _restart(target, at, was, api=self.api)
+    def _inject(self, target: Target, host: str, program: str) -> None:
+        for file in self._files(target, host):
+            change(file, partial(_replaced, self._pairs(target, host)))
+        _restart(target, host, program, api=self.api)
 
-    def _undo(self, target: Target, at: str, was: str) -> None:
-        put_back(target, at, was, self._files(target, at), api=self.api)
+    def _revert(self, target: Target, host: str, program: str) -> None:
+        put_back(target, host, program, self._files(target, host), api=self.api)
 
-    def _undone(self, target: Target, at: str, was: str) -> bool:
-        back = not any(map(is_kept, self._files(target, at)))
-        return back and (not was or reach.runs(target, at, was))
+    def _is_reverted(self, target: Target, host: str, program: str) -> bool:
+        back = not any(map(is_kept, self._files(target, host)))
+        return back and (not program or reach.runs(target, host, program))
 
-    def _files(self, target: Target, at: str) -> list[Path]:
-        root = reach.lab(target).root(at)
+    def _files(self, target: Target, host: str) -> list[Path]:
+        root = reach.lab(target).root(host)
         first, *more = (root / filled(target, path).lstrip("/") for path in self.paths)
         return [first, *(file for file in more if file.parent.exists())]
 
-    def _pairs(self, target: Target, at: str) -> Pairs:
+    def _pairs(self, target: Target, host: str) -> Pairs:
         return tuple(
-            (filled(target, old, on=at, escaped=True), filled(target, new, on=at))
+            (filled(target, old, on=host, escaped=True), filled(target, new, on=host))
             for old, new in self.changes
         )
 
@@ -125,29 +124,29 @@ class FileMade(FaultKind):
         root = own.get(self.on) or lab.root(hosts.one(target, self.on))
         return (str(root / self.path),)
 
-    def _look(self, _target: Target, at: str) -> bool:
-        return Path(at).exists()
+    def _save(self, _target: Target, file: str) -> bool:
+        return Path(file).exists()
 
-    def _harm(self, target: Target, at: str, was: Any) -> None:
-        if was:
-            keep(Path(at))
-        self.make(target, Path(at))
+    def _inject(self, target: Target, file: str, existed: object) -> None:
+        if existed:
+            keep(Path(file))
+        self.make(target, Path(file))
         self._restart(target)
 
-    def _undo(self, target: Target, at: str, was: Any) -> None:
-        if was:
-            restore(Path(at))
+    def _revert(self, target: Target, file: str, existed: object) -> None:
+        if existed:
+            restore(Path(file))
             self._restart(target)
-            forget(Path(at))
+            forget(Path(file))
         else:
-            Path(at).unlink(missing_ok=True)
+            Path(file).unlink(missing_ok=True)
 
     def _restart(self, target: Target) -> None:
         if self.restarts:
             _restart(target, hosts.one(target, self.on), filled(target, self.restarts))
 
-    def _undone(self, _target: Target, at: str, was: Any) -> bool:
-        return not is_kept(Path(at)) if was else not Path(at).exists()
+    def _is_reverted(self, _target: Target, file: str, existed: object) -> bool:
+        return not is_kept(Path(file)) if existed else not Path(file).exists()
 
 
 def put_back(target: Target, host: str, program: str, files: Iterable[Path], *, api: bool = False) -> None:

@@ -44,7 +44,7 @@ class BranchPushed(FaultKind):
         except LeftOut as missing:
             return str(missing)
 
-    def _harm(self, target: Target, _at: str, _was: None) -> None:
+    def _inject(self, target: Target, _place: str, _saved: None) -> None:
         if gate := self.after:
             eventually(lambda: gate.observe(target), gate.until, expected=gate.expected, timeouts=_APPLIED)
         files = {path: filled(target, text) for path, text in self.files.items()}
@@ -52,12 +52,12 @@ class BranchPushed(FaultKind):
             remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
             git_repository.push(target.vantages["workstation"], remote, self.branch, files)
 
-    def _undo(self, target: Target, _at: str, _was: None) -> None:
+    def _revert(self, target: Target, _place: str, _saved: None) -> None:
         with ExitStack() as stack:
             remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
             git_repository.remove(target.vantages["workstation"], remote, self.branch)
 
-    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+    def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return not self._exists(target)
 
     def _exists(self, target: Target) -> bool:

@@ -38,16 +38,16 @@ class RecordChanged(Change):
     def _why_not(self, target: Target) -> str | None:
         return None if kubernetes.get(target, _KEY) else f"{_KEY} does not exist"
 
-    def _read(self, target: Target, _at: str) -> list[str]:
+    def _read(self, target: Target, _place: str) -> list[str]:
         answer = dns.query(target.vantages["workstation"], layout.HOSTER_ADDRESS, self.name, self.type)
         if not isinstance(answer, dns.Answer):
             raise OSError(f"the DNS provider does not answer for {self.name}: {answer}")
         return list(answer.data(self.type))
 
-    def _alter(self, _target: Target, _at: str, _was: list[str]) -> list[str]:
+    def _alter(self, _target: Target, _place: str, _saved: list[str]) -> list[str]:
         return [self.content]
 
-    def _write(self, target: Target, _at: str, value: list[str]) -> None:
+    def _write(self, target: Target, _place: str, value: list[str]) -> None:
         encoded = (kubernetes.get(target, _KEY) or {})["data"]["key"]
         key = tsig.Key(hosted_zone.KEY_NAME, base64.b64decode(encoded).decode(), tsig.HMAC_SHA256)
         change = update.UpdateMessage(self.zone, keyring=key)

@@ -42,13 +42,13 @@ class ProviderChanged(Change):
         word, *name = self.of.split()
         return why_not(target, name[0] if word in {"client", "secret"} else "")
 
-    def _read(self, target: Target, _at: str) -> JsonObject:
+    def _read(self, target: Target, _place: str) -> JsonObject:
         return inverse(self._now(keycloak(target), target), self.settings)
 
-    def _alter(self, _target: Target, _at: str, _was: JsonObject) -> JsonObject:
+    def _alter(self, _target: Target, _place: str, _saved: JsonObject) -> JsonObject:
         return dict(self.settings)
 
-    def _write(self, target: Target, _at: str, value: JsonObject) -> None:
+    def _write(self, target: Target, _place: str, value: JsonObject) -> None:
         known = keycloak(target)
         word, *name = self.of.split()
         if word == "realm":
@@ -70,8 +70,8 @@ class ProviderChanged(Change):
             )
             known.call("PUT", path, merged(self._now(known, target), value))
 
-    def _undo(self, target: Target, at: str, was: JsonObject) -> None:
-        self._write(target, at, was)
+    def _revert(self, target: Target, place: str, saved: JsonObject) -> None:
+        self._write(target, place, saved)
         # Keycloak makes a key for an algorithm that has none, and keeps it.
         if algorithm := part(dict(self.settings), "attributes").get("id.token.signed.response.alg"):
             known = keycloak(target)

@@ -31,15 +31,15 @@ class ProxyStarted(FaultKind):
     port: int
     linger: float
 
-    def _look(self, target: Target, _at: str) -> str:
+    def _save(self, target: Target, _place: str) -> str:
         return str(target.inventory.vips.dns)
 
-    def _harm(self, target: Target, _at: str, was: str) -> None:
+    def _inject(self, target: Target, _place: str, saved: str) -> None:
         lab = reach.lab(target)
         if proxies(lab.name):
             return
         space = network.NETNS / network.namespace(lab.name, _HOST)
-        words = (GATEWAY_TAILNET, str(self.port), was, str(self.linger))
+        words = (GATEWAY_TAILNET, str(self.port), saved, str(self.linger))
         # It outlives this process if that is killed, so it is not its child.
         subprocess.run(
             [
@@ -59,12 +59,12 @@ class ProxyStarted(FaultKind):
             env={**os.environ, machine.MARK: lab.name},
         )
 
-    def _undo(self, target: Target, _at: str, _was: str) -> None:
+    def _revert(self, target: Target, _place: str, _saved: str) -> None:
         for pid in proxies(reach.lab(target).name):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
 
-    def _undone(self, target: Target, _at: str, _was: str) -> bool:
+    def _is_reverted(self, target: Target, _place: str, _saved: str) -> bool:
         return not proxies(reach.lab(target).name)
 
 

@@ -40,13 +40,13 @@ class OfCluster(FaultKind):
 
     __slots__ = ()
 
-    def _objects(self, _target: Target, at: str, /) -> Iterable[str]:
+    def _objects(self, _target: Target, place: str, /) -> Iterable[str]:
         """Return the paths of the objects that change with a place."""
-        return (at,)
+        return (place,)
 
-    def _reconcilers(self, target: Target, at: str) -> Iterable[str]:
+    def _reconcilers(self, target: Target, place: str) -> Iterable[str]:
         """Return the paths of those that Flux applies."""
-        found = {path: get(target, path) or {} for path in self._objects(target, at)}
+        found = {path: get(target, path) or {} for path in self._objects(target, place)}
         return [path for path, one in found.items() if OWNER in part(one, "metadata", "labels")]
 
     def _hold_off(self, target: Target, reconciler: str) -> None:
@@ -85,7 +85,7 @@ class ObjectChanged(OfCluster):
         where = self._where(target)
         if not where:
             return f"{self.path} would not change"
-        return next((f"{at} does not exist" for at in where if get(target, at) is None), None)
+        return next((f"{place} does not exist" for place in where if get(target, place) is None), None)
 
     def _where(self, target: Target) -> Sequence[str]:
         path = filled(target, self.path, on=hosts.one(target, self.on) if self.on else "")
@@ -96,35 +96,35 @@ class ObjectChanged(OfCluster):
         changed = [each for each in found if not holds(each, resolved(target, each, self.patch))]
         return [f"{collection}/{each['metadata']['name']}" for each in changed]
 
-    def _look(self, target: Target, at: str) -> Json:
-        found = get(target, at)
+    def _save(self, target: Target, place: str) -> Json:
+        found = get(target, place)
         if found is None:
-            raise LookupError(f"{at} does not exist")
+            raise LookupError(f"{place} does not exist")
         patch = resolved(target, found, self.patch)
         if holds(found, patch):
-            raise LookupError(f"{at} would not change")
-        was = {"patch": patch, "restore": inverse(found, patch)}
-        return {**was, "original": original(found)} if self.anew else was
+            raise LookupError(f"{place} would not change")
+        saved = {"patch": patch, "restore": inverse(found, patch)}
+        return {**saved, "original": original(found)} if self.anew else saved
 
-    def _harm(self, target: Target, at: str, was: Json) -> None:
+    def _inject(self, target: Target, place: str, saved: Json) -> None:
         if self.anew:
-            _replace(target, at, merged(was["original"], was["patch"]))
+            _replace(target, place, merged(saved["original"], saved["patch"]))
         else:
-            send(target, "PATCH", at, was["patch"])
-        self._roll(target, at.rpartition("/")[2])
+            send(target, "PATCH", place, saved["patch"])
+        self._roll(target, place.rpartition("/")[2])
         if self.settles:
-            _await_rollout(target, at)
+            _await_rollout(target, place)
 
-    def _undo(self, target: Target, at: str, was: Json) -> None:
+    def _revert(self, target: Target, place: str, saved: Json) -> None:
         if not self.anew:
-            send(target, "PATCH", at, was["restore"])
-        elif not self._undone(target, at, was):
-            _replace(target, at, was["original"])
+            send(target, "PATCH", place, saved["restore"])
+        elif not self._is_reverted(target, place, saved):
+            _replace(target, place, saved["original"])
         self._roll(target, None)
 
-    def _undone(self, target: Target, at: str, was: Json) -> bool:
-        found = get(target, at)
-        same = found is not None and holds(found, was["restore"]) and settled(found)
+    def _is_reverted(self, target: Target, place: str, saved: Json) -> bool:
+        found = get(target, place)
+        same = found is not None and holds(found, saved["restore"]) and settled(found)
         return same and (not self.rolls or is_settled(target, filled(target, self.rolls)))
 
     def _roll(self, target: Target, why: str | None) -> None:
@@ -154,11 +154,11 @@ class ObjectAdded(FaultKind):
     def _where(self, target: Target) -> Iterable[str]:
         return (f"{filled(target, self.collection)}/{quote(self.manifest['metadata']['name'])}",)
 
-    def _look(self, target: Target, _at: str) -> None:
+    def _save(self, target: Target, _place: str) -> None:
         filled_in(target, self.manifest)  # raises LookupError if the target lacks a name
 
-    def _harm(self, target: Target, at: str, _was: None) -> None:
-        collection = at.rpartition("/")[0] + (f"?fieldManager={self.by}" if self.by else "")
+    def _inject(self, target: Target, place: str, _saved: None) -> None:
+        collection = place.rpartition("/")[0] + (f"?fieldManager={self.by}" if self.by else "")
         if self.new_kind:
             served = Timeouts(within=30.0, every=0.2)
             eventually(
@@ -166,23 +166,23 @@ class ObjectAdded(FaultKind):
             )
         send(target, "POST", collection, filled_in(target, self.manifest), fine=(CONFLICT,))
         then = filled_in(target, self.then)
-        if then and not holds(get(target, at) or {}, then):
-            _await_rollout(target, at)
-            send(target, "PATCH", at, then)
+        if then and not holds(get(target, place) or {}, then):
+            _await_rollout(target, place)
+            send(target, "PATCH", place, then)
 
-    def _undo(self, target: Target, at: str, _was: None) -> None:
-        send(target, "DELETE", at, None, fine=(NOT_FOUND,))
+    def _revert(self, target: Target, place: str, _saved: None) -> None:
+        send(target, "DELETE", place, None, fine=(NOT_FOUND,))
 
-    def _undone(self, target: Target, at: str, _was: None) -> bool:
+    def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
         # An object of a new kind ends with its definition.
-        return self.new_kind or (get(target, at) is None and not self._pods(target, at))
+        return self.new_kind or (get(target, place) is None and not self._pods(target, place))
 
-    def _pods(self, target: Target, at: str) -> Iterable[Json]:
+    def _pods(self, target: Target, place: str) -> Iterable[Json]:
         """Return the pods of a deleted workload that still exist."""
         labels = self.manifest.get("spec", {}).get("selector", {}).get("matchLabels")
         if not labels:
             return ()
-        namespace = at.partition("/namespaces/")[2].partition("/")[0]
+        namespace = place.partition("/namespaces/")[2].partition("/")[0]
         chosen = ",".join(f"{key}={value}" for key, value in labels.items())
         return reach.api(target).list("pods", f"/api/v1/namespaces/{namespace}/pods", labelSelector=chosen)
 
@@ -212,20 +212,20 @@ class ObjectRemoved(ExistingObject):
     made: str
     rolls: str
 
-    def _look(self, target: Target, at: str) -> Json:
-        return {**original(get(target, at) or {}), "status": {}}
+    def _save(self, target: Target, place: str) -> Json:
+        return {**original(get(target, place) or {}), "status": {}}
 
-    def _harm(self, target: Target, at: str, _was: Json) -> None:
-        for path in (at, filled(target, self.made)):
+    def _inject(self, target: Target, place: str, _saved: Json) -> None:
+        for path in (place, filled(target, self.made)):
             send(target, "DELETE", path, None, fine=(NOT_FOUND,))
-        restart(target, filled(target, self.rolls), at.rpartition("/")[2])
+        restart(target, filled(target, self.rolls), place.rpartition("/")[2])
 
-    def _undo(self, target: Target, at: str, was: Json) -> None:
-        send(target, "POST", at.rpartition("/")[0], was, fine=(CONFLICT,))
+    def _revert(self, target: Target, place: str, saved: Json) -> None:
+        send(target, "POST", place.rpartition("/")[0], saved, fine=(CONFLICT,))
         restart(target, filled(target, self.rolls), None)
 
-    def _undone(self, target: Target, at: str, _was: Json) -> bool:
-        there = all(get(target, path) is not None for path in (at, filled(target, self.made)))
+    def _is_reverted(self, target: Target, place: str, _saved: Json) -> bool:
+        there = all(get(target, path) is not None for path in (place, filled(target, self.made)))
         return there and is_settled(target, filled(target, self.rolls))
 
 
@@ -233,24 +233,24 @@ class ObjectRemoved(ExistingObject):
 class ObjectDeleted(ExistingObject):
     """An object of Flux is deleted. An earlier part of the fault has suspended its Kustomization."""
 
-    def _look(self, target: Target, at: str) -> Json:
-        return original(get(target, at) or {})
+    def _save(self, target: Target, place: str) -> Json:
+        return original(get(target, place) or {})
 
-    def _harm(self, target: Target, at: str, _was: Json) -> None:
-        send(target, "DELETE", at, None, fine=(NOT_FOUND,))
+    def _inject(self, target: Target, place: str, _saved: Json) -> None:
+        send(target, "DELETE", place, None, fine=(NOT_FOUND,))
 
-    def _undo(self, target: Target, at: str, was: Json) -> None:
+    def _revert(self, target: Target, place: str, saved: Json) -> None:
         # With another manager it would count as made by hand.
         send(
             target,
             "POST",
-            f"{at.rpartition('/')[0]}?fieldManager=kustomize-controller",
-            was,
+            f"{place.rpartition('/')[0]}?fieldManager=kustomize-controller",
+            saved,
             fine=(CONFLICT,),
         )
 
-    def _undone(self, target: Target, at: str, _was: Json) -> bool:
-        return get(target, at) is not None
+    def _is_reverted(self, target: Target, place: str, _saved: Json) -> bool:
+        return get(target, place) is not None
 
 
 def scaled_down(service: str) -> ObjectChanged:
@@ -273,13 +273,13 @@ class DeletionRequested(FaultKind):
 
     path: str
 
-    def _harm(self, target: Target, _at: str, _was: None) -> None:
+    def _inject(self, target: Target, _place: str, _saved: None) -> None:
         send(target, "DELETE", filled(target, self.path), None, fine=(NOT_FOUND,))
 
-    def _undo(self, target: Target, _at: str, _was: None) -> None:
+    def _revert(self, target: Target, _place: str, _saved: None) -> None:
         pass
 
-    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+    def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return get(target, filled(target, self.path)) is None
 
 

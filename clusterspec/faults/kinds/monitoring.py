@@ -49,7 +49,7 @@ class Silenced(FaultKind):
     days: int
     comment: str
 
-    def _harm(self, target: Target, _at: str, _was: None) -> None:
+    def _inject(self, target: Target, _place: str, _saved: None) -> None:
         now = datetime.now(UTC)
         silence = {
             "matchers": [
@@ -63,11 +63,11 @@ class Silenced(FaultKind):
         if not self._own(target):
             call(target, "POST", "/api/v2/silences", silence)
 
-    def _undo(self, target: Target, _at: str, _was: None) -> None:
+    def _revert(self, target: Target, _place: str, _saved: None) -> None:
         for one in self._own(target):
             call(target, "DELETE", f"/api/v2/silence/{one}")
 
-    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+    def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return not self._own(target)
 
     def _own(self, target: Target) -> list[str]:

@@ -51,16 +51,16 @@ class NetworkChanged(Change):
         what = filled(target, self.what)
         return [f"{host} {what}" for host in hosts.select(target, self.on)]
 
-    def _look(self, target: Target, at: str) -> Any:
+    def _save(self, target: Target, place: str) -> Any:
         if self.what.startswith("sysctl "):
-            return self._read(target, at)
-        return super(NetworkChanged, self)._look(target, at)
+            return self._read(target, place)
+        return super(NetworkChanged, self)._save(target, place)
 
-    def _alter(self, target: Target, _at: str, _was: object) -> Any:
+    def _alter(self, target: Target, _place: str, _saved: object) -> Any:
         return filled(target, self.value) if isinstance(self.value, str) else self.value
 
-    def _read(self, target: Target, at: str) -> Any:
-        host, word, *what = at.split()
+    def _read(self, target: Target, place: str) -> Any:
+        host, word, *what = place.split()
         if word == "address":
             return f" {what[0]} " in reach.within(target, host, "ip", "-4", "-oneline", "address")
         if word in _RULES:
@@ -75,10 +75,10 @@ class NetworkChanged(Change):
             return int(json.loads(reach.within(target, host, "ip", "-json", "link", "show", *what))[0]["mtu"])
         return reach.within(target, host, "sysctl", "-n", *what).strip()
 
-    def _write(self, target: Target, at: str, value: Any) -> None:
-        if self._same(self._read(target, at), value):
+    def _write(self, target: Target, place: str, value: Any) -> None:
+        if self._same(self._read(target, place), value):
             return
-        host, word, *what = at.split()
+        host, word, *what = place.split()
         if word == "address":
             argv = ["ip", "address", "replace" if value else "del", *what]
         elif word in _RULES:

@@ -38,30 +38,30 @@ class ProgramInterrupted(FaultKind):
     def _where(self, target: Target) -> Iterable[str]:
         return hosts.select(target, self.on)
 
-    def _look(self, target: Target, _at: str) -> str:
+    def _save(self, target: Target, _place: str) -> str:
         return filled(target, self.program)
 
-    def _harm(self, target: Target, at: str, was: str) -> None:
+    def _inject(self, target: Target, place: str, saved: str) -> None:
         if self.by in {"stop", "kill"}:
-            _hold(target).stop(at, was)
+            _hold(target).stop(place, saved)
         if self.by == "pause":
-            _hold(target).pause(at, was)
+            _hold(target).pause(place, saved)
         if self.by in {"kill", "crash"} and (lab := reach.lab_of(target)):
-            supervisor.order(lab.root(at), was, "-k")
+            supervisor.order(lab.root(place), saved, "-k")
         if self.by == "crash":
-            reach.await_restart(target, at, was)
+            reach.await_restart(target, place, saved)
 
-    def _undo(self, target: Target, at: str, was: str) -> None:
+    def _revert(self, target: Target, place: str, saved: str) -> None:
         if self.by == "crash":
-            reach.forget_deaths(target, at)
+            reach.forget_deaths(target, place)
         elif self.by == "pause":
-            _hold(target).resume(at, was)
+            _hold(target).resume(place, saved)
         else:
-            _hold(target).start(at, was)
+            _hold(target).start(place, saved)
 
-    def _undone(self, target: Target, at: str, was: str) -> bool:
+    def _is_reverted(self, target: Target, place: str, saved: str) -> bool:
         # Without access to the programs, the command to start them counts.
-        return reach.lab_of(target) is None or reach.runs(target, at, was)
+        return reach.lab_of(target) is None or reach.runs(target, place, saved)
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,11 +75,11 @@ class ProgramAdded(FaultKind):
     def _where(self, target: Target) -> Iterable[str]:
         return hosts.select(target, self.on)
 
-    def _harm(self, target: Target, at: str, _was: None) -> None:
-        reach.lab(target).declare(at, self.program, "/bin/sh", "-c", self.script)
+    def _inject(self, target: Target, place: str, _saved: None) -> None:
+        reach.lab(target).declare(place, self.program, "/bin/sh", "-c", self.script)
 
-    def _undo(self, target: Target, at: str, _was: None) -> None:
-        definition, live, hidden = self._folders(target, at)
+    def _revert(self, target: Target, place: str, _saved: None) -> None:
+        definition, live, hidden = self._folders(target, place)
         # The definition first, so that a boot does not start the program again.
         shutil.rmtree(definition, ignore_errors=True)
         if live.exists():
@@ -90,11 +90,11 @@ class ProgramAdded(FaultKind):
         if hidden.exists():
             shutil.rmtree(hidden)
 
-    def _undone(self, target: Target, at: str, _was: None) -> bool:
-        return not any(folder.exists() for folder in self._folders(target, at))
+    def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
+        return not any(folder.exists() for folder in self._folders(target, place))
 
-    def _folders(self, target: Target, at: str) -> tuple[Path, Path, Path]:
-        root = reach.lab(target).root(at)
+    def _folders(self, target: Target, place: str) -> tuple[Path, Path, Path]:
+        root = reach.lab(target).root(place)
         services = root / "run/service"
         return root / "etc/s6" / self.program, services / self.program, services / f".{self.program}"
 
@@ -114,14 +114,14 @@ class PoweredOff(Change):
     def _where(self, target: Target) -> Iterable[str]:
         return [name for name in hosts.select(target, self.on) if self._read(target, name)]
 
-    def _read(self, target: Target, at: str) -> bool:
-        return _switch(target).is_on(at)
+    def _read(self, target: Target, place: str) -> bool:
+        return _switch(target).is_on(place)
 
-    def _alter(self, _target: Target, _at: str, _was: object) -> bool:
+    def _alter(self, _target: Target, _place: str, _saved: object) -> bool:
         return False
 
-    def _write(self, target: Target, at: str, value: object) -> None:
-        (_switch(target).on if value else _switch(target).off)(at)
+    def _write(self, target: Target, place: str, value: object) -> None:
+        (_switch(target).on if value else _switch(target).off)(place)
 
 
 def _hold(target: Target) -> Processes:

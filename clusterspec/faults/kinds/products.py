@@ -37,13 +37,13 @@ class AddedToVault(FaultKind):
     path: str
     body: Mapping[str, Any]
 
-    def _harm(self, target: Target, _at: str, _was: None) -> None:
+    def _inject(self, target: Target, _place: str, _saved: None) -> None:
         vault_api.as_root(reach.lab(target)).send("POST", self.path, self.body)
 
-    def _undo(self, target: Target, _at: str, _was: None) -> None:
+    def _revert(self, target: Target, _place: str, _saved: None) -> None:
         vault_api.as_root(reach.lab(target)).send("DELETE", self.path)
 
-    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+    def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return vault_api.as_root(reach.lab(target)).get(self.path) is None
 
 
@@ -54,16 +54,16 @@ class VaultPolicyExtended(Change):
     name: str
     rule: str
 
-    def _read(self, target: Target, _at: str) -> str:
+    def _read(self, target: Target, _place: str) -> str:
         found = vault_api.as_root(reach.lab(target)).get(f"sys/policies/acl/{self.name}")
         if found is None:
             raise LookupError(f"Vault has no policy {self.name}")
         return found["data"]["policy"]
 
-    def _alter(self, _target: Target, _at: str, was: str) -> str:
-        return f"{was}\n{self.rule}\n"
+    def _alter(self, _target: Target, _place: str, saved: str) -> str:
+        return f"{saved}\n{self.rule}\n"
 
-    def _write(self, target: Target, _at: str, value: str) -> None:
+    def _write(self, target: Target, _place: str, value: str) -> None:
         vault_api.as_root(reach.lab(target)).send("POST", f"sys/policies/acl/{self.name}", {"policy": value})
 
 
@@ -77,8 +77,8 @@ class TokenStored(FaultKind):
     def _where(self, target: Target) -> tuple[str]:
         return (f"{filled(target, self.secrets)}/{NAME}",)
 
-    def _harm(self, target: Target, at: str, _was: None) -> None:
-        if get(target, at) is None:
+    def _inject(self, target: Target, place: str, _saved: None) -> None:
+        if get(target, place) is None:
             asked = {"ttl": self.ttl, "policies": ["none"], "no_default_policy": True}
             made = vault_api.as_root(reach.lab(target)).send("POST", "auth/token/create", asked)["auth"]
             token = Secret(NAME, made["client_token"])
@@ -86,19 +86,19 @@ class TokenStored(FaultKind):
             send(
                 target,
                 "POST",
-                at.rpartition("/")[0],
+                place.rpartition("/")[0],
                 {"metadata": metadata, "stringData": {"token": token.reveal()}},
             )
 
-    def _undo(self, target: Target, at: str, _was: None) -> None:
-        if found := get(target, at):
+    def _revert(self, target: Target, place: str, _saved: None) -> None:
+        if found := get(target, place):
             vault_api.as_root(reach.lab(target)).send(
                 "POST", "auth/token/revoke-accessor", found["metadata"]["annotations"]
             )
-            send(target, "DELETE", at, None, fine=(NOT_FOUND,))
+            send(target, "DELETE", place, None, fine=(NOT_FOUND,))
 
-    def _undone(self, target: Target, at: str, _was: None) -> bool:
-        return get(target, at) is None
+    def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
+        return get(target, place) is None
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,8 +110,8 @@ class ProviderKeyAdded(FaultKind):
     def _why_not(self, target: Target) -> str | None:
         return identity.why_not(target)
 
-    def _harm(self, target: Target, at: str, _was: None) -> None:
-        if self._undone(target, at, None):
+    def _inject(self, target: Target, place: str, _saved: None) -> None:
+        if self._is_reverted(target, place, None):
             now, key = datetime.now(UTC), generate_private_key(65537, 2048)
             certificate, private = signed(
                 key, NAME, by=NAME, begins=now, ends=now + timedelta(days=self.days)
@@ -124,12 +124,12 @@ class ProviderKeyAdded(FaultKind):
             component = {"name": NAME, "providerId": "rsa", "providerType": _KEYS, "config": config}
             identity.keycloak(target).call("POST", "/components", component)
 
-    def _undo(self, target: Target, _at: str, _was: None) -> None:
+    def _revert(self, target: Target, _place: str, _saved: None) -> None:
         keycloak = identity.keycloak(target)
         for each in keycloak.call("GET", "/components", name=NAME):
             keycloak.call("DELETE", f"/components/{each['id']}")
 
-    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+    def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return not identity.keycloak(target).call("GET", "/components", name=NAME)
 
 
@@ -158,12 +158,12 @@ class AddedToGitea(FaultKind):
             raise OSError(f"Gitea: {method} {path}: {reply}")
         return reply.status
 
-    def _harm(self, target: Target, at: str, _was: None) -> None:
-        if self._undone(target, at, None):
+    def _inject(self, target: Target, place: str, _saved: None) -> None:
+        if self._is_reverted(target, place, None):
             self._ask(target, "POST", self.collection, filled_in(target, self.body))
 
-    def _undo(self, target: Target, _at: str, _was: None) -> None:
+    def _revert(self, target: Target, _place: str, _saved: None) -> None:
         self._ask(target, "DELETE", self.path)
 
-    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+    def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return self._ask(target, "GET", self.path) == NOT_FOUND

@@ -55,17 +55,17 @@ class VaultSealed(FaultKind):
 
     number: int
 
-    def _look(self, target: Target, _at: str) -> Json:
+    def _save(self, target: Target, _place: str) -> Json:
         # Any of them may be active after the restart.
         pods = filled(target, "/api/v1/namespaces/{services.vault.namespace}/pods")
         vault = target.inventory.vault
         names = [f"{vault.workload}-{number}" for number in range(vault.servers)]
         return {name: f"{pods}/{name}" for name in names}
 
-    def _harm(self, target: Target, _at: str, was: Json) -> None:
+    def _inject(self, target: Target, _place: str, saved: Json) -> None:
         lab = reach.lab(target)
         token = vault_api.root_token(lab)
-        servers = [vault_api.connect(lab, name, token=token) for name in was]
+        servers = [vault_api.connect(lab, name, token=token) for name in saved]
         while sum(map(_is_sealed, servers)) < self.number:
             leader = eventually(
                 lambda: next((each for each in servers if _leads(each)), None),
@@ -76,12 +76,12 @@ class VaultSealed(FaultKind):
             if leader is not None:
                 leader.send("PUT", "sys/seal")
 
-    def _undo(self, target: Target, _at: str, was: Json) -> None:
-        for path in was.values():
+    def _revert(self, target: Target, _place: str, saved: Json) -> None:
+        for path in saved.values():
             if not _is_ready(get(target, path)):
                 send(target, "DELETE", path, None, fine=(NOT_FOUND,))
         eventually(
-            lambda: all(_is_ready(get(target, path)) for path in was.values()),
+            lambda: all(_is_ready(get(target, path)) for path in saved.values()),
             bool,
             expected="all of Vault's servers are ready",
             timeouts=_UNSEALS,
@@ -91,8 +91,8 @@ class VaultSealed(FaultKind):
             lambda: _prompt(target), lambda left: not left, expected="all secrets are synced", timeouts=_SYNCS
         )
 
-    def _undone(self, target: Target, _at: str, was: Json) -> bool:
-        return all(_is_ready(get(target, path)) for path in was.values()) and not _unsynced(target)
+    def _is_reverted(self, target: Target, _place: str, saved: Json) -> bool:
+        return all(_is_ready(get(target, path)) for path in saved.values()) and not _unsynced(target)
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,20 +106,20 @@ class SecretOverwritten(ExistingObject):
     key: str = ""
     by: Callable[[], str] | None = secrets.token_urlsafe
 
-    def _harm(self, target: Target, at: str, _was: None) -> None:
-        data = _data(target, at)
+    def _inject(self, target: Target, place: str, _saved: None) -> None:
+        data = _data(target, place)
         if not _kept(data):
             key = self.key or min(data)
             other = self.by and base64.b64encode(self.by().encode()).decode()
-            send(target, "PATCH", at, {"data": {key + _BEFORE: data[key], key: other}})
+            send(target, "PATCH", place, {"data": {key + _BEFORE: data[key], key: other}})
 
-    def _undo(self, target: Target, at: str, _was: None) -> None:
-        data = _data(target, at)
+    def _revert(self, target: Target, place: str, _saved: None) -> None:
+        data = _data(target, place)
         for key in _kept(data):
-            send(target, "PATCH", at, {"data": {key.removesuffix(_BEFORE): data[key], key: None}})
+            send(target, "PATCH", place, {"data": {key.removesuffix(_BEFORE): data[key], key: None}})
 
-    def _undone(self, target: Target, at: str, _was: None) -> bool:
-        return not _kept(_data(target, at))
+    def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
+        return not _kept(_data(target, place))
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,29 +138,29 @@ class SealingKeyAdded(FaultKind):
         self.before(target)
         return None
 
-    def _look(self, target: Target, at: str) -> list[str]:
+    def _save(self, target: Target, place: str) -> list[str]:
         """Return the paths of the Secrets with the sealing key pairs."""
-        collection = _secrets_beside(at)
+        collection = _secrets_beside(place)
         found = reach.api(target).list(collection, collection, labelSelector=f"{_ACTIVE}=active")
         if not found:
             raise LookupError("the cluster has no sealing key")
         return [f"{collection}/{each['metadata']['name']}" for each in found]
 
-    def _harm(self, target: Target, at: str, was: list[str]) -> None:
-        for path in was if self.instead else ():
+    def _inject(self, target: Target, place: str, saved: list[str]) -> None:
+        for path in saved if self.instead else ():
             _move(target, path, path + _ASIDE, active=False)
-        _make(target, _younger(at), pair(), active=True)
-        restart(target, at, YOUNGER)
+        _make(target, _younger(place), pair(), active=True)
+        restart(target, place, YOUNGER)
 
-    def _undo(self, target: Target, at: str, was: list[str]) -> None:
-        for path in was:
+    def _revert(self, target: Target, place: str, saved: list[str]) -> None:
+        for path in saved:
             _move(target, path + _ASIDE, path, active=True)
-        send(target, "DELETE", _younger(at), None, fine=(NOT_FOUND,))
-        restart(target, at, None)
+        send(target, "DELETE", _younger(place), None, fine=(NOT_FOUND,))
+        restart(target, place, None)
 
-    def _undone(self, target: Target, at: str, was: list[str]) -> bool:
-        aside = any(get(target, path + _ASIDE) for path in was)
-        return not aside and get(target, _younger(at)) is None and is_settled(target, at)
+    def _is_reverted(self, target: Target, place: str, saved: list[str]) -> bool:
+        aside = any(get(target, path + _ASIDE) for path in saved)
+        return not aside and get(target, _younger(place)) is None and is_settled(target, place)
 
 
 def _kept(data: Mapping[str, str]) -> list[str]:

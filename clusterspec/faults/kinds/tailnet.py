@@ -118,20 +118,20 @@ class PreferenceSet(_InTailnet, Change):
             return lacking(target.inventory, _PLAN) or None
         return super(PreferenceSet, self)._why_not(target)
 
-    def _read(self, target: Target, at: str) -> Any:
-        found: Any = self._client(target, at).preference(self.preference)
+    def _read(self, target: Target, place: str) -> Any:
+        found: Any = self._client(target, place).preference(self.preference)
         return found if isinstance(found, bool) else ",".join(found or ())
 
-    def _alter(self, _target: Target, _at: str, _was: object) -> Any:
+    def _alter(self, _target: Target, _place: str, _saved: object) -> Any:
         return self.value
 
-    def _write(self, target: Target, at: str, value: Any) -> None:
-        self._client(target, at).set(f"{_FLAGS[self.preference]}={str(value).lower()}")
+    def _write(self, target: Target, place: str, value: Any) -> None:
+        self._client(target, place).set(f"{_FLAGS[self.preference]}={str(value).lower()}")
 
-    def _client(self, target: Target, at: str) -> Client:
-        if at == "vps":
+    def _client(self, target: Target, place: str) -> Client:
+        if place == "vps":
             return Client(target.vantages["vps"], Planned.of(target.inventory).tailnet.client)
-        return clients.client(reach.lab(target), at)
+        return clients.client(reach.lab(target), place)
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,15 +148,15 @@ class ApprovalWithdrawn(_InTailnet, Change):
             current = survey.plan.current(_members(target))
         return [current[name].id for name in names]
 
-    def _read(self, target: Target, at: str) -> Any:
-        return sorted(route for one in _members(target) if one.id == at for route in one.approved)
+    def _read(self, target: Target, place: str) -> Any:
+        return sorted(route for one in _members(target) if one.id == place for route in one.approved)
 
-    def _alter(self, target: Target, _at: str, was: Any) -> Any:
-        return [route for route in was if route != str(target.inventory.routes.advertised)]
+    def _alter(self, target: Target, _place: str, saved: Any) -> Any:
+        return [route for route in saved if route != str(target.inventory.routes.advertised)]
 
-    def _write(self, target: Target, at: str, value: Any) -> None:
+    def _write(self, target: Target, place: str, value: Any) -> None:
         with surveyed(target) as survey:
-            survey.control.approve(at, value)
+            survey.control.approve(place, value)
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,17 +166,17 @@ class ControlStopped(FaultKind):
     def _why_not(self, target: Target) -> str | None:
         return lacking(target.inventory, (*_PLAN, "tailnet.service", "vps")) or None
 
-    def _look(self, target: Target, _at: str) -> None:
-        if not self._undone(target, "", None):
+    def _save(self, target: Target, _place: str) -> None:
+        if not self._is_reverted(target, "", None):
             raise LookupError("the control server is down already")
 
-    def _harm(self, target: Target, _at: str, _was: None) -> None:
+    def _inject(self, target: Target, _place: str, _saved: None) -> None:
         self._order(target, "stop")
 
-    def _undo(self, target: Target, _at: str, _was: None) -> None:
+    def _revert(self, target: Target, _place: str, _saved: None) -> None:
         self._order(target, "start")
 
-    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+    def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         with surveyed(target) as survey:
             return not isinstance(survey.control.members(), NetworkFailure)
 
@@ -196,25 +196,25 @@ class KeyEnds(_InTailnet):
 
     days: int
 
-    def _look(self, target: Target, at: str) -> str:
-        if (member := _member(target, at)).expires:
-            raise LookupError(f"the key of {at} has an end already")
+    def _save(self, target: Target, place: str) -> str:
+        if (member := _member(target, place)).expires:
+            raise LookupError(f"the key of {place} has an end already")
         return member.id
 
-    def _harm(self, target: Target, _at: str, was: str) -> None:
+    def _inject(self, target: Target, _place: str, saved: str) -> None:
         if self.days:
-            _set_expiry(target, was, (datetime.now(UTC) + timedelta(days=self.days)).isoformat(" "))
+            _set_expiry(target, saved, (datetime.now(UTC) + timedelta(days=self.days)).isoformat(" "))
         else:
             with surveyed(target) as survey:
-                survey.control.expire(was)
+                survey.control.expire(saved)
 
-    def _undo(self, target: Target, at: str, was: str) -> None:
-        _set_expiry(target, was, None)
+    def _revert(self, target: Target, place: str, saved: str) -> None:
+        _set_expiry(target, saved, None)
         if not self.days:
-            clients.join(reach.lab(target), at)
+            clients.join(reach.lab(target), place)
 
-    def _undone(self, target: Target, at: str, _was: str) -> bool:
-        member = _member(target, at)
+    def _is_reverted(self, target: Target, place: str, _saved: str) -> bool:
+        member = _member(target, place)
         return member.online and not member.expires
 
 
@@ -229,36 +229,36 @@ def _set_expiry(target: Target, node: str, end: str | None) -> None:
 class JoinedAgain(_InTailnet):
     """A machine has lost its state, as in a rebuild, and has joined as a new node."""
 
-    def _look(self, target: Target, at: str) -> str:
-        return _member(target, at).id
+    def _save(self, target: Target, place: str) -> str:
+        return _member(target, place).id
 
-    def _harm(self, target: Target, at: str, was: str) -> None:
-        if not self._newer(target, at, was):
-            files.keep(self._state(target, at))
-            self._while_stopped(target, at, lambda file: file.write_text("{}"))
-            clients.join(reach.lab(target), at)
+    def _inject(self, target: Target, place: str, saved: str) -> None:
+        if not self._newer(target, place, saved):
+            files.keep(self._state(target, place))
+            self._while_stopped(target, place, lambda file: file.write_text("{}"))
+            clients.join(reach.lab(target), place)
 
-    def _undo(self, target: Target, at: str, was: str) -> None:
-        self._while_stopped(target, at, files.restore)
+    def _revert(self, target: Target, place: str, saved: str) -> None:
+        self._while_stopped(target, place, files.restore)
         with surveyed(target) as survey:
-            for one in self._newer(target, at, was):
+            for one in self._newer(target, place, saved):
                 survey.control.remove(one.id)
-        files.forget(self._state(target, at))
+        files.forget(self._state(target, place))
 
-    def _undone(self, target: Target, at: str, was: str) -> bool:
-        return [(one.id, one.online) for one in _members(target) if one.name == at] == [(was, True)]
+    def _is_reverted(self, target: Target, place: str, saved: str) -> bool:
+        return [(one.id, one.online) for one in _members(target) if one.name == place] == [(saved, True)]
 
-    def _newer(self, target: Target, at: str, was: str) -> list[Member]:
-        return [one for one in _members(target) if one.name == at and one.id != was]
+    def _newer(self, target: Target, place: str, saved: str) -> list[Member]:
+        return [one for one in _members(target) if one.name == place and one.id != saved]
 
-    def _state(self, target: Target, at: str) -> Path:
-        return reach.lab(target).root(at) / clients.STATE.lstrip("/")
+    def _state(self, target: Target, place: str) -> Path:
+        return reach.lab(target).root(place) / clients.STATE.lstrip("/")
 
-    def _while_stopped(self, target: Target, at: str, change: Callable[[Path], object]) -> None:
-        machine, service = control.machine(reach.lab(target), at), f"/run/service/{clients.PROGRAM}"
+    def _while_stopped(self, target: Target, place: str, change: Callable[[Path], object]) -> None:
+        machine, service = control.machine(reach.lab(target), place), f"/run/service/{clients.PROGRAM}"
         machine.run(["s6-svc", "-wd", "-d", service])
         try:
-            change(self._state(target, at))
+            change(self._state(target, place))
         finally:
             machine.run(["s6-svc", "-u", service])
 
@@ -270,16 +270,16 @@ class FullSegmentsInvited(_InTailnet, Change):
     By itself it announces those of the tunnel, and no sender ever exceeds its MTU.
     """
 
-    def _read(self, target: Target, at: str) -> bool:
-        return "advmss" in reach.within(target, at, "ip", "route", "show", *self._route(target))
+    def _read(self, target: Target, place: str) -> bool:
+        return "advmss" in reach.within(target, place, "ip", "route", "show", *self._route(target))
 
-    def _alter(self, _target: Target, _at: str, _was: object) -> bool:
+    def _alter(self, _target: Target, _place: str, _saved: object) -> bool:
         return True
 
-    def _write(self, target: Target, at: str, value: Any) -> None:
-        if value != self._read(target, at):
+    def _write(self, target: Target, place: str, value: Any) -> None:
+        if value != self._read(target, place):
             words = ("add" if value else "del", *self._route(target), "advmss", "1460")
-            reach.within(target, at, "ip", "route", *words)
+            reach.within(target, place, "ip", "route", *words)
 
     def _route(self, target: Target) -> tuple[str, ...]:
         return (f"{target.inventory.vips.dns}/32", "dev", clients.INTERFACE, "table", "52")

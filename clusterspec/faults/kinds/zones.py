@@ -68,33 +68,33 @@ class ZoneChanged(Change):
         lines = [line.removeprefix(mark) for line in printed if line.startswith(mark)]
         return {"values": [each.strip() for line in lines for each in line.split(",") if each.strip()]}
 
-    def _alter(self, target: Target, _at: str, was: Json) -> Json:
-        values = was["values"] if self.changes else [filled(target, value) for value in self.values]
+    def _alter(self, target: Target, _place: str, saved: Json) -> Json:
+        values = saved["values"] if self.changes else [filled(target, value) for value in self.values]
         for pattern, becomes in self.changes:
             wanted, instead = filled(target, pattern, escaped=True), filled(target, becomes)
             values = [re.sub(wanted, instead, value) for value in values]
-        return {**was, "values": values}
+        return {**saved, "values": values}
 
-    def _write(self, target: Target, at: str, value: Json) -> None:
-        zone, values, rrset = target.inventory.cluster.domain, value["values"], _rrset(at)
+    def _write(self, target: Target, place: str, value: Json) -> None:
+        zone, values, rrset = target.inventory.cluster.domain, value["values"], _rrset(place)
         if not rrset:
-            words = ("set-kind", zone) if at == KIND else ("set-meta", zone, at)
+            words = ("set-kind", zone) if place == KIND else ("set-meta", zone, place)
             run(target, self.server, "pdnsutil", *words, *values)
         elif not values:
             run(target, CLUSTER, "pdnsutil", "delete-rrset", zone, *rrset)
         else:
             with _SOA:
-                later = [_later(target, each) for each in values] if _is_soa(at) else values
+                later = [_later(target, each) for each in values] if _is_soa(place) else values
                 run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *rrset, value["ttl"], *later)
-        if rrset and not _is_soa(at):
+        if rrset and not _is_soa(place):
             with _SOA:
                 run(target, CLUSTER, "pdnsutil", "increase-serial", zone)
 
-    def _undo(self, target: Target, at: str, was: Json) -> None:
+    def _revert(self, target: Target, place: str, saved: Json) -> None:
         if self.returns:
             return
-        self._write(target, at, was)
-        if self.server == VPS or (_is_soa(at) and target.inventory.vps is not None):
+        self._write(target, place, saved)
+        if self.server == VPS or (_is_soa(place) and target.inventory.vps is not None):
             # After a fault in the SOA refresh, the secondary would otherwise wait for hours.
             run(target, VPS, "pdns_control", "retrieve", target.inventory.cluster.domain)
         hold = reach.processes(target)
@@ -103,7 +103,7 @@ class ZoneChanged(Change):
             hold.stop("vps", program)
             hold.start("vps", program)
 
-    def _settled(self, target: Target, _at: str) -> bool:
+    def _settled(self, target: Target, _place: str) -> bool:
         return self.server == CLUSTER or in_step(target)  # a secondary must also have the current serial
 
     def _same(self, one: Json, other: Json) -> bool:
@@ -119,18 +119,18 @@ class SerialReset(ZoneChanged):
     what: str = "@ SOA"
     changes: tuple[tuple[str, str], ...] = ((r"^(\S+ \S+) \d+", r"\1 1"),)
 
-    def _look(self, target: Target, at: str) -> Json:
-        return self._read(target, at)
+    def _save(self, target: Target, place: str) -> Json:
+        return self._read(target, place)
 
-    def _harm(self, target: Target, at: str, was: Json) -> None:
-        changed = self._alter(target, at, was)
+    def _inject(self, target: Target, place: str, saved: Json) -> None:
+        changed = self._alter(target, place, saved)
         zone, (soa,) = target.inventory.cluster.domain, changed["values"]
         with _SOA:
-            run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *at.split(), changed["ttl"], soa)
+            run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *place.split(), changed["ttl"], soa)
 
-    def _undone(self, target: Target, at: str, was: Json) -> bool:
-        now, before = (int(each["values"][0].split()[2]) for each in (self._read(target, at), was))
-        return not serials.newer(before, now) and self._settled(target, at)
+    def _is_reverted(self, target: Target, place: str, saved: Json) -> bool:
+        now, before = (int(each["values"][0].split()[2]) for each in (self._read(target, place), saved))
+        return not serials.newer(before, now) and self._settled(target, place)
 
 
 def _rrset(what: str) -> tuple[str, ...]:

@@ -140,7 +140,7 @@ SCENARIOS: Mapping[Check, Scenario] = {
     "memory": Scenario("none-out-of-memory", "No container runs out of memory", "pod", ("Pod",)),
     "next-pods": Scenario(
         "next-pods-have-objects",
-        "The next pod of every workload finds what it names",
+        "The objects that pod templates refer to exist",
         "workload",
         _WITH_TEMPLATE,
         needs=("ConfigMap", "ServiceAccount"),
@@ -155,7 +155,7 @@ SCENARIOS: Mapping[Check, Scenario] = {
     ),
     "scheduling": Scenario(
         "next-pods-schedulable",
-        "The next pod of every workload finds a node",
+        "The next pod of every workload can be scheduled",
         "workload",
         _WITH_TEMPLATE,
         needs=("Node", "Pod"),
@@ -164,7 +164,7 @@ SCENARIOS: Mapping[Check, Scenario] = {
     ),
     "webhooks": Scenario(
         "webhooks-restartable",
-        "No admission webhook stands in the way of its own pods",
+        "No admission webhook blocks its own pods",
         "admission webhook",
         ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"),
         needs=("Namespace", "Pod", "Service"),
@@ -173,7 +173,7 @@ SCENARIOS: Mapping[Check, Scenario] = {
     ),
     "grants": Scenario(
         "nothing-granted-to-all",
-        "RBAC grants nothing of value to everybody",
+        "RBAC grants no sensitive rights to anonymous users or to all pods",
         "binding",
         ("RoleBinding", "ClusterRoleBinding"),
         needs=("ClusterRole", "Role"),
@@ -199,7 +199,7 @@ SCENARIOS: Mapping[Check, Scenario] = {
 FURTHER: Mapping[Check, Scenario] = {
     "next-secrets": Scenario(
         "next-pods-have-secrets",
-        "The next pod of every workload finds its Secrets",
+        "The Secrets that pod templates refer to exist",
         "workload",
         _WITH_TEMPLATE,
         needs=("Secret",),
@@ -215,7 +215,7 @@ FURTHER: Mapping[Check, Scenario] = {
     ),
     "spreading": Scenario(
         "one-node-dispensable",
-        "The loss of one node takes nothing along that has replicas",
+        "Replicated workloads survive the loss of one node",
         "workload",
         _WITH_TEMPLATE,
         needs=("Node", "Pod"),
@@ -285,7 +285,7 @@ FURTHER: Mapping[Check, Scenario] = {
     ),
     "running-backups": Scenario(
         "no-backup-running",
-        "No backup would be broken off",
+        "No backup would be interrupted",
         "backup",
         optional=True,
         selects=declares_a_backup,
@@ -293,7 +293,7 @@ FURTHER: Mapping[Check, Scenario] = {
     ),
     "skew": Scenario(
         "versions-compatible",
-        "The versions of kubelets and API servers go together",
+        "The versions of kubelets and API servers are compatible",
         "node",
         ("Node",),
         needs=("Pod",),

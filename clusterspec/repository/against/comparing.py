@@ -15,7 +15,7 @@ from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.waivers import Waivers
 
-RULES = (data_is_kept.RULE, fields_can_change.RULE)
+RULES = (data_is_kept.DECISION, fields_can_change.DECISION)
 
 
 def earlier(terms: Terms, commit: Revision, temporary: Path) -> Repository:

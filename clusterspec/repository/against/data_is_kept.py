@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from clusterspec.repository.against import owners, pruning
 from clusterspec.repository.against.owners import CLAIM_OF_VALUES, Held, Ownership
 from clusterspec.repository.against.pruning import Deletion
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.values import Object, get, walk
 
 _STORES = frozenset(
@@ -35,7 +35,7 @@ _KEEPERS = {
 }
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """What holds data, and is pruned, deleted with its owner, or handed to another owner."""
     before, after = owners.compared(repo)
     kinds_with_data = {key[:3] for key, (held, *_) in before.held.items() if _holds_data(held.object)}
@@ -74,7 +74,7 @@ def _holds_data(one: Object) -> bool:
     )
 
 
-def _said(held: Held, deletion: Deletion, after: Ownership) -> Finding | Unsure:
+def _said(held: Held, deletion: Deletion, after: Ownership) -> Violation | Unsure:
     dropped, owner = deletion.dropped, deletion.dropped.owner
     what = "it" if dropped is held else f"{dropped.key}, which takes it along"
     heir = deletion.heir or min(filter(None, after.owners(held.key) - {held.owner}), default=None)
@@ -96,7 +96,7 @@ def _said(held: Held, deletion: Deletion, after: Ownership) -> Finding | Unsure:
         )
     keeper = _KEEPERS.get(held.owner.kind if held.owner else "", "")
     wanted = f"{keeper} on it, applied by an earlier commit; or a waiver, if its data may go"
-    return Finding(place, str(held.key), found, wanted, cause=cause)
+    return Violation(place, str(held.key), found, wanted, cause=cause)
 
 
-RULE = Rule(slug="data-is-kept", check=check)
+DECISION = Decision(slug="data-is-kept", check=check)

@@ -8,10 +8,10 @@ from typing import Any
 
 from clusterspec.repository.against import owners, pruning
 from clusterspec.repository.against.owners import Held, Ownership
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.clusters import ENCRYPTED, data
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.values import Object, get
 
 _ASSIGNED = object()
@@ -65,7 +65,7 @@ _SAYS_NOTHING = {("volumeMode", "Filesystem"), ("apiVersion", "v1"), ("kind", "P
 _HOOKS = ("helm.sh/hook", "argocd.argoproj.io/hook")
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Updates that the API server refuses, unless the object is made anew and has no data."""
     before, after = owners.compared(repo)
     for key, (held, *others) in after.held.items():
@@ -83,7 +83,7 @@ def check(repo: Repository) -> Iterator[Finding]:
         else:
             continue
         wanted = f"the earlier value, or a {one.kind} with a new name"
-        yield Finding(one.at(*fields[0].split(".")), str(one), found, wanted)
+        yield Violation(one.at(*fields[0].split(".")), str(one), found, wanted)
 
 
 def _changed(old: Object, new: Object) -> Iterator[str]:
@@ -159,4 +159,4 @@ def _is_forced(held: Held, after: Ownership) -> bool:
     return pruning.argo_options(owner.object, held.object).get("Force") == "true"
 
 
-RULE = Rule(slug="fields-can-change", check=check)
+DECISION = Decision(slug="fields-can-change", check=check)

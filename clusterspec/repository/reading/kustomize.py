@@ -18,7 +18,7 @@ from pathlib import Path
 from types import TracebackType
 from typing import Any, Self
 
-from clusterspec.repository.reading import limits, manifests, sourceignore
+from clusterspec.repository.reading import manifests, sourceignore
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.kustomizations import (
     NAMES,
@@ -321,7 +321,3 @@ def place_of_error(folder: str, error: str, known: Index | Kustomizations) -> Pl
                 return Place(name)
     document = known.documents.get(folder)
     return Place(folder or ".") if document is None else document.at()
-
-
-# Former names.
-PATIENCE = float(limits.RENDER_SECONDS)

@@ -170,7 +170,3 @@ def _inferred(
     for folder in chosen:
         made = _root(None, folder, found[folder].source)
         yield Root(made.kustomization, prefix, guessed=not usual and len(chosen) > 1)
-
-
-# Former names.
-Children = Callable[[Object], Iterable[Object]]

@@ -1,1 +1,1 @@
-"""The decisions as rules: one file each, with a constant ``RULE``. A helper's name begins with an underscore."""
+"""The decisions as rules: one file each, with a constant ``DECISION``. A helper's name begins with an underscore."""

@@ -31,6 +31,6 @@ def lines(text: Text) -> Iterator[Line]:
     return (each for each in text.lines if not OTHERWISE.search(f"{each.heading} {each.text}"))
 
 
-def none(repo: Repository) -> str:
+def why_not_applicable(repo: Repository) -> str:
     """Why a rule about documents does not apply; an empty string when it does."""
     return "" if next(current(repo), None) else "there are no documents here"

@@ -83,7 +83,7 @@ def environment(one: Object) -> str:
     return "" if not server else "staging" if "staging" in server else "production"
 
 
-def none(repo: Repository) -> str:
+def why_not_applicable(repo: Repository) -> str:
     """Why a rule about issuers does not apply; an empty string when it does."""
     found = any(issuers(each) for each in repo.clusters)
     return "" if found else "no issuer of cert-manager reaches a cluster from here"

@@ -38,7 +38,7 @@ def texts(repo: Repository) -> Iterator[tuple[Place, str]]:
                 yield block.at(*path), value
 
 
-def none(repo: Repository) -> str:
+def why_not_applicable(repo: Repository) -> str:
     """Why a rule about Talos does not apply; an empty string when it does."""
     terraform = any("talos_" in label for block in repo.blocks for label in block.labels)
     talos = any(

@@ -7,11 +7,11 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 
+from clusterspec.repository.decision import Unsure, Violation
 from clusterspec.repository.reading import argo, flux, history, limits
 from clusterspec.repository.reading.kustomizations import NAMES
 from clusterspec.repository.reading.paths import NOT_APPLIED, base_of, folder_of, join, parents
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Unsure
 from clusterspec.repository.values import get, walk
 
 _COMMENTED_ENTRY = re.compile(r"^[ \t]*(?:#[ \t#]*-|-[ \t]*#)[ \t]*[\"']?([\w./-]+)", re.MULTILINE)
@@ -19,7 +19,7 @@ _COMMENTED_PATH = re.compile(r"^[ \t]*#[ \t#-]*path:[ \t]*[\"']?([\w./-]+)", re.
 _ASIDE = re.compile(r"(?:.*[._-])?(?:deprecated|disabled|inactive|not[_-]?used|retired|unused)(?:[_-].+)?")
 _TRIAL = re.compile(r"(?:^|[/._-])(?:debug|example|sample|scaffold|skeleton|template|test|testing)[/._-]")
 
-Check = Callable[[Repository], Iterable[Finding | Unsure]]
+Check = Callable[[Repository], Iterable[Violation | Unsure]]
 
 
 def is_parked(repo: Repository, file: str) -> bool:
@@ -49,7 +49,7 @@ def is_left_over(repo: Repository, file: str) -> bool:
 def only_applied(check: Check) -> Check:
     """The check of what can go wrong only in a cluster: its findings are minor in what does not reach one."""
 
-    def checked(repo: Repository) -> Iterator[Finding | Unsure]:
+    def checked(repo: Repository) -> Iterator[Violation | Unsure]:
         for found in check(repo):
             file = found.place.file
             yield replace(found, minor=True) if is_parked(repo, file) or is_left_over(repo, file) else found

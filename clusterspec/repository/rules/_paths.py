@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding
 from clusterspec.repository.rules import _spelling
 from clusterspec.repository.values import Object, Place
 
 
-def wrong(repo: Repository) -> Iterator[Finding]:
+def wrong(repo: Repository) -> Iterator[Violation]:
     """Paths that are a slip away from a folder, or whose folder the change has taken away."""
     for user, path, place in _named(repo):
         unread = next((unread for unread in repo.unread if unread.place == place), None)
@@ -21,7 +21,7 @@ def wrong(repo: Repository) -> Iterator[Finding]:
             found = f"its path {path} is no folder of the repository" + "".join(
                 f", and there is {folder}" for folder in alike[:1]
             )
-            yield Finding(place, str(user), found, "the path of a folder", cause=path, unread=unread)
+            yield Violation(place, str(user), found, "the path of a folder", cause=path, unread=unread)
 
 
 def _named(repo: Repository) -> Iterator[tuple[Object, str, Place]]:

@@ -57,7 +57,7 @@ def parts(pool: Object) -> Iterator[Part]:
             yield Part(pool, said, pool.at("spec", key, number), _words.span(said))
 
 
-def none(repo: Repository) -> str:
+def why_not_applicable(repo: Repository) -> str:
     """Why a rule about pools does not apply; an empty string when it does."""
     return (
         ""

@@ -14,10 +14,10 @@ KINDS = {"ClusterExternalSecret", "ExternalSecret", "PushSecret"}
 
 
 @dataclass(frozen=True, slots=True)
-class Use:
+class SourceReference:
     """A reference from an external secret to a store or a generator."""
 
-    one: Object
+    owner: Object
     kind: str
     name: str
     place: Place
@@ -34,7 +34,7 @@ def spec_path(one: Object) -> tuple[str, ...]:
     return ("spec", "externalSecretSpec") if one.kind == "ClusterExternalSecret" else ("spec",)
 
 
-def stores(one: Object) -> Iterator[Use]:
+def stores(one: Object) -> Iterator[SourceReference]:
     """Every store that an external secret refers to."""
     spec = spec_path(one)
     yield from _store(one, (*spec, "secretStoreRef"))
@@ -45,19 +45,21 @@ def stores(one: Object) -> Iterator[Use]:
             yield from _store(one, (*spec, key, number, "sourceRef", "storeRef"))
 
 
-def _store(one: Object, path: tuple[str | int, ...]) -> Iterator[Use]:
+def _store(one: Object, path: tuple[str | int, ...]) -> Iterator[SourceReference]:
     reference: dict[str, Any] = one.get(*path, default={})
     if name := reference.get("name"):
-        yield Use(one, str(reference.get("kind") or "SecretStore"), str(name), one.at(*path))
+        yield SourceReference(one, str(reference.get("kind") or "SecretStore"), str(name), one.at(*path))
 
 
-def generators(one: Object) -> Iterator[Use]:
+def generators(one: Object) -> Iterator[SourceReference]:
     """Every generator that an external secret takes values from."""
     spec = spec_path(one)
     for number, each in enumerate(maps(one.get(*spec, "dataFrom", default=[]))):
         path = (*spec, "dataFrom", number, "sourceRef", "generatorRef")
         if reference := get(each, "sourceRef", "generatorRef"):
-            yield Use(one, str(get(reference, "kind")), str(get(reference, "name")), one.at(*path))
+            yield SourceReference(
+                one, str(get(reference, "kind")), str(get(reference, "name")), one.at(*path)
+            )
 
 
 def remote(one: Object) -> Iterator[tuple[str, str, Place]]:
@@ -71,6 +73,6 @@ def remote(one: Object) -> Iterator[tuple[str, str, Place]]:
             yield "", str(key), one.at(*spec, "dataFrom", number)
 
 
-def none_external(repo: Repository) -> str:
+def why_not_applicable(repo: Repository) -> str:
     """Why a rule about external secrets does not apply; an empty string when it does."""
     return "" if next(external(repo), None) else "there are no ExternalSecrets here"

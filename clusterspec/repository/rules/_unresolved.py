@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from functools import cached_property
 
 from clusterspec.findings.ref import Ref
+from clusterspec.repository.decision import Unsure, Violation
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.sources import SYSTEM, address
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Unsure
 from clusterspec.repository.rules import _applied, _gaps, _pods, _spelling
 from clusterspec.repository.rules._applied import Applied
 from clusterspec.repository.rules._gaps import Gap, Rendered
@@ -52,7 +52,7 @@ class Unresolved:
         self._known_makers: dict[Ref, Maker | None] = {}
         self._absent: dict[str, int] = {}
 
-    def findings(self) -> Iterator[Finding | Unsure]:
+    def findings(self) -> Iterator[Violation | Unsure]:
         """One for each reference."""
         for one in self._rendered.malformed:
             yield Unsure(one.at(), str(one), "what it refers to: a field is missing, or has the wrong type")
@@ -64,10 +64,10 @@ class Unresolved:
             elif self._counts(gap):
                 found = self._of_object(gap)
                 # What the values of a chart mean is its own matter, unless the name is certainly wrong.
-                if isinstance(found, Finding) or (found and not isinstance(gap.user, HelmRelease)):
+                if isinstance(found, Violation) or (found and not isinstance(gap.user, HelmRelease)):
                     yield found
 
-    def _slip(self, gap: Gap) -> Finding | None:
+    def _slip(self, gap: Gap) -> Violation | None:
         """The finding that a name is a misspelling of one that is defined, or is or was in use."""
         target = gap.target
         if not self._is_judged(gap) or PLACEHOLDER.search(str(target)) or self._rendered.namesakes(target):
@@ -189,7 +189,7 @@ class Unresolved:
         )
         return {*map(_gaps.ref_of, objects), *secrets}
 
-    def _of_object(self, gap: Gap) -> Finding | Unsure | None:
+    def _of_object(self, gap: Gap) -> Violation | Unsure | None:
         target, user = gap.target, str(gap.user)
         same_kind = self._rendered.snapshot.of(target.kind)
         if any(
@@ -290,13 +290,13 @@ class Unresolved:
         )
 
 
-def _absent(gap: Gap, alike: str) -> Finding:
+def _absent(gap: Gap, alike: str) -> Violation:
     found = (
         f"it needs {gap.target} for {gap.where}, which nothing defines"
         + f", and there is {alike}" * bool(alike)
     )
     wanted = f"a {gap.target.kind} of that name among what is applied, or the name of one that is"
-    return Finding(gap.place, str(gap.user), found, wanted, cause=str(gap.target))
+    return Violation(gap.place, str(gap.user), found, wanted, cause=str(gap.target))
 
 
 def _may_become(ref: Ref, target: Ref) -> bool:
@@ -307,10 +307,10 @@ def _may_become(ref: Ref, target: Ref) -> bool:
     return bool(re.fullmatch(pattern, str(target)))
 
 
-def _of_part(gap: Gap) -> Iterator[Finding]:
+def _of_part(gap: Gap) -> Iterator[Violation]:
     if PLACEHOLDER.search(" ".join((gap.wanted, *gap.offered))):
         return
-    yield Finding(
+    yield Violation(
         gap.place,
         str(gap.user),
         f"it needs the {gap.lacks} {gap.wanted} of {gap.target} for {gap.where}"

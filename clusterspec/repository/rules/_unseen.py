@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Unsure, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Unsure
 from clusterspec.repository.rules import _layers, _spelling
 from clusterspec.repository.values import Unread
 
@@ -17,14 +17,14 @@ _MAKERS = {"Composition", "Object", "ResourceSet"}
 """Kinds that hold the manifests of other objects."""
 
 
-def unless_unseen(repo: Repository, finding: Finding, kind: str, name: str) -> Finding | Unsure:
-    """The finding that an object is missing; unsure if something that is not rendered may define it."""
+def unless_source_unread(repo: Repository, violation: Violation, kind: str, name: str) -> Violation | Unsure:
+    """The violation that an object is missing; unsure if something that is not rendered may define it."""
     if (maker := next(makers(repo, kind, name), None)) is None:
-        return finding
-    if _spelling.meant(repo, name, {one.name for one in repo.kinds(kind)}, finding.place.file):
-        return finding
+        return violation
+    if _spelling.meant(repo, name, {one.name for one in repo.kinds(kind)}, violation.place.file):
+        return violation
     why = f"whether {maker} makes the {kind} {name}"
-    return Unsure(finding.place, finding.object, why, cause=f"{kind} {name}")
+    return Unsure(violation.place, violation.object, why, cause=f"{kind} {name}")
 
 
 def makers(repo: Repository, kind: str, name: str) -> Iterator[str]:

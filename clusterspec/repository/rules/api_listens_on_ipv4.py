@@ -5,20 +5,20 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _machines
 from clusterspec.repository.values import Place
 
 SAID = re.compile(r"[\"']?bind-address[\"']?\s*[=:]\s*[\"']([^\"'\s]*)[\"']")
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Addresses of the API server that are not of IPv4."""
     for place, said in _given(repo):
         if ":" in said:
             found = f"the API server is bound to {said}"
-            yield Finding(place, "bind-address of the API server", found, "bind-address: 0.0.0.0")
+            yield Violation(place, "bind-address of the API server", found, "bind-address: 0.0.0.0")
 
 
 def _given(repo: Repository) -> Iterator[tuple[Place, str]]:
@@ -32,14 +32,14 @@ def _given(repo: Repository) -> Iterator[tuple[Place, str]]:
 
 
 def _applies(repo: Repository) -> str:
-    return _machines.none(repo) or (
+    return _machines.why_not_applicable(repo) or (
         ""
         if next(_given(repo), None)
         else "where the API listens is left to Talos, which chooses by the address family"
     )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="api-listens-on-ipv4",
     optional=True,
     signs=r"(?i)bind|apiserver",

@@ -4,19 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Charts that Helm refuses by their own text and values, and not for what only a cluster has."""
     for unread in repo.unread:
         if unread.broken:
             wanted = "a chart that `helm template` renders"
-            yield Finding(unread.place, unread.object, unread.why, wanted, cause=unread.cause, unread=unread)
+            yield Violation(
+                unread.place, unread.object, unread.why, wanted, cause=unread.cause, unread=unread
+            )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="charts-render",
     signs=r"\.Values\b",
     incident="chart-does-not-render",

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.hcl import Block
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _charts, _layers, _words
 from clusterspec.repository.rules.cni_not_by_flux import CHARTS
 from clusterspec.repository.rules.gates_wait_for_what_exists import vips
@@ -18,7 +18,7 @@ VIP = re.compile(r"\b(?:cluster_vip|cluster_endpoint|api_vip|vip_endpoint|cluste
 WAITS = re.compile(r"\b(?:until|while|sleep|kubectl|curl|wait)\b")
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Releases of a CNI that wait for nothing, or for the VIP."""
     for layer in _layers.layers(repo):
         known = {f"{each.labels[0]}.{each.labels[1]}": each for each in layer.blocks if len(each.labels) > 1}
@@ -30,12 +30,12 @@ def _releases(layer: _layers.Layer) -> Iterator[Block]:
     return (release for release, chart in _charts.by_terraform(layer.blocks) if chart in CHARTS)
 
 
-def _of_release(repo: Repository, release: Block, known: dict[str, Block]) -> Iterator[Finding]:
+def _of_release(repo: Repository, release: Block, known: dict[str, Block]) -> Iterator[Violation]:
     if not any(release.body.get(each) is True for each in ("wait", "atomic")) and "wait" in release.body:
-        yield Finding(release.at("wait"), str(release), "it does not wait for its own pods", "wait = true")
+        yield Violation(release.at("wait"), str(release), "it does not wait for its own pods", "wait = true")
     gates = [each for each in _needed(release, known) if WAITS.search(_text(repo, each))]
     if not gates:
-        yield Finding(
+        yield Violation(
             release.at("depends_on"),
             str(release),
             "it depends on nothing that waits for the API",
@@ -44,7 +44,7 @@ def _of_release(repo: Repository, release: Block, known: dict[str, Block]) -> It
     for gate in gates:
         said = _layers.text_of(gate)
         if VIP.search(said) or vips(repo) & set(_words.addresses(said)):
-            yield Finding(
+            yield Violation(
                 gate.at(),
                 str(gate),
                 f"it waits for the VIP before {release}, which the VIP may need",
@@ -80,7 +80,7 @@ def _applies(repo: Repository) -> str:
     return _layers.no_layers(repo) or ("" if installs else "Terraform does not install a CNI here")
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="cni-after-first-controller",
     optional=True,
     signs=r"(?i)cni|cilium",

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _charts, _graph
 
 CHARTS = {
@@ -33,21 +33,21 @@ PROGRAMS = {
 SATISFIES = "the CNI among the resources of layer 01 (Terraform), and not in anything that Flux applies"
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """The releases and workloads of a CNI that Flux applies."""
     for cluster in repo.clusters:
         for release in repo.releases_in(cluster):
             if (chart := _charts.name_of(release)) in CHARTS:
                 found = f"Flux installs the chart {chart}"
-                yield Finding(release.object.at("spec"), str(release), found, SATISFIES)
+                yield Violation(release.object.at("spec"), str(release), found, SATISFIES)
         for one in cluster.kinds("DaemonSet", "Deployment"):
             if one.name in PROGRAMS:
-                yield Finding(
+                yield Violation(
                     one.at("metadata", "name"), str(one), "Flux applies a CNI's own workload", SATISFIES
                 )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="cni-not-by-flux",
     optional=True,
     of_flux=True,

@@ -4,29 +4,29 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _charts, _graph
 
 KINDS = ("ConfigMap", "DaemonSet", "Deployment", "Service")
 SATISFIES = "CoreDNS left to Talos, and what must be added to it in the machine configuration"
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Whatever Flux writes of the cluster's own CoreDNS."""
     for cluster in repo.clusters:
         for one in cluster.kinds(*KINDS):
             if one.namespace == "kube-system" and one.name in {"coredns", "kube-dns"}:
-                yield Finding(
+                yield Violation(
                     one.at("metadata", "name"), str(one), "Flux writes it, and so does Talos", SATISFIES
                 )
         for release in repo.releases_in(cluster):
             if _charts.name_of(release) == "coredns" and release.namespace == "kube-system":
                 found = "Flux installs the chart coredns"
-                yield Finding(release.object.at("spec"), str(release), found, SATISFIES)
+                yield Violation(release.object.at("spec"), str(release), found, SATISFIES)
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="coredns-not-by-flux",
     optional=True,
     of_flux=True,

@@ -7,10 +7,10 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.reading import limits
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _charts, _graph, _mentions, _unseen
 from clusterspec.repository.values import Object
 
@@ -50,7 +50,7 @@ PROJECTS = {"gateway.networking.k8s.io": "gateway-api", "monitoring.coreos.com":
 _OPERATOR = "flux-operator"
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """For each Kustomization and group of kinds: objects that come before the group is defined."""
     earlier = set(_charts.beforehand(repo))
     for cluster in repo.clusters:
@@ -87,7 +87,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                     each.key != key and not _graph.waits_for(cluster, before, each.key, key)
                     for each in providers[group]
                 )
-                yield Finding(
+                yield Violation(
                     place,
                     what,
                     f"Kustomization {renderer} uses kinds of {group}, and does not come after {by}, which defines them",
@@ -184,7 +184,7 @@ def _used(cluster: Cluster) -> Mapping[tuple[str, str], list[Object]]:
     return used
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="crds-come-first",
     of_flux=True,
     incident="crd-before-cr",

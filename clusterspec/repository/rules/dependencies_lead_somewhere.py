@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _graph, _unseen
 from clusterspec.repository.values import Object, Place, maps
 
@@ -16,7 +16,7 @@ WITH_DEPENDENCIES = {"HelmRelease": "helm.toolkit.fluxcd.io", "Terraform": "infr
 Key = tuple[str, str]
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Dependencies on nothing and cycles: of Kustomizations, of HelmReleases, of Terraform objects."""
     for cluster in repo.clusters:
         yield from _kustomizations(repo, cluster)
@@ -24,7 +24,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
             yield from _others(repo, cluster, kind)
 
 
-def _kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Finding | Unsure]:
+def _kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Violation | Unsure]:
     known = _graph.by_key(cluster)
     edges: dict[Key, list[tuple[Key, Place]]] = {}
     for key, one in known.items():
@@ -40,7 +40,7 @@ def _kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Finding | Un
     yield from _cycles("Kustomization", edges)
 
 
-def _others(repo: Repository, cluster: Cluster, kind: str) -> Iterator[Finding | Unsure]:
+def _others(repo: Repository, cluster: Cluster, kind: str) -> Iterator[Violation | Unsure]:
     known = {
         (one.namespace, one.name): one for one in cluster.kinds(kind) if one.group == WITH_DEPENDENCIES[kind]
     }
@@ -63,7 +63,7 @@ def _dependencies(one: Object) -> Iterator[tuple[Key, Place]]:
 
 def _missing(
     repo: Repository, cluster: Cluster, place: Place, one: str, kind: str, other: str
-) -> Finding | Unsure:
+) -> Violation | Unsure:
     name = other.partition("/")[2]
     if "${" in other or (
         cluster.guessed and any((each.kind, each.name) == (kind, name) for each in repo.written)
@@ -71,7 +71,7 @@ def _missing(
         return Unsure(
             place, one, f"whether the cluster of {cluster.name} has the {kind} {other}", cause=other
         )
-    finding = Finding(
+    violation = Violation(
         place,
         one,
         f"it depends on {other}, and there is no {kind} of that name in this cluster",
@@ -79,10 +79,10 @@ def _missing(
         "missing",
         cause=f"{kind} {other}",
     )
-    return _unseen.unless_unseen(repo, finding, kind, name)
+    return _unseen.unless_source_unread(repo, violation, kind, name)
 
 
-def _cycles(kind: str, edges: Mapping[Key, list[tuple[Key, Place]]]) -> Iterator[Finding]:
+def _cycles(kind: str, edges: Mapping[Key, list[tuple[Key, Place]]]) -> Iterator[Violation]:
     """One finding for each way back that a walk through the graph meets."""
     done: set[Key] = set()
     for start in edges:
@@ -91,14 +91,14 @@ def _cycles(kind: str, edges: Mapping[Key, list[tuple[Key, Place]]]) -> Iterator
 
 def _walk(
     kind: str, edges: Mapping[Key, list[tuple[Key, Place]]], key: Key, path: tuple[Key, ...], done: set[Key]
-) -> Iterator[Finding]:
+) -> Iterator[Violation]:
     if key in done:
         return
     for other, place in edges.get(key, ()):
         if other == key or other in path:
             way = [*path[path.index(other) :], key] if other in path else [key]
             names = " → ".join("/".join(each) for each in (*way, other))
-            yield Finding(
+            yield Violation(
                 place,
                 f"{kind} {'/'.join(key)}",
                 f"a cycle: {names}",
@@ -110,7 +110,7 @@ def _walk(
     done.add(key)
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="dependencies-lead-somewhere",
     of_flux=True,
     signs="dependsOn",

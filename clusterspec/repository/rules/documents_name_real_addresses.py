@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from ipaddress import IPv4Address
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _documents, _words
 from clusterspec.repository.rules.gates_wait_for_what_exists import configured
 from clusterspec.repository.values import Place
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Addresses with the host part of a configured address, but another network: they were not renumbered.
 
     Other unknown addresses may belong to other networks.
@@ -30,7 +30,7 @@ def check(repo: Repository) -> Iterator[Finding]:
                     and not any(address in each for each in networks)
                     and _is_ours(address, like)
                 ):
-                    yield Finding(
+                    yield Violation(
                         Place(text.file, line.number),
                         f"address {address}",
                         f"it is nowhere in the configuration, where {like} is",
@@ -47,12 +47,12 @@ def _is_ours(address: IPv4Address, like: IPv4Address) -> bool:
     return address.is_private and not address.is_loopback and address.packed[0] == like.packed[0]
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="documents-name-real-addresses",
     optional=True,
     signs=r"\d\.\d+\.\d+\.\d",
     incident="forward-wrong-vip-after-renumber",
     reads=("yaml", "hcl", "markdown"),
-    applies=_documents.none,
+    applies=_documents.why_not_applicable,
     check=check,
 )

@@ -7,9 +7,9 @@ import re
 from collections.abc import Iterator
 from urllib.parse import unquote
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.markdown import Line
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _documents
 from clusterspec.repository.values import Place
 
@@ -18,7 +18,7 @@ QUOTED = re.compile(r"`((?:\./)?[\w.-]+(?:/[\w.-]+)+\.(?:md|py|sh))`")
 """A path with a folder, in a code span."""
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Links, and paths in code spans, that lead to no file and no folder of the repository."""
     names = set(repo.files.names)
     folders = {parent for name in names for parent in _parents(name)}
@@ -32,7 +32,7 @@ def check(repo: Repository) -> Iterator[Finding]:
                     hint = f"; there is {like}" if like else ""
                     place = Place(text.file, line.number)
                     found = f"{wanted} does not exist{hint}"
-                    yield Finding(place, f"link to {said}", found, like or "a file that exists")
+                    yield Violation(place, f"link to {said}", found, like or "a file that exists")
 
 
 def _pointed(line: Line, here: str, folders: set[str]) -> Iterator[tuple[str, str]]:
@@ -65,11 +65,11 @@ def _parents(name: str) -> Iterator[str]:
         folder = posixpath.dirname(folder)
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="documents-point-at-files",
     optional=True,
     incident="document-of-something-gone",
     reads=("markdown",),
-    applies=_documents.none,
+    applies=_documents.why_not_applicable,
     check=check,
 )

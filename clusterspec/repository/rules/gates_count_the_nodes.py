@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _layers
 from clusterspec.repository.values import Expression, Place, get, maps
 
@@ -15,7 +15,7 @@ CONTROLLERS = re.compile(r"(control|master).*count|num_(control|master)")
 WORKERS = re.compile(r"worker.*count|num_worker")
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Gates that wait for another number of nodes than the configuration makes."""
     made = _made(repo)
     for place, count in _gates(repo):
@@ -24,7 +24,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                 place, "gate for the nodes", f"it counts {count}, and how many are made is not literal"
             )
         elif count != made:
-            yield Finding(
+            yield Violation(
                 place,
                 "gate for the nodes",
                 f"it waits for {count} nodes, and {made} are made",
@@ -69,7 +69,7 @@ def _applies(repo: Repository) -> str:
     return "" if any(True for _ in _gates(repo)) else "no script here counts nodes"
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="gates-count-the-nodes",
     optional=True,
     signs=r"(?i)node",

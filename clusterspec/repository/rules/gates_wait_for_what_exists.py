@@ -6,11 +6,11 @@ import re
 from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.shell import Command, Script
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _charts, _gates, _pods, _words
 from clusterspec.repository.rules._gates import Wait
 from clusterspec.repository.values import get, maps, walk
@@ -31,12 +31,12 @@ OF_THE_API = {"", "6443", "50000"}
 """Ports that the address of Kubernetes' and Talos' APIs answers on."""
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Objects, namespaces and addresses that a script waits for and no manifest creates."""
     namespaces = _namespaces(repo)
     for wait in _gates.waits(repo):
         if wait.namespace and wait.namespace not in namespaces:
-            yield Finding(
+            yield Violation(
                 wait.place,
                 _name(wait),
                 f"a gate waits in the namespace {wait.namespace}, which nothing makes",
@@ -45,7 +45,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
         elif wait.kind in MADE_BY_MANIFESTS:
             yield from _object(repo, wait)
         elif wait.kind == "Namespace" and wait.name not in namespaces:
-            yield Finding(
+            yield Violation(
                 wait.place, _name(wait), "nothing makes this namespace", "a namespace of the manifests"
             )
     yield from _addresses(repo)
@@ -80,7 +80,7 @@ def _namespaces(repo: Repository) -> set[str]:
     return found
 
 
-def _object(repo: Repository, wait: Wait) -> Iterator[Finding | Unsure]:
+def _object(repo: Repository, wait: Wait) -> Iterator[Violation | Unsure]:
     if any(each.kind == wait.kind and each.name == wait.name for each in (*repo.objects, *repo.written)):
         return
     if wait.namespace == "kube-system" or (not wait.namespace and wait.kind != "Namespace"):
@@ -100,12 +100,12 @@ def _object(repo: Repository, wait: Wait) -> Iterator[Finding | Unsure]:
         yield Unsure(wait.place, _name(wait), f"whether it will be there: not rendered here: {charts}")
     else:
         there = f"; there is {', '.join(made)}" if made else ""
-        yield Finding(
+        yield Violation(
             wait.place, _name(wait), f"nothing makes it{there}", "the name of a workload that is made"
         )
 
 
-def _addresses(repo: Repository) -> Iterator[Finding]:
+def _addresses(repo: Repository) -> Iterator[Violation]:
     known = configured(repo)
     addresses_of_api = vips(repo)
     hosts = any(
@@ -120,12 +120,12 @@ def _addresses(repo: Repository) -> Iterator[Finding]:
                     continue
                 if not any(address in each for each in known):
                     found = f"a gate asks {address}, which is no address of the configuration"
-                    yield Finding(
+                    yield Violation(
                         command.place, f"gate for {address}", found, "an address that is configured"
                     )
                 elif address in addresses_of_api and port not in OF_THE_API and not hosts:
                     found = f"a gate asks port {port} of {address}, the VIP of the API, where nothing else listens"
-                    yield Finding(
+                    yield Violation(
                         command.place, f"gate for {address}", found, "the address of the service itself"
                     )
 
@@ -180,7 +180,7 @@ def _applies(repo: Repository) -> str:
     return "" if waits else "no script here waits for an object or an address"
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="gates-wait-for-what-exists",
     optional=True,
     incident="gate-wrong-names",

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.durations import parse_go
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _parked, _secrets
 
 YEAR = 8760 * 3600.0
@@ -17,7 +17,7 @@ RANDOM = {"Password", "SSHKey", "UUID"}
 SATISFIES = "a refreshInterval of 8760h or more (or 0), refreshPolicy CreatedOnce, or the value kept in Vault"
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """External secrets of a random generator that are refreshed within a year."""
     for one in _secrets.external(repo):
         spec = _secrets.spec_path(one)
@@ -31,12 +31,12 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
             yield Unsure(place, str(one), f"how long {given} is")
         elif 0 < interval < YEAR:
             said = f"every {given}" if given else "every hour, which is the default"
-            yield Finding(
+            yield Violation(
                 place, str(one), f"{random[0].kind} {random[0].name} makes a new value {said}", SATISFIES
             )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="generators-do-not-rotate",
     signs="generatorRef",
     incident="eso-generator-rotates",

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization, Reference
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _charts, _graph, _unseen
 from clusterspec.repository.values import Object, get
 
@@ -18,7 +18,7 @@ BUILTIN = {"", "apps", "batch", "autoscaling", "networking.k8s.io", "policy", "r
 """Groups whose objects a chart or an operator may create; those of other groups are in manifests."""
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Health checks of objects that do not exist, or are created only after the check."""
     for cluster in repo.clusters:
         before = _graph.before(cluster)
@@ -26,8 +26,10 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
             for checked in one.health_checks:
                 if "${" not in checked.namespace + checked.name:
                     # Flux ignores the health checks of one that waits for all its objects.
-                    findings = _check(repo, cluster, one, checked, before)
-                    yield from (replace(finding, minor=finding.minor or one.wait) for finding in findings)
+                    violations = _check(repo, cluster, one, checked, before)
+                    yield from (
+                        replace(violation, minor=violation.minor or one.wait) for violation in violations
+                    )
 
 
 def _check(
@@ -36,7 +38,7 @@ def _check(
     one: FluxKustomization,
     checked: Reference,
     before: Mapping[_graph.Key, frozenset[_graph.Key]],
-) -> Iterator[Finding | Unsure]:
+) -> Iterator[Violation | Unsure]:
     owners = {_graph.of_renderer(each.renderer) for each in cluster.objects if _is(each, checked)}
     unknown: list[HelmRelease] = []
     for release in repo.releases_in(cluster):
@@ -54,7 +56,7 @@ def _check(
         # The check passes once the other has come, unless that one waits for it.
         is_minor = not all(_graph.waits_for(cluster, before, owner, one.key) for owner in owners)
         wanted = f"a dependency on {late}, or no such check"
-        yield Finding(checked.place, str(one), found, wanted, cause=f"{one} {late}", minor=is_minor)
+        yield Violation(checked.place, str(one), found, wanted, cause=f"{one} {late}", minor=is_minor)
     elif unknown:
         names = ", ".join(sorted({each.chart for each in unknown}))
         yield Unsure(
@@ -63,13 +65,13 @@ def _check(
     elif _by_operator(cluster, checked):
         yield Unsure(checked.place, str(one), f"whether an operator makes the {checked}")
     elif one.path is not None:
-        finding = Finding(
+        violation = Violation(
             checked.place,
             str(one),
             f"it checks {checked}, and nothing makes that",
             "the name of an object that this Kustomization, or one that it depends on, brings",
         )
-        yield _unseen.unless_unseen(repo, finding, checked.kind, checked.name)
+        yield _unseen.unless_source_unread(repo, violation, checked.kind, checked.name)
 
 
 def _is(each: Object, checked: Reference) -> bool:
@@ -120,7 +122,7 @@ def _by_operator(cluster: Cluster, checked: Reference) -> bool:
     )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="health-checks-name-what-exists",
     of_flux=True,
     signs="healthChecks",

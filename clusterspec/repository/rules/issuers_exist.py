@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _issuers, _parked, _unseen
 from clusterspec.repository.rules._words import PLACEHOLDER
 from clusterspec.repository.values import Object, walk
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Certificates, annotations and values that name an issuer which no manifest of the cluster defines."""
     for objects, releases in _clusters(repo):
         known = _issuers.among(objects)
@@ -34,8 +34,8 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
             else:
                 said = f"it asks {cause}, and there is {names}"
                 wanted = "the name and kind of an issuer that is defined"
-                finding = Finding(request.place, request.by, said, wanted, cause=cause)
-                yield _unseen.unless_unseen(repo, finding, request.kind, request.name)
+                violation = Violation(request.place, request.by, said, wanted, cause=cause)
+                yield _unseen.unless_source_unread(repo, violation, request.kind, request.name)
 
 
 def _clusters(repo: Repository) -> Iterator[tuple[tuple[Object, ...], tuple[HelmRelease, ...]]]:
@@ -62,7 +62,7 @@ def _maker(repo: Repository, name: str) -> str:
     return ""
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="issuers-exist",
     signs=r"issuerRef|cert-manager\.io/(?:cluster-)?issuer",
     incident="issuer-missing",

@@ -4,25 +4,27 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation, kinds
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, kinds
 from clusterspec.repository.rules import _graph
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """The objects that act once when they are created, and that Flux creates again without a commit."""
     for one in (each for cluster in repo.clusters for each in cluster.objects):
         if (one.group, one.kind) == ("velero.io", "Restore"):
             found = "every new cluster restores this backup again"
-            yield Finding(one.at("kind"), str(one), found, "a Restore that a person creates")
+            yield Violation(one.at("kind"), str(one), found, "a Restore that a person creates")
         elif (one.group, one.kind) == ("batch", "Job") and one.get(
             "spec", "ttlSecondsAfterFinished"
         ) is not None:
             found = "Kubernetes deletes the finished Job, and Flux creates it again"
-            yield Finding(one.at("spec", "ttlSecondsAfterFinished"), str(one), found, "no TTL, or a CronJob")
+            yield Violation(
+                one.at("spec", "ttlSecondsAfterFinished"), str(one), found, "no TTL, or a CronJob"
+            )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="jobs-run-once",
     of_flux=True,
     signs=kinds("Job", "Restore"),

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
+from clusterspec.repository.decision import FLUX, Decision, Unsure, Violation
 from clusterspec.repository.reading.flux import FluxKustomization
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import FLUX, Finding, Rule, Unsure
 from clusterspec.repository.rules import _graph, _parked
 from clusterspec.repository.rules._words import NOT_APPLIED
 from clusterspec.repository.values import Place, Unread
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """The Kustomizations of Flux that no cluster has."""
     for one in repo.kustomizations:
         # Without a source it is a patch.
@@ -28,7 +28,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
             why = f"whether what is unread at {unread.place.file} includes it"
             yield Unsure(one.object.at("metadata", "name"), str(one), why, cause=unread.place.file)
         else:
-            yield Finding(
+            yield Violation(
                 one.object.at("metadata", "name"),
                 str(one),
                 "nothing that is applied includes this file",
@@ -56,7 +56,7 @@ def _of_another_cluster(repo: Repository, one: FluxKustomization) -> str:
     return ""
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="kustomizations-are-rooted",
     of_flux=True,
     signs="kustomize.toolkit",

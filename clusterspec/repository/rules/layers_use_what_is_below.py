@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.hcl import Block, all_blocks
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules._layers import Layer, layers, no_layers
 from clusterspec.repository.rules._words import strings
 
@@ -21,7 +21,7 @@ MAKES_GITOPS = re.compile(r"^(flux_bootstrap_git|argocd_.*)$")
 _LAYER = re.compile(r"\.\./(\d\d)-[a-z0-9-]+")
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Providers of what comes later, and paths into later layers."""
     found = layers(repo)
     gitops = min((each.number for each in found if _makes(each, gitops=True)), default=None)
@@ -46,7 +46,7 @@ def _makes(layer: Layer, *, gitops: bool) -> bool:
     return False
 
 
-def _providers(layer: Layer, block: Block, gitops: int | None, cluster: int | None) -> Iterator[Finding]:
+def _providers(layer: Layer, block: Block, gitops: int | None, cluster: int | None) -> Iterator[Violation]:
     if block.kind != "terraform":
         return
     for required in block.inner("required_providers"):
@@ -57,7 +57,7 @@ def _providers(layer: Layer, block: Block, gitops: int | None, cluster: int | No
             )
             if too_early:
                 what = "a service that GitOps brings" if name in OF_SERVICES else "the cluster's own API"
-                yield Finding(
+                yield Violation(
                     required.at(name),
                     f"layer {layer.name}",
                     f"it requires the provider {name} ({what}), which layer {later:02} makes possible",
@@ -65,7 +65,7 @@ def _providers(layer: Layer, block: Block, gitops: int | None, cluster: int | No
                 )
 
 
-def _paths(layer: Layer, block: Block) -> Iterator[Finding]:
+def _paths(layer: Layer, block: Block) -> Iterator[Violation]:
     if not PurePosixPath(block.file).is_relative_to(layer.folder):
         return
     for each in all_blocks((block,)):
@@ -73,12 +73,12 @@ def _paths(layer: Layer, block: Block) -> Iterator[Finding]:
             for number in _LAYER.findall(text):
                 if int(number) > layer.number:
                     found = f"it reads {text.strip()[:80]} of a layer that comes later"
-                    yield Finding(
+                    yield Violation(
                         each.at(*path), f"layer {layer.name}", found, "only paths into layers below"
                     )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="layers-use-what-is-below",
     optional=True,
     incident="layer2-needs-vault",

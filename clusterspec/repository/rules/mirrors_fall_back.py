@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from typing import Any
 from urllib.parse import urlsplit
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _machines
 from clusterspec.repository.rules._words import rows, table
 from clusterspec.repository.values import Place, get
@@ -16,7 +16,7 @@ UPSTREAMS = {"docker.io": ("registry-1.docker.io", "docker.io", "index.docker.io
 """Hosts of a registry that is called otherwise."""
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Mirrors of which nothing is left when one host is down.
 
     Talos, like containerd, goes on to the registry itself unless ``skipFallback`` says otherwise; a list of
@@ -30,7 +30,7 @@ def check(repo: Repository) -> Iterator[Finding]:
             said = (
                 f"{registry} is mirrored by {', '.join(endpoints) or 'nothing'} only, and skipFallback is set"
             )
-            yield Finding(place, f"mirror of {registry}", said, "the registry itself as the last endpoint")
+            yield Violation(place, f"mirror of {registry}", said, "the registry itself as the last endpoint")
 
 
 def mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any], Place]]:
@@ -45,7 +45,7 @@ def mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any], Place]]:
             yield str(given.get("name")), given, at(*path)
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="mirrors-fall-back",
     optional=True,
     signs=r"(?i)mirror",

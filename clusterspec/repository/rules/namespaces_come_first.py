@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.sources import SYSTEM
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _graph, _mentions, _unseen
 
 _OF_EVERY_CLUSTER = ("default", "kube-node-lease", "kube-public", "kube-system", SYSTEM)
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Objects whose namespace is made only by Kustomizations that wait for the object's own."""
     for cluster in repo.clusters:
         before, makers = _graph.before(cluster), _makers(repo, cluster)
@@ -34,7 +34,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                     place, str(one), f"whether what {file} describes makes its namespace first", cause
                 )
                 continue
-            finding = Finding(
+            violation = Violation(
                 place,
                 str(one),
                 f"only Kustomization {maker} makes its namespace, and that waits for {one.renderer}, "
@@ -42,7 +42,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                 f"the Namespace {namespace} in {one.renderer}, or in one that it depends on",
                 cause=f"{one.renderer} {maker}",
             )
-            yield _unseen.unless_unseen(repo, finding, "Namespace", namespace)
+            yield _unseen.unless_source_unread(repo, violation, "Namespace", namespace)
 
 
 def _makers(repo: Repository, cluster: Cluster) -> dict[str, set[_graph.Key]]:
@@ -58,7 +58,7 @@ def _makers(repo: Repository, cluster: Cluster) -> dict[str, set[_graph.Key]]:
     return found
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="namespaces-come-first",
     of_flux=True,
     signs="namespace",

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _charts
 from clusterspec.repository.values import get, maps
 
@@ -15,15 +15,17 @@ PROVISIONERS = re.compile(r"longhorn\.io|openebs\.io|^rook-ceph\.")
 SATISFIES = "Proxmox CSI; for volumes that several pods share, an NFS export"
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Releases and classes of a rejected storage; dependencies of charts and releases of helmfiles too."""
     for release in repo.releases:
         if CHARTS.match(name := _charts.name_of(release)):
-            yield Finding(release.object.at("spec"), str(release), f"it installs the chart {name}", SATISFIES)
+            yield Violation(
+                release.object.at("spec"), str(release), f"it installs the chart {name}", SATISFIES
+            )
     for one in {each.at(): each for each in (*repo.objects, *repo.written)}.values():
         provisioner = str(one.get("provisioner", default=""))
         if one.kind == "StorageClass" and PROVISIONERS.search(provisioner):
-            yield Finding(one.at("provisioner"), str(one), f"its provisioner is {provisioner}", SATISFIES)
+            yield Violation(one.at("provisioner"), str(one), f"its provisioner is {provisioner}", SATISFIES)
     for document in repo.documents:
         if "crd" in document.file.rpartition("/")[2].lower():
             continue  # A helmfile that only takes the kinds out of the charts.
@@ -31,12 +33,12 @@ def check(repo: Repository) -> Iterator[Finding]:
             for number, each in enumerate(maps(get(document.body, key))):
                 name = _charts.base(str(each.get("chart") or each.get("name") or ""))
                 if CHARTS.match(name) and (each.get("chart") or each.get("repository")):
-                    yield Finding(
+                    yield Violation(
                         document.at(key, number), document.file, f"it installs the chart {name}", SATISFIES
                     )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="no-rejected-storage",
     optional=True,
     signs=r"(?i)longhorn|openebs|localpv|mayastor|rook",

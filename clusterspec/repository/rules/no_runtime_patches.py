@@ -4,34 +4,36 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _machines
 
 SATISFIES = "the same in the configuration that the machine is made with"
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Patches that Terraform or a script applies to machines that run."""
     for block in repo.blocks:
         if block.kind == "resource" and block.labels[:1] == ("talos_machine_configuration_apply",):
             patches = block.body.get("config_patches")
             if patches not in (None, "", []):
-                yield Finding(block.at("config_patches"), str(block), "it applies config_patches", SATISFIES)
+                yield Violation(
+                    block.at("config_patches"), str(block), "it applies config_patches", SATISFIES
+                )
     for script in repo.scripts:
         for command in script.commands:
             if command.name == "talosctl" and "patch" in command.words:
                 what = " ".join(command.words[command.words.index("patch") :][:2])
                 found = f"it runs talosctl {what}"
-                yield Finding(command.place, f"script {script.place.file}", found, SATISFIES)
+                yield Violation(command.place, f"script {script.place.file}", found, SATISFIES)
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="no-runtime-patches",
     optional=True,
     signs=r"talos",
     incident="talos-mount-race",
     reads=("hcl", "shell"),
-    applies=_machines.none,
+    applies=_machines.why_not_applicable,
     check=check,
 )

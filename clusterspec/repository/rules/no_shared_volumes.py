@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _claims
 from clusterspec.repository.rules._claims import Claim
 
@@ -15,14 +15,14 @@ SHARING = re.compile(r"nfs|smb|cifs|cephfs|\.file\.|glusterfs", re.IGNORECASE)
 SATISFIES = "ReadWriteOnce; or an NFS class, once there is one"
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Claims for ReadWriteMany whose class cannot have it."""
     for claim in _claims.claims(repo):
         wanted = [each for each in claim.modes if each in {"ReadWriteMany", "RWX"}]
         if wanted and not _can_share(repo, claim):
             said = f"the class {claim.class_name}" if claim.class_name else "the default class"
             what = f"the claim {claim.name} asks for {wanted[0]} of {said}"
-            yield Finding(claim.modes_place, claim.owner, what, SATISFIES)
+            yield Violation(claim.modes_place, claim.owner, what, SATISFIES)
 
 
 def _can_share(repo: Repository, claim: Claim) -> bool:
@@ -39,7 +39,7 @@ def _can_share(repo: Repository, claim: Claim) -> bool:
     return bool(claim.class_name and SHARING.search(claim.class_name))
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="no-shared-volumes",
     optional=True,
     signs=r"ReadWriteMany|RWX",

@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _powerdns
 from clusterspec.repository.rules._words import variable
 from clusterspec.repository.values import Document, Place, get, line, walk
@@ -17,7 +17,7 @@ ON = {"yes", "true", "on", "1"}
 SATISFIES = "no NOTIFY: zones of the kind Native, and the refresh interval of the SOA"
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Settings of PowerDNS and of its zones by which it would send NOTIFY."""
     for one in repo.objects:
         kind = str(one.get("spec", "kind", default=""))
@@ -26,7 +26,7 @@ def check(repo: Repository) -> Iterator[Finding]:
             and "dns" in one.group
             and kind in {"Master", "Primary", "Producer"}
         ):
-            yield Finding(
+            yield Violation(
                 one.at("spec", "kind"), str(one), f"its kind is {kind}, which sends NOTIFY", SATISFIES
             )
     for document in repo.documents:
@@ -53,13 +53,13 @@ def _is_of_server(repo: Repository, document: Document) -> bool:
     return False
 
 
-def _settings(document: Document) -> Iterator[Finding]:
+def _settings(document: Document) -> Iterator[Violation]:
     for path, each in walk(document.body):
         place = Place(document.file, line(document.body, *path))
         name, value = variable(path, each)
         for setting, given in _said(name, value):
             if (setting == "also-notify" and given) or given.lower() in ON:
-                yield Finding(
+                yield Violation(
                     place, f"{setting} in {document.file}", f"{setting} is {given}", SATISFIES, setting
                 )
 
@@ -72,11 +72,11 @@ def _said(name: str, value: Any) -> Iterator[tuple[str, str]]:
         yield from LINE.findall(value)
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="notify-is-off",
     optional=True,
     signs=r"(?i)pdns|powerdns",
     incident="notify-source-rejected",
-    applies=_powerdns.none,
+    applies=_powerdns.why_not_applicable,
     check=check,
 )

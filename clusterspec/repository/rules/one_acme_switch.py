@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _issuers
 from clusterspec.repository.values import Object
 
@@ -15,14 +15,14 @@ CHOICE = re.compile(r"(?:^|/)(staging|production|prod)/?$")
 SATISFIES = "one place that chooses, for issuers and trust alike"
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Clusters whose certificates come from both environments, or that choose in more than one place."""
     for cluster in repo.clusters:
         yield from _mixed(repo, cluster)
         yield from _choices(cluster)
 
 
-def _mixed(repo: Repository, cluster: Cluster) -> Iterator[Finding]:
+def _mixed(repo: Repository, cluster: Cluster) -> Iterator[Violation]:
     known = _issuers.issuers(cluster)
     asked: dict[str, list[tuple[_issuers.Request, Object]]] = {}
     for request in _issuers.requests(repo, cluster):
@@ -35,10 +35,10 @@ def _mixed(repo: Repository, cluster: Cluster) -> Iterator[Finding]:
             found = (
                 f"its certificate is from {issuer} ({fewer}), and {len(asked[other])} others are from {other}"
             )
-            yield Finding(request.place, request.by, found, SATISFIES)
+            yield Violation(request.place, request.by, found, SATISFIES)
 
 
-def _choices(cluster: Cluster) -> Iterator[Finding]:
+def _choices(cluster: Cluster) -> Iterator[Violation]:
     """Kustomizations that choose an environment by their folder, and yield issuers or trust."""
     first: tuple[str, str] | None = None
     for one in cluster.kustomizations:
@@ -47,7 +47,7 @@ def _choices(cluster: Cluster) -> Iterator[Finding]:
             chosen = "production" if found[1] == "prod" else found[1]
             if first:
                 said = f"it chooses {chosen}, and {first[0]} has chosen {first[1]}"
-                yield Finding(one.object.at("spec", "path"), str(one), said, SATISFIES)
+                yield Violation(one.object.at("spec", "path"), str(one), said, SATISFIES)
             first = first or (str(one), chosen)
 
 
@@ -60,13 +60,13 @@ def _is_of_acme(cluster: Cluster, renderer: str) -> bool:
     )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="one-acme-switch",
     optional=True,
     signs=r"(?i)issuer",
     incident="profile-mixed",
     applies=lambda repo: (
-        _issuers.none(repo)
+        _issuers.why_not_applicable(repo)
         or (
             ""
             if any(

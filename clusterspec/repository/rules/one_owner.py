@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.paths import within
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _graph
 from clusterspec.repository.values import Object
 
@@ -16,7 +16,7 @@ SHARED = {"IfNotPresent", "Ignore", "Merge"}
 """What ``kustomize.toolkit.fluxcd.io/ssa`` may say so that Flux does not overrule another owner."""
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """The objects that more than one Kustomization of one cluster yields, once for each owner but the first."""
     for cluster in repo.clusters:
         owners: dict[tuple[str, str, str, str], list[Object]] = defaultdict(list)
@@ -28,7 +28,7 @@ def check(repo: Repository) -> Iterator[Finding]:
             for other in {
                 each.renderer: each for each in found[1:] if each.renderer != first.renderer
             }.values():
-                yield Finding(
+                yield Violation(
                     other.at("metadata", "name"),
                     str(other),
                     f"Kustomization {other.renderer} owns it, and so does {first.renderer} ({first.at()})",
@@ -50,7 +50,7 @@ def _is_shared(one: Object) -> bool:
     return one.get("metadata", "annotations", "kustomize.toolkit.fluxcd.io/ssa", default="") in tuple(SHARED)
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="one-owner",
     of_flux=True,
     incident="duplicate-owner-war",

@@ -4,29 +4,29 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.values import Object, maps, walk
 
 SATISFIES = "a solver dns01"
 ISSUERS = {"ClusterIssuer", "Issuer"}
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Solvers of another kind, of issuers and in the values of charts; ACME issuers without any."""
     for one in _issuers(repo):
         solvers = list(maps(one.get("spec", "acme", "solvers", default=[])))
         for number, solver in enumerate(solvers):
             if "http01" in solver:
                 place = one.at("spec", "acme", "solvers", number, "http01")
-                yield Finding(place, str(one), "a solver http01", SATISFIES)
+                yield Violation(place, str(one), "a solver http01", SATISFIES)
         if not any("dns01" in each or "http01" in each for each in solvers):
-            yield Finding(one.at("spec", "acme"), str(one), "no solver that can work", SATISFIES)
+            yield Violation(one.at("spec", "acme"), str(one), "no solver that can work", SATISFIES)
     for release in repo.releases:
         for path, value in walk(release.values):
             if path and path[-1] == "http01" and isinstance(value, dict) and "solvers" in path:
                 place = release.at(*path)
-                yield Finding(place, str(release), "a solver http01 in its values", SATISFIES)
+                yield Violation(place, str(release), "a solver http01 in its values", SATISFIES)
 
 
 def _issuers(repo: Repository) -> Iterator[Object]:
@@ -38,7 +38,7 @@ def _issuers(repo: Repository) -> Iterator[Object]:
     )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="only-dns01",
     optional=True,
     signs=r"(?i)http01|acme",

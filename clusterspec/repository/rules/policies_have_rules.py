@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation, kinds
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, kinds
 from clusterspec.repository.rules import _parked
 from clusterspec.repository.values import maps
 
@@ -23,7 +23,7 @@ _RULES = {
 """The fields with a policy's rules, and what to write. An empty NetworkPolicy of Kubernetes denies all."""
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Policies that the API server accepts, and that enforce nothing."""
     for one in (*repo.objects, *repo.charted):
         if (known := _RULES.get((one.group, one.kind))) is None:
@@ -32,10 +32,10 @@ def check(repo: Repository) -> Iterator[Finding]:
         paths = [("specs", number) for number, _ in enumerate(maps(one.get("specs")))]
         for path in [*paths, ("spec",)] if "spec" in one.body or not paths else paths:
             if not any(one.get(*path, field) for field in fields):
-                yield Finding(one.at(*path), str(one), "it has no rule, so it enforces nothing", wanted)
+                yield Violation(one.at(*path), str(one), "it has no rule, so it enforces nothing", wanted)
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="policies-have-rules",
     signs=kinds(*(kind for _, kind in _RULES)),
     incident="policy-without-rule",

@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterator
 from itertools import combinations
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _pools, _words
 from clusterspec.repository.rules._pools import Part
 from clusterspec.repository.values import Object, Place, walk
@@ -24,7 +24,7 @@ _RANGES, _AUTO_ASSIGN = "ranges", "auto-assign"
 """The requirements of the rule."""
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Invalid or overlapping ranges, reserved addresses with autoAssign, and Services outside all pools."""
     for cluster, pools in _pools.clusters(repo):
         parts = [part for pool in pools for part in _pools.parts(pool) if not part.is_other]
@@ -35,31 +35,33 @@ def check(repo: Repository) -> Iterator[Finding]:
         yield from _services(repo, cluster, parts)
 
 
-def _range(part: Part) -> Iterator[Finding]:
+def _range(part: Part) -> Iterator[Violation]:
     if part.ends is None:
         found = (
             f"{part.said} is no network and no range"
             if "/" not in part.said
             else f"{part.said} has host bits"
         )
-        yield Finding(
+        yield Violation(
             part.place, str(part.pool), found, "a network without host bits, or FIRST-LAST", _RANGES
         )
     elif part.ends[0] > part.ends[1]:
-        yield Finding(part.place, str(part.pool), f"{part.said} ends before it begins", "FIRST-LAST", _RANGES)
+        yield Violation(
+            part.place, str(part.pool), f"{part.said} ends before it begins", "FIRST-LAST", _RANGES
+        )
 
 
-def _overlaps(parts: list[Part]) -> Iterator[Finding]:
+def _overlaps(parts: list[Part]) -> Iterator[Violation]:
     ranges = [(each, each.ends) for each in parts if each.ends]
     for (one, (first, last)), (other, (begin, end)) in combinations(ranges, 2):
         # A pool that two Kustomizations apply is a finding of one-owner.
         is_same = one.pool is not other.pool and one.pool.key == other.pool.key
         if first <= end and begin <= last and not is_same:
             found = f"{other.said} overlaps {one.said} of {one.pool} ({one.place})"
-            yield Finding(other.place, str(other.pool), found, "pools without a common address", _RANGES)
+            yield Violation(other.place, str(other.pool), found, "pools without a common address", _RANGES)
 
 
-def _reserved(repo: Repository, cluster: Cluster, parts: list[Part]) -> Iterator[Finding]:
+def _reserved(repo: Repository, cluster: Cluster, parts: list[Part]) -> Iterator[Violation]:
     """Pools of one address that a Service requests by name, but any other Service may get."""
     if not any(each.kind == "IPAddressPool" for each in _pools.pools(cluster.objects)):
         return
@@ -70,21 +72,23 @@ def _reserved(repo: Repository, cluster: Cluster, parts: list[Part]) -> Iterator
         open_to_all = pool.get("spec", "autoAssign", default=True) is True
         if part.single and alone and open_to_all and part.said.partition("-")[0].partition("/")[0] in asked:
             found = f"its only address, {part.said}, is requested by name, and assigned to any Service (autoAssign)"
-            yield Finding(pool.at("spec", "autoAssign"), str(pool), found, "autoAssign: false", _AUTO_ASSIGN)
+            yield Violation(
+                pool.at("spec", "autoAssign"), str(pool), found, "autoAssign: false", _AUTO_ASSIGN
+            )
 
 
-def _services(repo: Repository, cluster: Cluster, parts: list[Part]) -> Iterator[Finding]:
+def _services(repo: Repository, cluster: Cluster, parts: list[Part]) -> Iterator[Violation]:
     names = {each.pool.name for each in parts}
     whole = not any(part.is_other for pool in _pools.pools(cluster.objects) for part in _pools.parts(pool))
     for by, place, ip, pool in _requests(repo, cluster):
         if pool and pool not in names and "${" not in pool:
-            yield Finding(
+            yield Violation(
                 place, by, f"it asks for the pool {pool}, which is not defined", "the name of a pool", _RANGES
             )
         for address in _words.addresses(ip):
             inside = [each for each in parts if each.ends and each.ends[0] <= address <= each.ends[1]]
             if not inside and whole:
-                yield Finding(
+                yield Violation(
                     place, by, f"it asks for {address}, which is in no pool", "an address of a pool", _RANGES
                 )
 
@@ -107,11 +111,11 @@ def _of(one: Object, said: str, below: tuple[str, ...]) -> Iterator[tuple[str, P
                 yield said, one.at(*below, *path), "", value
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="pools-are-exact",
     of_flux=True,
     signs=r"(?i)IPAddressPool|IPPool|loadBalancerIP|address-pool|lb-?ipam",
     incident="address-pool-drift",
-    applies=_pools.none,
+    applies=_pools.why_not_applicable,
     check=check,
 )

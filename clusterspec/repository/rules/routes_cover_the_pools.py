@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from ipaddress import IPv4Network
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _pools, _words
 from clusterspec.repository.rules.gates_wait_for_what_exists import vips
 from clusterspec.repository.values import Place, walk
@@ -26,13 +26,13 @@ class Route:
     network: IPv4Network | None
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Routes that are no network, pools that no route covers, and a VIP outside of them."""
     advertised = list(dict.fromkeys(routes(repo)))
     for route in advertised:
         if route.network is None:
             found = f"{route.said} is no network: it has host bits, or is no address"
-            yield Finding(route.place, f"route {route.said}", found, "a network without host bits")
+            yield Violation(route.place, f"route {route.said}", found, "a network without host bits")
     networks = [each.network for each in advertised if each.network]
     if not networks or len(networks) < len(advertised):
         return
@@ -41,11 +41,11 @@ def check(repo: Repository) -> Iterator[Finding]:
         for part in (part for pool in pools for part in _pools.parts(pool) if not part.is_other):
             if part.ends and not all(any(end in network for network in networks) for end in part.ends):
                 found = f"{part.said} is not covered by what is advertised: {said}"
-                yield Finding(part.place, str(part.pool), found, "a route that covers the pool")
+                yield Violation(part.place, str(part.pool), found, "a route that covers the pool")
     for vip in sorted(vips(repo)):
         if not any(vip in network for network in networks):
             found = f"the VIP of the API, {vip}, is not covered by what is advertised: {said}"
-            yield Finding(
+            yield Violation(
                 advertised[0].place, f"route {advertised[0].said}", found, "a route that covers the VIP"
             )
 
@@ -75,7 +75,7 @@ def _network(said: str) -> IPv4Network | None:
         return None
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="routes-cover-the-pools",
     optional=True,
     signs=r"(?i)advertise|TS_ROUTES|Pool\b",

@@ -6,11 +6,11 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.reading.charts import CHART
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.paths import base_of, folder_of, join
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _attachment, _charts, _claims, _parked, _pods
 from clusterspec.repository.rules._words import is_off, table
 from clusterspec.repository.values import Object, get, maps, walk
@@ -86,7 +86,7 @@ NO_DEPLOYMENT_WITH_VOLUME = {
 """Charts whose Deployments have no claim of their own: they have none, or a StatefulSet has it."""
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Rendered Deployments, and releases of charts whose documented setting decides."""
     claims = {(each.namespace, each.name): each for each in _claims.claims(repo)}
     for one in (*repo.objects, *repo.charted):
@@ -108,7 +108,7 @@ def _is_vendored(repo: Repository, release: HelmRelease) -> bool:
 
 def _deployment(
     repo: Repository, one: Object, claims: dict[tuple[str, str], _claims.Claim]
-) -> Iterator[Finding | Unsure]:
+) -> Iterator[Violation | Unsure]:
     if (
         one.get("spec", "strategy", "type") == "Recreate"
         or str(one.get("spec", "replicas", default=1)) == "0"
@@ -132,7 +132,7 @@ def _deployment(
             strategy = one.get("spec", "strategy", "type", default="RollingUpdate")
             found = f"{strategy} with the claim {name}, which is {', '.join(claim.modes) or 'ReadWriteOnce'}"
             is_minor = _attachment.is_never_attached(repo, claim) and "ReadWriteOncePod" not in claim.modes
-            yield Finding(place, str(one), found, SATISFIES, cause=str(place), minor=is_minor, habit=_HABIT)
+            yield Violation(place, str(one), found, SATISFIES, cause=str(place), minor=is_minor, habit=_HABIT)
 
 
 def _old_pod_ends(surge: object, unavailable: object, replicas: object) -> bool:
@@ -140,7 +140,7 @@ def _old_pod_ends(surge: object, unavailable: object, replicas: object) -> bool:
     return str(surge) in ("0", "0%") or str(unavailable) in ("100%", str(replicas or 1))
 
 
-def _release(release: HelmRelease) -> Iterator[Finding | Unsure]:
+def _release(release: HelmRelease) -> Iterator[Violation | Unsure]:
     chart = _charts.name_of(release)
     if release.local:
         return  # Its Deployments are rendered, or it is unread.
@@ -173,7 +173,7 @@ def _volume(release: HelmRelease) -> tuple[str | int, ...]:
     return ()
 
 
-def _known(release: HelmRelease, known: Known, below: str = "") -> Iterator[Finding]:
+def _known(release: HelmRelease, known: Known, below: str = "") -> Iterator[Violation]:
     inside = (below,) if below else ()
     if below:
         if get(release.values, below, "enabled", default=True) is False:
@@ -193,7 +193,7 @@ def _known(release: HelmRelease, known: Known, below: str = "") -> Iterator[Find
         return
     elsewhere = next((_dotted(at) for at, value in walk(release.values) if value == "Recreate"), "")
     ignored = f"; {elsewhere} says Recreate, which the chart ignores" if elsewhere else ""
-    yield Finding(
+    yield Violation(
         release.at(*path),
         str(release),
         f"the chart {_charts.name_of(release)} has a volume, and its Deployment is {strategy}{ignored}",
@@ -203,7 +203,7 @@ def _known(release: HelmRelease, known: Known, below: str = "") -> Iterator[Find
     )
 
 
-def _common(release: HelmRelease) -> Iterator[Finding]:
+def _common(release: HelmRelease) -> Iterator[Violation]:
     controllers = table(get(release.values, "controllers"))
     own = [
         each
@@ -223,7 +223,7 @@ def _common(release: HelmRelease) -> Iterator[Finding]:
         if rolling and not _old_pod_ends(
             get(limits, "surge"), get(limits, "unavailable"), get(each, "replicas")
         ):
-            yield Finding(
+            yield Violation(
                 release.at("controllers", name, "strategy"),
                 str(release),
                 f"controller {name} is RollingUpdate, with a volume of its own",
@@ -236,7 +236,7 @@ def _dotted(path: tuple[str | int, ...]) -> str:
     return ".".join(map(str, path))
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="rwo-means-recreate",
     signs="claimName|persistence",
     incident="rwo-rolling-deadlock",

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from clusterspec.repository.decision import Decision, Violation, kinds
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, kinds
 from clusterspec.repository.rules import _graph, _layers, _secrets
 from clusterspec.repository.values import Object
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """What is sealed although Vault is there, and what is asked of Vault before it is there."""
     persistent = _of_layer_00(repo)
     for cluster in repo.clusters:
@@ -39,12 +39,12 @@ def _sealed(
     before: Mapping[_graph.Key, frozenset[_graph.Key]],
     stores: Mapping[tuple[str, str], _graph.Key],
     persistent: str,
-) -> Iterator[Finding]:
+) -> Iterator[Violation]:
     after = sorted(
         {"/".join(key) for key in stores.values() if key in before.get(_graph.of_renderer(one.renderer), ())}
     )
     if after and one.file not in persistent:
-        yield Finding(
+        yield Violation(
             one.at("kind"),
             str(one),
             f"it is sealed, and comes after the secret store of Kustomization {after[0]}, which could have it",
@@ -57,14 +57,14 @@ def _external(
     cluster: Cluster,
     before: Mapping[_graph.Key, frozenset[_graph.Key]],
     stores: Mapping[tuple[str, str], _graph.Key],
-) -> Iterator[Finding]:
+) -> Iterator[Violation]:
     own = set(map(id, cluster.objects))
     for one in (each for each in _secrets.external(repo) if id(each) in own):
         user = _graph.of_renderer(one.renderer)
         for use in _secrets.stores(one):
             provider = stores.get((use.kind, use.name))
             if provider is not None and user in before.get(provider, ()):
-                yield Finding(
+                yield Violation(
                     use.place,
                     str(one),
                     f"{use.kind} {use.name} of Kustomization {'/'.join(provider)} waits for this Kustomization",
@@ -78,7 +78,7 @@ def _applies(repo: Repository) -> str:
     return _graph.no_cluster(repo) or "neither SealedSecrets nor ExternalSecrets are used here"
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="sealed-are-for-bootstrap",
     optional=True,
     signs=kinds("SealedSecret"),

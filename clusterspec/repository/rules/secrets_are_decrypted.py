@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.reading import clusters
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.paths import folder_of
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _graph
 from clusterspec.repository.values import Object, walk
 
@@ -18,7 +18,7 @@ _DECRYPTED_IN_THE_CLUSTER = "SopsSecret"
 _PLUGIN = re.compile(r"ConfigManagementPlugin|configManagementPlugins|argocd-cmp-server|helm-secrets|\bcmp\b")
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Encrypted objects of a Kustomization without decryption, or of an Application without a plugin."""
     for cluster in repo.clusters:
         for one in filter(_is_encrypted, cluster.objects):
@@ -32,7 +32,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                 continue
             found = f"it has no decryption, and applies {one}, which SOPS has encrypted"
             wanted = "spec.decryption with the provider sops; that of a parent is not inherited"
-            yield Finding(owner.object.at("spec"), str(owner), found, wanted, cause=str(owner))
+            yield Violation(owner.object.at("spec"), str(owner), found, wanted, cause=str(owner))
     for synced in repo.synced:
         source = synced.source
         for one in filter(_is_encrypted, synced.objects) if "plugin" not in source.body else ():
@@ -41,7 +41,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                 yield Unsure(source.at(), name, f"whether a plugin of Argo CD decrypts {one}", "plugin")
             else:
                 found = f"it applies {one} as it is, which SOPS has encrypted"
-                yield Finding(
+                yield Violation(
                     source.at(), name, found, "a generator or plugin that decrypts it", cause="Argo CD"
                 )
 
@@ -72,7 +72,7 @@ def _is_encrypted(one: Object) -> bool:
     )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="secrets-are-decrypted",
     signs=r"ENC\[AES",
     incident="sops-not-decrypted",

@@ -12,13 +12,13 @@ from functools import partial
 from typing import Any, TypeGuard
 
 from clusterspec.probes.secret_stores.forms import IN_URL, captured, holds_secret
+from clusterspec.repository.decision import Decision, Violation, kinds
 from clusterspec.repository.reading import argo, flux
 from clusterspec.repository.reading.hcl import Block, all_blocks
 from clusterspec.repository.reading.helm import HelmRelease, Layer
 from clusterspec.repository.reading.kustomizations import NAMES as KUSTOMIZATIONS
 from clusterspec.repository.reading.paths import base_of
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, kinds
 from clusterspec.repository.rules import _parked, _pods, _secret_names, _secret_samples
 from clusterspec.repository.rules._words import NOT_APPLIED, PLACEHOLDER, table
 from clusterspec.repository.values import Expression, Map, Object, Place, get, maps, walk
@@ -83,50 +83,52 @@ SIGNS = (
 )
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Secrets, values of charts, variables of containers and arguments of providers that say a secret.
 
     Git keeps every file, so those count too that nothing applies, and what a patch replaces.
     """
     # What is written once is one finding, however often it is rendered.
-    findings = {(finding.place, finding.found): finding for finding in reversed(list(_everywhere(repo)))}
+    violations = {
+        (violation.place, violation.found): violation for violation in reversed(list(_everywhere(repo)))
+    }
     return _by_file(
         [
-            replace(finding, minor=finding.minor or _secret_samples.is_allowed(repo, finding.place))
-            for finding in findings.values()
+            replace(violation, minor=violation.minor or _secret_samples.is_allowed(repo, violation.place))
+            for violation in violations.values()
         ]
     )
 
 
-def _by_file(findings: list[Finding]) -> Iterator[Finding]:
+def _by_file(violations: list[Violation]) -> Iterator[Violation]:
     """The secrets of a file move into a Secret together, and with them those of each file that shares one."""
     groups: list[set[str]] = []
-    for finding in (finding for finding in findings if not finding.minor):
-        own = {finding.place.file, *finding.cause.split()}
+    for violation in (violation for violation in violations if not violation.minor):
+        own = {violation.place.file, *violation.cause.split()}
         shared = [group for group in groups if not own.isdisjoint(group)]
         groups = [*(group for group in groups if own.isdisjoint(group)), own.union(*shared)]
     causes = {member: min(group) for group in groups for member in group}
-    for finding in findings:
-        yield replace(finding, cause=causes.get(finding.place.file, finding.place.file))
+    for violation in violations:
+        yield replace(violation, cause=causes.get(violation.place.file, violation.place.file))
 
 
-def _everywhere(repo: Repository) -> Iterator[Finding]:
+def _everywhere(repo: Repository) -> Iterator[Violation]:
     yield from _of_objects(repo)
     yield from _of_charts(repo)
     for block in all_blocks(repo.blocks):
         yield from _terraform(block)
 
 
-def _of_objects(repo: Repository) -> Iterator[Finding]:
+def _of_objects(repo: Repository) -> Iterator[Violation]:
     rendered = {one.at(): one for one in reversed(repo.manifests) if one.source}
     written: set[tuple[str, str, str]] = set()
     secrets: set[Place] = set()
     for one in (*repo.written, *_generated(repo)):
         is_sample = one.at() not in rendered and bool(NOT_APPLIED.search(one.file))
-        for finding in _of_object(repo, one, str(rendered.get(one.at(), one)), is_sample=is_sample):
-            written.add((one.kind, one.name, finding.found))
+        for violation in _of_object(repo, one, str(rendered.get(one.at(), one)), is_sample=is_sample):
+            written.add((one.kind, one.name, violation.found))
             secrets.update([one.at()] if one.kind == "Secret" and one.source else [])
-            yield finding
+            yield violation
     # A variable, a generator, a template or a patch within a kustomization may bring further ones.
     for one in repo.manifests:
         if one.kind != "Secret" or one.at() not in secrets:
@@ -134,7 +136,7 @@ def _of_objects(repo: Repository) -> Iterator[Finding]:
             yield from (each for each in found if (one.kind, one.name, each.found) not in written)
 
 
-def _of_object(repo: Repository, one: Object, name: str, *, is_sample: bool) -> Iterator[Finding]:
+def _of_object(repo: Repository, one: Object, name: str, *, is_sample: bool) -> Iterator[Violation]:
     says = partial(_is_written, one.template, is_sample=is_sample)
     if one.kind == "Secret" and not one.group:
         yield from _secret(repo, one, name, says)
@@ -159,7 +161,7 @@ def _generated(repo: Repository) -> Iterator[Object]:
             yield Object("v1", "Secret", "", str(each.get("name")), body, generated_in=document.file)
 
 
-def _of_charts(repo: Repository) -> Iterator[Finding]:
+def _of_charts(repo: Repository) -> Iterator[Violation]:
     releases = (*repo.releases, *repo.unused_releases)
     for release in releases:
         # Without the values of a HelmRelease itself, which were read with the object.
@@ -195,7 +197,7 @@ def _in_secrets(release: HelmRelease) -> set[str]:
     return {value for one in release.rendered or () if one.kind == "Secret" for _, _, value in _literals(one)}
 
 
-def _of_templates(repo: Repository, releases: Iterable[HelmRelease]) -> Iterator[Finding]:
+def _of_templates(repo: Repository, releases: Iterable[HelmRelease]) -> Iterator[Violation]:
     """Values that a chart of the repository puts into a Secret, whatever they are called."""
     for release in releases:
         said = _in_secrets(release)
@@ -210,7 +212,7 @@ def _of_templates(repo: Repository, releases: Iterable[HelmRelease]) -> Iterator
                     and _is_written_here(value)
                     and not _says_secret(path, value)
                 ):
-                    yield Finding(
+                    yield Violation(
                         layer.at(*path),
                         str(release),
                         f"{_dotted(path)} is written out in its values",
@@ -220,7 +222,7 @@ def _of_templates(repo: Repository, releases: Iterable[HelmRelease]) -> Iterator
                     )
 
 
-def _secret(repo: Repository, one: Object, name: str, says: Callable[[str], bool]) -> Iterator[Finding]:
+def _secret(repo: Repository, one: Object, name: str, says: Callable[[str], bool]) -> Iterator[Violation]:
     if one.get("metadata", "annotations", "replicator.v1.mittwald.de/replicate-from"):
         return
     if said := [(field, key, value) for field, key, value in _literals(one) if says(value)]:
@@ -230,7 +232,7 @@ def _secret(repo: Repository, one: Object, name: str, says: Callable[[str], bool
             _is_stand_in(repo, one.file, value) or _secret_samples.is_setting(key, value)
             for _, key, value in said
         )
-        yield Finding(one.at(*said[0][:2]), name, found, SATISFIES, cause=cause, minor=is_minor)
+        yield Violation(one.at(*said[0][:2]), name, found, SATISFIES, cause=cause, minor=is_minor)
 
 
 def _is_stand_in(repo: Repository, file: str, value: str) -> bool:
@@ -293,7 +295,7 @@ def _values(
     name: str,
     says: Callable[[str], bool],
     merged: Any = None,
-) -> Iterator[Finding]:
+) -> Iterator[Violation]:
     """merged: all values of the release, of which these are one layer."""
     proven = repo.once("in Secrets of charts", lambda: set[str]().union(*map(_in_secrets, repo.releases)))
     for path, value in walk(values):
@@ -316,7 +318,7 @@ def _values(
                 or _secret_samples.is_default(values, path, secret)
                 or (not setting and _secret_names.may_be_name(str(path[-1]), secret) and secret not in proven)
             )
-            yield Finding(place, name, found, SATISFIES, cause=_cause(secret), minor=is_minor)
+            yield Violation(place, name, found, SATISFIES, cause=_cause(secret), minor=is_minor)
 
 
 def _cause(secret: str) -> str:
@@ -355,7 +357,7 @@ def _dotted(path: tuple[str | int, ...]) -> str:
     return ".".join(map(str, path))
 
 
-def _environment(repo: Repository, one: Object, of: str, says: Callable[[str], bool]) -> Iterator[Finding]:
+def _environment(repo: Repository, one: Object, of: str, says: Callable[[str], bool]) -> Iterator[Violation]:
     for path, container in _pods.containers(one):
         for number, variable in enumerate(get(container, "env", default=[])):
             name, value = str(get(variable, "name", default="")), get(variable, "value")
@@ -366,10 +368,10 @@ def _environment(repo: Repository, one: Object, of: str, says: Callable[[str], b
             ):
                 place, found = one.at(*path, "env", number), f"{name} is written out"
                 is_minor = _is_stand_in(repo, one.file, value)
-                yield Finding(place, of, found, SATISFIES, cause=_cause(value), minor=is_minor)
+                yield Violation(place, of, found, SATISFIES, cause=_cause(value), minor=is_minor)
 
 
-def _terraform(block: Block) -> Iterator[Finding]:
+def _terraform(block: Block) -> Iterator[Violation]:
     body = {key: value for key, value in block.body.items() if key != "default"}
     if block.kind == "variable" and block.labels and SECRET.search(block.labels[0]):
         body = {block.labels[0]: block.body.get("default")}
@@ -384,10 +386,10 @@ def _terraform(block: Block) -> Iterator[Finding]:
             place = block.at(key if key in block.body else "default")
             found, wanted = f"{key} is written out", "a variable without a default, or Vault"
             is_minor = bool(_secret_samples.TO_CHANGE.fullmatch(value))
-            yield Finding(place, str(block), found, wanted, cause=_cause(value), minor=is_minor)
+            yield Violation(place, str(block), found, wanted, cause=_cause(value), minor=is_minor)
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="secrets-not-literal",
     signs=SIGNS,
     incident="secret-in-git",

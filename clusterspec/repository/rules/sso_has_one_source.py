@@ -7,9 +7,9 @@ from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.hcl import Block
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _secrets
 from clusterspec.repository.rules._words import strings
 from clusterspec.repository.values import Expression, Object, Place
@@ -19,13 +19,13 @@ PROVIDERS = re.compile(r"^(authentik_provider_oauth2|keycloak_openid_client|zita
 SATISFIES = "one path of Vault that Terraform writes, and from which both ends read"
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Credentials that a generator makes for one end only, or that two places make."""
     for one in _secrets.external(repo):
         if _is_credential(one):
             for use in _secrets.generators(one):
                 found = f"{use.kind} {use.name} makes this end's credentials, and the provider has others"
-                yield Finding(use.place, str(one), found, SATISFIES)
+                yield Violation(use.place, str(one), found, SATISFIES)
     yield from _two_paths(repo)
     yield from _terraform(repo)
 
@@ -40,7 +40,7 @@ def _is_credential(one: Object) -> bool:
     )
 
 
-def _two_paths(repo: Repository) -> Iterator[Finding]:
+def _two_paths(repo: Repository) -> Iterator[Violation]:
     """Client secrets that one target gets from two paths of the store."""
     sources: dict[tuple[str, str], list[tuple[str, Place, Object]]] = defaultdict(list)
     for one in _secrets.external(repo):
@@ -52,24 +52,26 @@ def _two_paths(repo: Repository) -> Iterator[Finding]:
         first = found[0][0]
         for path, place, one in found[1:]:
             if path != first:
-                yield Finding(place, str(one), f"client credentials from {first} and from {path}", SATISFIES)
+                yield Violation(
+                    place, str(one), f"client credentials from {first} and from {path}", SATISFIES
+                )
 
 
-def _terraform(repo: Repository) -> Iterator[Finding]:
+def _terraform(repo: Repository) -> Iterator[Violation]:
     """Clients of an identity provider with a literal secret, or with one that is not stored in Vault."""
     for block in repo.blocks:
         if block.kind != "resource" or not block.labels or not PROVIDERS.match(block.labels[0]):
             continue
         secret = block.body.get("client_secret")
         if isinstance(secret, str) and not isinstance(secret, Expression) and "${" not in secret:
-            yield Finding(
+            yield Violation(
                 block.at("client_secret"), str(block), "its client_secret is written out", SATISFIES
             )
             continue
         made = re.search(r"random_(?:password|string|id)\.\w+", str(secret))
         if made and not _is_stored(repo, block, made[0]):
             found = f"{made[0]} makes its secret, and nothing stores that in Vault"
-            yield Finding(block.at("client_secret"), str(block), found, SATISFIES)
+            yield Violation(block.at("client_secret"), str(block), found, SATISFIES)
 
 
 def _is_stored(repo: Repository, block: Block, made: str) -> bool:
@@ -91,7 +93,7 @@ def _applies(repo: Repository) -> str:
     return "" if found else "no credentials of a single sign-on client are managed here"
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="sso-has-one-source",
     optional=True,
     signs=r"(?i)client.?secret|oauth|oidc",

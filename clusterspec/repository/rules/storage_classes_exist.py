@@ -7,9 +7,9 @@ import re
 from collections.abc import Iterator
 from itertools import chain
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _charts, _claims, _mentions, _parked, _unseen
 from clusterspec.repository.rules._words import PLACEHOLDER
 from clusterspec.repository.values import get, maps, walk
@@ -35,7 +35,7 @@ MAKERS = ("csi", "ceph", "provisioner", "openebs", "longhorn", "piraeus", "linst
 """Parts of the names of charts that may make classes in a way that is not known here."""
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Claims for a class that nothing defines."""
     known = set(_defined(repo))
     makers = sorted({each.chart for each in repo.releases if any(part in each.chart for part in MAKERS)})
@@ -65,8 +65,8 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
             else:
                 found = f"the claim {claim.name} asks for the class {name}, and there is {there}"
                 wanted = "the name of a class that is defined, or none"
-                finding = Finding(claim.class_place, claim.owner, found, wanted, cause=name)
-                yield _unseen.unless_unseen(repo, finding, "StorageClass", name)
+                violation = Violation(claim.class_place, claim.owner, found, wanted, cause=name)
+                yield _unseen.unless_source_unread(repo, violation, "StorageClass", name)
 
 
 def _defined(repo: Repository) -> Iterator[str]:
@@ -120,7 +120,7 @@ def _has_class(repo: Repository, chart: str) -> bool:
 
 
 def _is_relied_on(repo: Repository, name: str) -> bool:
-    """A name that many files ask for is no slip of the pen, unless the change has taken its class away."""
+    """A name that many files ask for is no typo, unless the change has taken its class away."""
     files = {claim.class_place.file for claim in _claims.claims(repo) if claim.class_name == name}
     return len(files) >= _MANY_FILES and not (repo.earlier and name in _defined(repo.earlier))
 
@@ -143,7 +143,7 @@ def _applies(repo: Repository) -> str:
     return ""
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="storage-classes-exist",
     signs="storageClass",
     incident="storageclass-missing",

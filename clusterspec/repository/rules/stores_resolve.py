@@ -4,60 +4,79 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _parked, _secrets, _unseen
-from clusterspec.repository.rules._secrets import Use
+from clusterspec.repository.rules._secrets import SourceReference
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """References to stores and generators that no manifest defines."""
-    known = {(each.kind, each.namespace, each.name) for each in (*repo.manifests, *repo.written)}
-    wide = {(kind, name) for kind, namespace, name in known if not namespace or kind.startswith("Cluster")}
-    for one in _secrets.external(repo):
-        for use in _secrets.stores(one):
-            if use.kind == "ClusterSecretStore":
-                if (use.kind, use.name) not in wide:
-                    yield from _missing(repo, use)
-            elif not _is_there(use, known, wide):
-                yield from _missing(repo, use)
-        for use in _secrets.generators(one):
-            if not _is_there(use, known, wide) and ("ClusterGenerator", use.name) not in wide:
-                yield from _missing(repo, use)
+    known = {(item.kind, item.namespace, item.name) for item in (*repo.manifests, *repo.written)}
+    cluster_scoped = {
+        (kind, name) for kind, namespace, name in known if not namespace or kind.startswith("Cluster")
+    }
+    for secret in _secrets.external(repo):
+        for reference in _secrets.stores(secret):
+            if reference.kind == "ClusterSecretStore":
+                if (reference.kind, reference.name) not in cluster_scoped:
+                    yield from _missing(repo, reference)
+            elif not _is_defined(reference, known, cluster_scoped):
+                yield from _missing(repo, reference)
+        for reference in _secrets.generators(secret):
+            if (
+                not _is_defined(reference, known, cluster_scoped)
+                and ("ClusterGenerator", reference.name) not in cluster_scoped
+            ):
+                yield from _missing(repo, reference)
 
 
-def _is_there(use: Use, known: set[tuple[str, str, str]], wide: set[tuple[str, str]]) -> bool:
+def _is_defined(
+    reference: SourceReference, known: set[tuple[str, str, str]], cluster_scoped: set[tuple[str, str]]
+) -> bool:
     # What is written without a namespace gets one by Flux or Kustomize.
-    if not use.one.namespace:
-        return any((kind, name) == (use.kind, use.name) for kind, _, name in known)
-    return (use.kind, use.one.namespace, use.name) in known or (use.kind, use.name) in wide
+    if not reference.owner.namespace:
+        return any((kind, name) == (reference.kind, reference.name) for kind, _, name in known)
+    return (reference.kind, reference.owner.namespace, reference.name) in known or (
+        reference.kind,
+        reference.name,
+    ) in cluster_scoped
 
 
-def _missing(repo: Repository, use: Use) -> Iterator[Finding | Unsure]:
-    within = "" if use.kind.startswith("Cluster") else f"{use.one.namespace}/"
-    if repo.is_provided(f"{use.kind} {within}{use.name}"):
+def _missing(repo: Repository, reference: SourceReference) -> Iterator[Violation | Unsure]:
+    within = "" if reference.kind.startswith("Cluster") else f"{reference.owner.namespace}/"
+    if repo.is_provided(f"{reference.kind} {within}{reference.name}"):
         return
-    if "${" in use.name:
-        yield Unsure(use.place, str(use.one), f"which {use.kind} {use.name} will be", cause=use.name)
+    if "${" in reference.name:
+        yield Unsure(
+            reference.place,
+            str(reference.owner),
+            f"which {reference.kind} {reference.name} will be",
+            cause=reference.name,
+        )
         return
     same = sorted(
-        {each.kind for each in repo.written if each.name == use.name and each.kind.endswith("SecretStore")}
+        {
+            item.kind
+            for item in repo.written
+            if item.name == reference.name and item.kind.endswith("SecretStore")
+        }
     )
     hint = f"; there is a {same[0]} of that name" if same else ""
-    finding = Finding(
-        use.place,
-        str(use.one),
-        f"it refers to {use.kind} {use.name}, which nothing defines{hint}",
-        f"a {use.kind} of that name, or the name and kind of one that is there",
-        cause=f"{use.kind} {use.name}",
+    violation = Violation(
+        reference.place,
+        str(reference.owner),
+        f"it refers to {reference.kind} {reference.name}, which nothing defines{hint}",
+        f"a {reference.kind} of that name, or the name and kind of one that is there",
+        cause=f"{reference.kind} {reference.name}",
     )
-    yield _unseen.unless_unseen(repo, finding, use.kind, use.name)
+    yield _unseen.unless_source_unread(repo, violation, reference.kind, reference.name)
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="stores-resolve",
     signs="(?i)storeRef|generatorRef",
     incident="store-missing",
-    applies=_secrets.none_external,
+    applies=_secrets.why_not_applicable,
     check=_parked.only_applied(check),
 )

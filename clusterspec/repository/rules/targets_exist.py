@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _applied, _paths
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Folders, objects, keys, ports and listeners that something names, and that nothing defines or may make."""
     # The rules of a cluster import its client, which takes most of a second.
     from clusterspec.repository.rules._unresolved import Unresolved  # noqa: PLC0415
@@ -19,7 +19,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
         yield from Unresolved(repo, applied).findings()
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="targets-exist",
     signs=r"Refs?\b|(?:secret|claim|Class|Account)Name|backend|configMap|valuesFrom",
     incident="reference-to-nothing",

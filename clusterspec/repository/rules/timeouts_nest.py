@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.durations import parse_go
+from clusterspec.repository.decision import Decision, Violation, kinds
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, kinds
 from clusterspec.repository.rules import _graph
 from clusterspec.repository.values import get
 
@@ -16,7 +16,7 @@ HELM = 300.0
 """Seconds that a HelmRelease is given when it does not say."""
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """The Kustomizations that give up before a release, or a Kustomization, that they wait for."""
     for cluster in repo.clusters:
         releases = {(str(each.object.key), each.object.renderer): each for each in repo.releases_in(cluster)}
@@ -24,7 +24,7 @@ def check(repo: Repository) -> Iterator[Finding]:
             own = _patience(one)
             for what, patience in _awaited(cluster, one, releases):
                 if own is not None and patience is not None and own <= patience:
-                    yield Finding(
+                    yield Violation(
                         one.object.at("spec", "timeout"),
                         str(one),
                         f"it gives up after {own:g} s, and waits for {what}, which may take {patience:g} s",
@@ -75,7 +75,7 @@ def _of_release(release: HelmRelease) -> float | None:
     return max(known) if len(known) == len(parts) else None
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="timeouts-nest",
     of_flux=True,
     signs=kinds("HelmRelease"),

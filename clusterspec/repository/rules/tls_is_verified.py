@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.reading.shell import Script
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules._words import NOT_APPLIED
 from clusterspec.repository.values import Document, get, walk
 
@@ -35,7 +35,7 @@ SATISFIES = "the check, with the CA that signed the certificate given to the cli
 _KUBELETS = "first serverTLSBootstrap on each kubelet, with an approver for its requests; then no such flag"
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Every setting, variable, flag and command that skips the check."""
     applied = {one.file for one in repo.objects}
     yield from _of_charts(repo)
@@ -44,23 +44,23 @@ def check(repo: Repository) -> Iterator[Finding]:
             for path, value in walk(document.body):
                 if said := _skips(path, value):
                     wanted = _KUBELETS if "kubelet-insecure-tls" in said else SATISFIES
-                    yield Finding(document.at(*path), _named(document), said, wanted)
+                    yield Violation(document.at(*path), _named(document), said, wanted)
     for block in all_blocks(repo.blocks):
         for path, value in walk(block.body):
             trusts = block.kind == "provider" and path == ("insecure",) and value is True
             if said := _skips(path, value) or ("insecure = true" if trusts else ""):
-                yield Finding(block.at(*path), str(block), said, SATISFIES)
+                yield Violation(block.at(*path), str(block), said, SATISFIES)
     for script in repo.scripts:
         if _counts(script.place.file, applied):
             yield from _commands(script)
 
 
-def _of_charts(repo: Repository) -> Iterator[Finding]:
+def _of_charts(repo: Repository) -> Iterator[Violation]:
     for one in (one for one in repo.manifests if one.template):
         for path, value in walk(one.body) if one.kind not in _SPEAK else ():
             # What comes from the chart's values is found in their file.
             if (said := _skips(path, value)) and said.partition("=")[0] in one.template:
-                yield Finding(one.at(*path), str(one), said, SATISFIES)
+                yield Violation(one.at(*path), str(one), said, SATISFIES)
 
 
 def _counts(file: str, applied: set[str]) -> bool:
@@ -73,13 +73,13 @@ def _flag(found: re.Match[str] | None) -> str:
     return " ".join(dict.fromkeys(words[:1] + words[-1:]))
 
 
-def _commands(script: Script) -> Iterator[Finding]:
+def _commands(script: Script) -> Iterator[Violation]:
     for command in script.commands:
         # A word with a space in it is a script of its own, whose commands are in the list too.
         text = " ".join(each for each in command.words if " " not in each)
         # Talos has no certificate yet when its machine is not configured yet.
         if command.name != "talosctl" and (found := FLAGS.search(text) or CURL.search(text)):
-            yield Finding(command.place, f"{command.name} in {script.place.file}", _flag(found), SATISFIES)
+            yield Violation(command.place, f"{command.name} in {script.place.file}", _flag(found), SATISFIES)
 
 
 def _is_definition(document: Document) -> bool:
@@ -121,7 +121,7 @@ def _named(document: Document) -> str:
     return f"{kind} {f'{namespace}/' if namespace else ''}{name}" if kind and name else document.file
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="tls-is-verified",
     signs=r"(?i)verif|insecure|no-check-cert|reject_unauth|\bcurl\b.{0,300} -\w*k",
     incident="vault-http-client",

@@ -6,10 +6,10 @@ import difflib
 import re
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.flux import Cluster, Unset
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _applied, _graph
 from clusterspec.repository.rules._words import strings
 from clusterspec.repository.values import Object
@@ -19,7 +19,7 @@ _NAMES_AND_HOSTS = frozenset({"commonName", "dnsNames", "host", "hostname", "hos
 """Fields in which no program expands a variable later."""
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Variables that become empty, and those that stay as they are for lack of postBuild."""
     for cluster in repo.clusters:
         for unset in cluster.unset:
@@ -31,7 +31,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                 yield from _kept(cluster, one)
 
 
-def _emptied(cluster: Cluster, unset: Unset) -> Iterator[Finding | Unsure]:
+def _emptied(cluster: Cluster, unset: Unset) -> Iterator[Violation | Unsure]:
     one, defined, unread = unset.object, set(unset.defined), list[str]()
     for source in unset.unread_sources:
         written = (
@@ -53,7 +53,7 @@ def _emptied(cluster: Cluster, unset: Unset) -> Iterator[Finding | Unsure]:
             yield Unsure(one.at(*path), str(one), f"whether {unread[0]} has the variable {name}", unread[0])
             continue
         alike = difflib.get_close_matches(name, defined, n=1, cutoff=0.8)
-        yield Finding(
+        yield Violation(
             one.at(*path),
             str(one),
             f"Flux replaces ${{{name}}} by nothing: Kustomization {one.renderer} does not define it"
@@ -63,7 +63,7 @@ def _emptied(cluster: Cluster, unset: Unset) -> Iterator[Finding | Unsure]:
         )
 
 
-def _kept(cluster: Cluster, one: Object) -> Iterator[Finding]:
+def _kept(cluster: Cluster, one: Object) -> Iterator[Violation]:
     if flux.is_kustomization(one) or one.kind in ("CustomResourceDefinition", "ResourceSet"):
         return
     for path, text in strings(one.body):
@@ -75,10 +75,10 @@ def _kept(cluster: Cluster, one: Object) -> Iterator[Finding]:
                 ):
                     found = f"${{{name}}} stays as it is: Kustomization {one.renderer} has no postBuild"
                     wanted = "postBuild with this variable; that of a parent is not inherited"
-                    yield Finding(one.at(*path), str(one), found, wanted, cause=one.renderer)
+                    yield Violation(one.at(*path), str(one), found, wanted, cause=one.renderer)
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="variables-are-defined",
     of_flux=True,
     signs=r"\$\{",

@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import PurePosixPath
 
+from clusterspec.repository.decision import Decision, Unsure, Violation, kinds
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.kustomizations import LOGIN
 from clusterspec.repository.reading.paths import folder_of, join
 from clusterspec.repository.reading.sources import address
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure, kinds
 from clusterspec.repository.rules import _parked, _pods
 from clusterspec.repository.rules._words import PLACEHOLDER, is_off
 from clusterspec.repository.values import Object, Place, get, walk
@@ -36,14 +36,14 @@ _IMAGES, _CHARTS, _BRANCHES = "images", "charts", "branches"
 """The habits."""
 
 
-def check(repo: Repository) -> Iterator[Finding | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """What a rebuild might find changed."""
     for found in _floating(repo):
         is_parked = _parked.is_parked(repo, found.place.file)
         yield replace(found, minor=True) if is_parked else found
 
 
-def _floating(repo: Repository) -> Iterator[Finding | Unsure]:
+def _floating(repo: Repository) -> Iterator[Violation | Unsure]:
     for release in (*repo.releases, *repo.unused_releases):
         yield from _chart(release)
         if release.local is None:
@@ -61,7 +61,7 @@ def _floating(repo: Repository) -> Iterator[Finding | Unsure]:
             and not re.search(r"^v?\d+$", revision)
         ):
             found = f"the revision {revision} of {address(source.text('repoURL'))}"
-            yield Finding(
+            yield Violation(
                 source.at("targetRevision"),
                 str(source.object),
                 found,
@@ -75,7 +75,7 @@ def _floating(repo: Repository) -> Iterator[Finding | Unsure]:
     yield from _providers(repo)
 
 
-def _chart(release: HelmRelease) -> Iterator[Finding | Unsure]:
+def _chart(release: HelmRelease) -> Iterator[Violation | Unsure]:
     if (
         release.source_kind != "HelmRepository"
         or EXACT.fullmatch(release.version)
@@ -86,7 +86,7 @@ def _chart(release: HelmRelease) -> Iterator[Finding | Unsure]:
         yield Unsure(release.place, str(release), f"which version {release.version} will be")
     else:
         said = f"version {release.version}" if release.version else "no version"
-        yield Finding(
+        yield Violation(
             release.place,
             str(release),
             f"chart {release.chart} with {said}",
@@ -111,7 +111,7 @@ def _floats(tag: str) -> bool:
     return tag in FLOATING or bool(_MOVES.fullmatch(tag))
 
 
-def _values(release: HelmRelease) -> Iterator[Finding | Unsure]:
+def _values(release: HelmRelease) -> Iterator[Violation | Unsure]:
     """Images that a release's own values name by a tag that floats."""
     for path, value in walk(release.values):
         if not path or path[-1] not in ("image", "imageTag", "tag") or not isinstance(value, str):
@@ -125,10 +125,10 @@ def _values(release: HelmRelease) -> Iterator[Finding | Unsure]:
         elif _floats(value) and ("repository" in beside or "image" in str(path[-2:]).lower()):
             image = beside.get("repository") or beside.get("image") or ".".join(map(str, path[:-1]))
             place, found = release.at(*path), f"image {image} with the tag {value}"
-            yield Finding(place, str(release), found, WANTED, cause=f"{place.file} {value}", habit=_IMAGES)
+            yield Violation(place, str(release), found, WANTED, cause=f"{place.file} {value}", habit=_IMAGES)
 
 
-def _source(repo: Repository, one: Object) -> Iterator[Finding]:
+def _source(repo: Repository, one: Object) -> Iterator[Violation]:
     if one.kind not in ("GitRepository", "OCIRepository") or one.group != "source.toolkit.fluxcd.io":
         return
     url, ref = str(one.get("spec", "url", default="")), one.get("spec", "ref", default={})
@@ -141,7 +141,7 @@ def _source(repo: Repository, one: Object) -> Iterator[Finding]:
     if one.kind == "OCIRepository":
         tag = str(ref.get("tag") or "latest")
         if semver or _floats(tag):
-            yield Finding(
+            yield Violation(
                 place, str(one), f"the range {semver}" if semver else f"the tag {tag}", WANTED, habit=_CHARTS
             )
         return
@@ -149,7 +149,7 @@ def _source(repo: Repository, one: Object) -> Iterator[Finding]:
     if name.startswith("refs/heads/") or (not name and (semver or not ref.get("tag"))):
         branch = name.removeprefix("refs/heads/") or ref.get("branch") or "master"
         floats = f"the range {semver}" if semver and not name else f"the branch {branch}"
-        yield Finding(
+        yield Violation(
             place,
             str(one),
             f"{floats} of {LOGIN.sub('', url)}",
@@ -160,7 +160,7 @@ def _source(repo: Repository, one: Object) -> Iterator[Finding]:
         )
 
 
-def _image(image: str, place: Place, of: str) -> Iterator[Finding | Unsure]:
+def _image(image: str, place: Place, of: str) -> Iterator[Violation | Unsure]:
     last = image.rpartition("/")[2]
     name, _, tag = last.partition(":")
     if not image or "@" in image or image == "auto":  # Istio puts its own in for "auto".
@@ -171,7 +171,7 @@ def _image(image: str, place: Place, of: str) -> Iterator[Finding | Unsure]:
         yield Unsure(place, of, f"which tag the image {image} will have")
     elif not PLACEHOLDER.search(tag or last) and (not tag or _floats(tag)):
         found = f"image {image}" if tag else f"image {image} without a tag"
-        yield Finding(
+        yield Violation(
             place,
             of,
             found,
@@ -181,7 +181,7 @@ def _image(image: str, place: Place, of: str) -> Iterator[Finding | Unsure]:
         )
 
 
-def _bases(repo: Repository) -> Iterator[Finding]:
+def _bases(repo: Repository) -> Iterator[Violation]:
     """Bases and manifests that a kustomization takes from a branch of another repository."""
     for each in repo.unread:
         if each.cause != "address" or not each.text:
@@ -195,7 +195,7 @@ def _bases(repo: Repository) -> Iterator[Finding]:
             # Host, owner and name of its repository.
             source = "/".join(address(each.text).split("/")[:3])
             said = f"{each.text} follows {revision}"
-            yield Finding(
+            yield Violation(
                 each.place,
                 each.place.file,
                 said,
@@ -205,7 +205,7 @@ def _bases(repo: Repository) -> Iterator[Finding]:
             )
 
 
-def _providers(repo: Repository) -> Iterator[Finding]:
+def _providers(repo: Repository) -> Iterator[Violation]:
     """Providers that a root module takes in whatever version, with no lock beside it."""
     locked = {str(PurePosixPath(each).parent) for each in repo.files.ending(".terraform.lock.hcl")}
     # A module that another one calls gets that one's versions.
@@ -223,7 +223,7 @@ def _providers(repo: Repository) -> Iterator[Finding]:
                 if isinstance(given, dict) and not get(given, "version"):
                     place = required.at(name)
                     found = "no version, and no lock file beside it"
-                    yield Finding(
+                    yield Violation(
                         place,
                         f"provider {name} of {folder}",
                         found,
@@ -233,7 +233,7 @@ def _providers(repo: Repository) -> Iterator[Finding]:
                     )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="versions-are-pinned",
     signs=SIGNS,
     incident="chart-or-image-gone",

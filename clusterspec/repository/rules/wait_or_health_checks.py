@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _graph
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """The Kustomizations whose health checks Flux ignores, because they wait for everything."""
     for cluster in repo.clusters:
         for one in cluster.kustomizations:
             if one.wait and one.health_checks:
                 count = len(one.health_checks)
-                yield Finding(
+                yield Violation(
                     one.object.at("spec", "healthChecks"),
                     str(one),
                     f"wait: true, and {count} health check{'s' * (count != 1)} that Flux therefore ignores",
@@ -23,7 +23,7 @@ def check(repo: Repository) -> Iterator[Finding]:
                 )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="wait-or-health-checks",
     of_flux=True,
     signs="healthChecks",

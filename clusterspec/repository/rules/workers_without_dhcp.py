@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
+from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _layers, _machines
 from clusterspec.repository.values import Place, maps, walk
 
@@ -16,20 +16,20 @@ STATIC = re.compile(r"\baddresses?\s*=|linkName\s*=")
 SATISFIES = "dhcp: false on the interface that has an address"
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Violation]:
     """Interfaces with an address of their own and DHCP; configurations for workers that do not switch DHCP off."""
     for at, path, value in _machines.values(repo):
         interfaces = path[-1:] in {("interfaces",), ("networkInterfaces",)}
         for number, interface in enumerate(maps(value) if interfaces else ()):
             if interface.get("addresses") and interface.get("dhcp") is True:
                 name = str(interface.get("interface") or interface.get("deviceSelector") or number)
-                yield Finding(
+                yield Violation(
                     at(*path, number, "dhcp"), f"interface {name}", "an address, and dhcp: true", SATISFIES
                 )
     yield from _terraform(repo)
 
 
-def _terraform(repo: Repository) -> Iterator[Finding]:
+def _terraform(repo: Repository) -> Iterator[Violation]:
     """Folders whose image carries the address: the configuration in the same folder must switch DHCP off."""
     for folder, texts in _folders(repo).items():
         whole = "\n".join(text for _, text in texts)
@@ -38,9 +38,11 @@ def _terraform(repo: Repository) -> Iterator[Finding]:
         said = [(place, found[1]) for place, text in texts for found in DHCP.finditer(text)]
         wrong = next((place for place, value in said if value == "true"), None)
         if wrong:
-            yield Finding(wrong, f"module {folder}", "dhcp = true, and the image has the address", SATISFIES)
+            yield Violation(
+                wrong, f"module {folder}", "dhcp = true, and the image has the address", SATISFIES
+            )
         elif not said:
-            yield Finding(
+            yield Violation(
                 texts[0][0], f"module {folder}", "DHCP is left on, and the image has the address", SATISFIES
             )
 
@@ -64,12 +66,12 @@ def _keys(body: object) -> str:
     )
 
 
-RULE = Rule(
+DECISION = Decision(
     slug="workers-without-dhcp",
     optional=True,
     signs=r"(?i)dhcp|interface",
     incident="worker-dual-ip",
     reads=("yaml", "hcl"),
-    applies=_machines.none,
+    applies=_machines.why_not_applicable,
     check=check,
 )

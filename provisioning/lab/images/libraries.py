@@ -17,11 +17,6 @@ _LOADER = re.compile(rb"/lib\w*/ld-linux[\w.-]+")
 _STATIC = ("statically linked", "not a dynamic executable")
 
 
-def of(program: Path, system: Path = systems.HOST) -> tuple[Path, ...]:
-    """The former spelling of `needed`; only those of this machine's own system can be opened."""
-    return tuple(Path(str(library)) for library in needed(program, system))
-
-
 @functools.cache
 def needed(program: Path, system: Path) -> tuple[SystemPath, ...]:
     """The paths of the libraries of ``program`` in ``system``, with the loader; () if it is static or no program.

@@ -8,9 +8,10 @@ from pathlib import Path, PurePosixPath
 
 import pytest
 
+from clusterspec.compat import libraries as compat_libraries
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab.artifacts import conda, tools
-from clusterspec.provisioning.lab.images import definitions, layout, libraries, plant, staging
+from clusterspec.provisioning.lab.images import definitions, layout, plant, staging
 from clusterspec.provisioning.lab.images.staging import Made
 
 VERSIONS = {"busybox-static": "1.35.0", "etcd": "v3.7.3"}
@@ -113,7 +114,9 @@ def test_a_linked_program_brings_its_libraries_unless_the_base_has_them(
     define(tmp_path / "images", "a", 'files = [{ host = "/bin/ls", to = "/bin/ls" }]')
     define(tmp_path / "images", "b", 'base = "a"\nfiles = [{ host = "/bin/ls", to = "/ls" }]')
     plan = staging.plan(definitions.load(tmp_path / "images"), Made(binaries, {}))
-    assert {"/bin/ls", *map(str, libraries.of(Path("/bin/ls")))} == {str(copy.to) for copy in plan["a"]}
+    assert {"/bin/ls", *map(str, compat_libraries.of(Path("/bin/ls")))} == {
+        str(copy.to) for copy in plan["a"]
+    }
     assert [copy.to for copy in plan["b"]] == [PurePosixPath("/ls")]
     assert all(copy.source == Path(copy.to).resolve() for copy in plan["a"])
 
@@ -169,21 +172,23 @@ def test_a_tree_that_nobody_makes_or_that_leads_nowhere_is_told(
 def test_what_is_static_or_no_program_has_no_libraries(tmp_path: Path) -> None:
     (tmp_path / "script").write_text("#!/bin/sh\n")
     assert (
-        libraries.of(tmp_path / "script")
-        == libraries.of(tools.system() / "bin/busybox", tools.system())
+        compat_libraries.of(tmp_path / "script")
+        == compat_libraries.of(tools.system() / "bin/busybox", tools.system())
         == ()
     )
 
 
 def test_a_program_without_libraries_can_need_the_loader():
-    assert libraries.of(conda.programs("kustomize") / "kustomize") == (Path("/lib64/ld-linux-x86-64.so.2"),)
+    assert compat_libraries.of(conda.programs("kustomize") / "kustomize") == (
+        Path("/lib64/ld-linux-x86-64.so.2"),
+    )
 
 
 def test_a_library_that_is_missing_is_told(tmp_path: Path) -> None:
     program = tmp_path / "program"
     program.write_bytes(Path("/bin/ls").read_bytes().replace(b"libselinux.so.1", b"libselinux.so.9"))
     with pytest.raises(Problem, match=r"libselinux\.so\.9 => not found"):
-        libraries.of(program)
+        compat_libraries.of(program)
 
 
 def test_key_of_the_images_changes_with_definition_content_and_version(

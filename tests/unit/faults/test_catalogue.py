@@ -27,7 +27,7 @@ from clusterspec.inventory import load
 from clusterspec.probes.kubernetes import Workload
 from clusterspec.probes.outcomes import Refused
 from clusterspec.provisioning.target import Target
-from clusterspec.repository import rule as rules
+from clusterspec.repository import decision as rules
 from clusterspec.runner import rows
 from tests.unfinished import allow_until_ci
 from tests.unit.faults.made import target

@@ -625,17 +625,17 @@ class Held(Change):
     def __init__(self) -> None:
         self.value, self.done = 1, list[str]()
 
-    def _read(self, _target: object, _at: str) -> int:
+    def _read(self, _target: object, _place: str) -> int:
         return self.value
 
-    def _alter(self, _target: object, _at: str, was: int) -> int:
-        return was + 1
+    def _alter(self, _target: object, _place: str, saved: int) -> int:
+        return saved + 1
 
-    def _write(self, _target: object, _at: str, value: int) -> None:
+    def _write(self, _target: object, _place: str, value: int) -> None:
         self.value = value
         self.done.append(f"write {value}")
 
-    def _reconcilers(self, _target: object, _at: str) -> list[str]:
+    def _reconcilers(self, _target: object, _place: str) -> list[str]:
         return ["gitops"]
 
     def _hold_off(self, _target: object, reconciler: str) -> None:

@@ -19,8 +19,8 @@ import pytest
 
 from clusterspec import paths
 from clusterspec.compat import node_ids
-from clusterspec.faults import former as former_faults
 from clusterspec.faults import journal as fault_journal
+from clusterspec.faults import old_journals as former_faults
 from clusterspec.fixtures import faults, pins
 from clusterspec.inventory import InventoryErrors, load
 from clusterspec.inventory.problem import Problem

@@ -106,6 +106,25 @@ def test_a_rule_selects_the_faults_with_its_cause(placing):
     assert "glue_missing" not in found.faults
 
 
+@pytest.mark.parametrize(
+    ("path", "reason"),
+    [
+        ("clusterspec/findings/rules.py", "QuotaNearlyFull"),
+        ("clusterspec/probes/pki/accounts.py", "AccountNotRegistered"),
+    ],
+)
+def test_so_does_a_shared_rule_and_that_of_a_probe(placing, path, reason):
+    found = _changed(placing, path, f'"{reason}"', '"Other"')
+    assert {slug for slug, fault in FAULTS.items() if fault.cause == reason} <= set(found.faults)
+    assert "client_public" not in found.faults
+
+
+def test_the_rule_of_a_step_selects_the_faults_of_its_scenarios(placing):
+    found = _changed(placing, "steps/networking/rules.py", '"UnplannedHostPublic"', '"Other"')
+    assert found.faults
+    assert "client_public" not in found.faults
+
+
 def test_a_known_issue_selects_the_faults_of_its_scenarios(placing):
     found = _changed(
         placing, "clusterspec/diagnosis/chapters/storage_issues.py", '"second-default-class"', '"other"'

@@ -10,27 +10,28 @@ import pytest
 
 from clusterspec.repository import waivers
 from clusterspec.repository.audit import Judgement, Verdict, audit
+from clusterspec.repository.decision import Decision, Unsure, Violation, discover
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure, discover
+from clusterspec.repository.stored import BadFile
 from clusterspec.repository.values import KINDS, Place
-from clusterspec.repository.waivers import BadWaivers, Waivers
+from clusterspec.repository.waivers import Waivers
 from tests.unit.repository.made import config_map, repository
 
 TODAY = date(2026, 1, 15)
 FILES = {"one.yaml": config_map("one"), "two.yaml": config_map("two")}
 
 
-def finds(*names: str) -> Rule:
-    def check(read: Repository) -> Iterator[Finding]:
+def finds(*names: str) -> Decision:
+    def check(read: Repository) -> Iterator[Violation]:
         for one in read.kinds("ConfigMap"):
             if one.name in names:
-                yield Finding(one.at("data"), str(one), "it is there", "its absence")
+                yield Violation(one.at("data"), str(one), "it is there", "its absence")
 
-    return Rule("made", check)
+    return Decision("made", check)
 
 
 def hold(
-    tmp_path: Path, rule: Rule, text: str = "", more: dict[str, str] | None = None
+    tmp_path: Path, rule: Decision, text: str = "", more: dict[str, str] | None = None
 ) -> tuple[Judgement, list[str]]:
     allowed = load(tmp_path, text) if text else Waivers()
     done = audit(repository(tmp_path / "repository", FILES | (more or {})), [rule], allowed, TODAY)
@@ -96,7 +97,7 @@ def test_a_waiver_is_valid_on_its_last_day(tmp_path: Path) -> None:
     ],
 )
 def test_all_errors_of_a_file_of_waivers_are_reported(tmp_path: Path, text: str, why: str) -> None:
-    with pytest.raises(BadWaivers, match=why.replace("(", r"\(").replace("[", r"\[")):
+    with pytest.raises(BadFile, match=why.replace("(", r"\(").replace("[", r"\[")):
         load(tmp_path, text)
 
 
@@ -105,30 +106,30 @@ def test_a_rule_that_needs_an_unreadable_file_is_unknown(tmp_path: Path) -> None
     judged, _ = hold(tmp_path, finds(), more=broken)
     assert (judged.verdict, [each.object for each in judged.unread]) == (Verdict.UNKNOWN, ["broken.yaml"])
     assert hold(tmp_path, finds("one"), more=broken)[0].verdict is Verdict.FAIL, "what was found is found"
-    other = Rule("made", lambda _: (), reads=("hcl",))
+    other = Decision("made", lambda _: (), reads=("hcl",))
     assert hold(tmp_path, other, more=broken)[0].verdict is Verdict.PASS
     judged, problems = hold(tmp_path, finds(), waiver("unread", "bro*.yaml"), more=broken)
     assert (judged.verdict, problems) == (Verdict.PASS, [])
 
 
 def test_an_open_value_makes_a_rule_unknown(tmp_path: Path) -> None:
-    rule = Rule("made", lambda _: [Unsure(Place("one.yaml"), "a", "only the cluster knows")])
+    rule = Decision("made", lambda _: [Unsure(Place("one.yaml"), "a", "only the cluster knows")])
     assert hold(tmp_path, rule)[0].verdict is Verdict.UNKNOWN
     assert hold(tmp_path, rule, waiver("made", "a"))[0].verdict is Verdict.PASS
 
 
 def test_a_rule_that_does_not_apply_is_unsupported(tmp_path: Path) -> None:
-    rule = Rule("made", lambda _: (), applies=lambda _: "there is no Flux here")
+    rule = Decision("made", lambda _: (), applies=lambda _: "there is no Flux here")
     judged, _ = hold(tmp_path, rule)
     assert (judged.verdict, judged.why) == (Verdict.DOES_NOT_APPLY, "there is no Flux here")
     assert hold(tmp_path, rule, more={"broken.yaml": "a: [\n"})[0].verdict is Verdict.UNKNOWN
 
 
 def test_a_rule_with_an_exception_is_unknown(tmp_path: Path) -> None:
-    def check(_: Repository) -> Iterator[Finding]:
+    def check(_: Repository) -> Iterator[Violation]:
         raise LookupError("oh")
 
-    judged, _ = hold(tmp_path, Rule("made", check))
+    judged, _ = hold(tmp_path, Decision("made", check))
     assert judged.verdict is Verdict.UNKNOWN
     assert "the rule itself broke: LookupError: oh" in judged.why
 

@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 from clusterspec import cli, paths
-from clusterspec.repository.rule import discover
+from clusterspec.repository.decision import discover
 from tests.unit.repository.made import config_map, deployment, secret, with_flux, write
 
 LATEST = {"web.yaml": deployment(image="example/web:latest")}

@@ -3,7 +3,7 @@
 import pytest
 
 from clusterspec.repository import baseline
-from clusterspec.repository.rule import Unsure
+from clusterspec.repository.decision import Unsure
 from clusterspec.repository.values import Place
 from tests.unit.repository.made import checked, config_map, deployment, flux, listed, resources, with_flux
 from tests.unit.repository.test_references import CHARTS, DATABASE, SETTINGS, manifest, release

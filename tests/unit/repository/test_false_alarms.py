@@ -3,7 +3,7 @@
 import pytest
 
 from clusterspec.repository import listing
-from clusterspec.repository.rule import discover
+from clusterspec.repository.decision import discover
 from tests.unit.repository.made import (
     checked,
     config_map,

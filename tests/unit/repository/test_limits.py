@@ -11,10 +11,10 @@ from hypothesis import strategies as st
 
 from clusterspec.repository import audit as auditing
 from clusterspec.repository import listing
+from clusterspec.repository.decision import Decision
 from clusterspec.repository.reading import limits, programs, yamls
 from clusterspec.repository.reading.kustomizations import plain
 from clusterspec.repository.reading.substitution import Variables
-from clusterspec.repository.rule import Rule
 from clusterspec.repository.values import walk
 from clusterspec.repository.waivers import Waivers
 from tests.unit.repository.made import checked, config_map, flux, repository, resources, with_flux
@@ -86,7 +86,7 @@ def test_a_rule_without_an_end_is_unknown_at_its_file(tmp_path, monkeypatch):
 
     monkeypatch.setattr(limits, "RULE_SECONDS", 0.05)
     read = repository(tmp_path, {"a.yaml": config_map("a")})
-    (found,) = listing.everything(auditing.audit(read, [Rule("made", check)], Waivers(), None))
+    (found,) = listing.everything(auditing.audit(read, [Decision("made", check)], Waivers(), None))
     assert (found.file, found.level, "TimeoutError" in found.found) == ("a.yaml", "unknown", True)
 
 

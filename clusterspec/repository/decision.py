@@ -1,4 +1,4 @@
-"""Rules and their findings; ``discover`` loads all modules of ``rules/``."""
+"""The checks of decisions, and their violations; ``discover`` loads all modules of ``rules/``."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ FLUX = "kustomize.toolkit.fluxcd.io/v"
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Finding:
-    """A violation: its place and object, what was found, and what would satisfy the decision.
+class Violation:
+    """Its place and object, what was found, and what would satisfy the decision.
 
     ``object`` is a short stable name ("Deployment default/web", "Kustomization flux-system/vault"): waivers use it.
-    ``aspect`` names the requirement that is violated, where a rule has several with different causes. Findings
+    ``aspect`` names the requirement that is violated, where a rule has several with different causes. Violations
     with the same ``cause`` are mended at once, and listed as one. ``unread`` is what could not be read because of
     this violation: only one of the two is listed, and whoever has accepted that one has accepted both. A ``minor`` one
     does no harm that an owner would act on, and counts only where its rule is enabled by name. ``habit`` names what a
@@ -66,7 +66,7 @@ def applies_always(_: Repository) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Rule:
+class Decision:
     """The check of one decision.
 
     Its scenario in ``features/decisions/repository/`` has the decision and the reason. ``incident`` is the slug of the
@@ -75,14 +75,14 @@ class Rule:
 
     ``signs`` is a pattern that the text of an unread file has if it can hide a violation; without one, any can. A rule
     ``of_flux`` only looks at what Flux applies. An ``optional`` one is a decision of this platform, or finds what most
-    owners leave as it is: a repository switches it on. A ``lenient`` one leaves out its minor findings.
+    owners leave as it is: a repository switches it on. A ``lenient`` one leaves out its minor violations.
 
     A rule ``only_where_read`` holds wherever all that could define an object or a value was read. All that it is
     unsure of is outside it.
     """
 
     slug: str
-    check: Callable[[Repository], Iterable[Finding | Unsure]]
+    check: Callable[[Repository], Iterable[Violation | Unsure]]
     reads: tuple[str, ...] = ("yaml", "rendered")
     incident: str = ""
     applies: Callable[[Repository], str] = applies_always
@@ -109,15 +109,15 @@ def kinds(*names: str) -> str:
 
 
 @cache
-def discover() -> Mapping[str, Rule]:
+def discover() -> Mapping[str, Decision]:
     """All rules by slug, in the order of their files. Raises ``ValueError`` for a module without its rule."""
-    found: dict[str, Rule] = {}
+    found: dict[str, Decision] = {}
     for module in pkgutil.iter_modules(rules_room.__path__):
         if module.name.startswith("_"):
             continue
-        rule = getattr(importlib.import_module(f"{rules_room.__name__}.{module.name}"), "RULE", None)
+        rule = getattr(importlib.import_module(f"{rules_room.__name__}.{module.name}"), "DECISION", None)
         slug = module.name.replace("_", "-")
-        if not isinstance(rule, Rule) or rule.slug != slug:
-            raise ValueError(f"repository/rules/{module.name}.py holds no RULE with the slug {slug}")
+        if not isinstance(rule, Decision) or rule.slug != slug:
+            raise ValueError(f"repository/rules/{module.name}.py holds no DECISION with the slug {slug}")
         found[rule.slug] = rule
     return found

@@ -1,0 +1,11 @@
+"""The libraries of a program as plain paths."""
+
+from pathlib import Path
+
+from clusterspec.provisioning.lab.artifacts import system as systems
+from clusterspec.provisioning.lab.images.libraries import needed
+
+
+def of(program: Path, system: Path = systems.HOST) -> tuple[Path, ...]:
+    """Return what `needed` does; only those of this machine's own system can be opened."""
+    return tuple(Path(str(library)) for library in needed(program, system))
