@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from abc import ABC, abstractmethod
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime
@@ -27,6 +28,8 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.snapshots import api_version
 from clusterspec.probes.jsonobjects import JsonObject
 from clusterspec.probes.recovery.templates import Template
+
+SCRATCH_NAMESPACE = re.compile(r"clusterspec-[0-9a-f]{8}-")
 
 
 class Objects(objects.Objects, ABC):

@@ -189,7 +189,7 @@ def _out_of_reach(evidence: Evidence) -> bool:
 
 
 def _provider(evidence: Evidence) -> str:
-    snapshot = evidence.snapshot(identity.Snapshot)
+    snapshot = evidence.snapshot(identity.Observations)
     plan = value_or(snapshot.plan, None) if snapshot else None
     return plan.host if plan else ""
 

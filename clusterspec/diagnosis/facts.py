@@ -40,7 +40,7 @@ _FINDING = "probes.findings.Finding"
 _DEFECT = "health.model.Defect"
 """The findings of analyzers in the records of earlier releases."""
 _TYPE, _FIELDS = "type", "fields"
-_STORED = {"Snapshot": "Look", "Unavailable": "Unseen"}
+_STORED = {"Observations": "Look", "Unavailable": "Unseen"}
 """Classes of this package by the names that records have for them, and that their modules keep."""
 _DEEP = 24
 """Values that are nested more deeply are encoded as text."""

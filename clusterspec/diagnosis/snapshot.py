@@ -1,8 +1,8 @@
 """Looks at the platform after a failure: one frozen dataclass of probe values per chapter.
 
-A chapter is a module of `diagnosis.chapters` with a dataclass ``Snapshot`` and a table ``COLLECTORS``, which has for
-each field the function of a `Context` that observes it. Each field is of type ``T | Unavailable``: an exception becomes
-``Unavailable``. A snapshot changes nothing and contains no secret.
+A chapter is a module of `diagnosis.chapters` with a dataclass ``Observations`` and a table ``COLLECTORS``, which has
+for each field the function of a `Context` that observes it. Each field is of type ``T | Unavailable``: an exception
+becomes ``Unavailable``. Observing changes nothing, and the result contains no secret.
 """
 
 from __future__ import annotations
@@ -24,6 +24,7 @@ from clusterspec.diagnosis import chapters
 from clusterspec.inventory import Strict
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeobjects import Workload
+from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.probes.describe import describe
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
@@ -40,6 +41,8 @@ API_SECONDS = 10.0
 ON_NODE = 12.0
 """Time limit of one command on a node or in a pod, in seconds; it includes `kubectl exec` on a busy machine."""
 _AT_ONCE = 24
+_LISTED_WHOLE = ("daemonsets", "deployments", "ingresses", "nodes", "pods", "statefulsets")
+"""Some chapter needs all objects of these kinds, so the others get theirs from that list."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,11 +87,11 @@ class Once:
 
 
 class _AskedOnce(Api):
-    """The API of one snapshot: a GET that several chapters send reaches the server once."""
+    """The API of one snapshot: each kind is listed once, and any other GET reaches the server once."""
 
     def __init__(self, *given: Any, **named: Any) -> None:
         super().__init__(*given, **named)
-        self._once = Once()
+        self._once, self._cache = Once(), ListCache(only=_LISTED_WHOLE)
 
     def request(self, method: str, path: str, *, what: str, **more: Any) -> Any:
         send = partial(super().request, method, path, what=what, **more)
@@ -160,7 +163,9 @@ def places() -> Mapping[str, Any]:
 
 def snapshots(context: Context) -> Mapping[str, Any]:
     """Return the snapshots by the chapters' names, after ``SECONDS`` at most. Never raises."""
-    return _snapshots(context, {name: (each.Snapshot, each.COLLECTORS) for name, each in places().items()})
+    return _snapshots(
+        context, {name: (each.Observations, each.COLLECTORS) for name, each in places().items()}
+    )
 
 
 def _snapshots(

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from clusterspec import health, paths
 from clusterspec.health.backups import restores, table
+from clusterspec.health.gitops import settling
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
 from clusterspec.inventory.rebuild import Rebuild
@@ -17,7 +18,6 @@ from clusterspec.inventory.services import ASSUMED_BACKUPS
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import backups, storage
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
-from clusterspec.probes.gitops import settling
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve

@@ -9,9 +9,9 @@ from pytest_bdd import parsers, scenarios, then
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
+from clusterspec.health.gitops import settling
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
-from clusterspec.probes.gitops import settling
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn, Start
 from clusterspec.steps.bootstrap.rules import (

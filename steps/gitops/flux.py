@@ -12,11 +12,12 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_READY
+from clusterspec.health.gitops import custom_resources
 from clusterspec.health.operators import suspensions
 from clusterspec.health.operators.status_conditions import CONDITION_FAILED
 from clusterspec.health.scenarios.definitions import SCENARIOS
-from clusterspec.probes.gitops import custom_resources, flux_history, git
 from clusterspec.probes.gitops import flux as probe
+from clusterspec.probes.gitops import flux_history, git
 from clusterspec.probes.gitops.flux import Kustomization, Reconciled, Source
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.vantage import Vantage

@@ -72,7 +72,7 @@ def _scenario(scenario: Scenario) -> dict[str, Any]:
 def _kinds(cause: str) -> Iterator[type]:
     """Return the types of the looks that the module of a cause imports."""
     chapter = next(name for name, table in tables().items() if any(each.slug == cause for each in table))
-    known = {module.Snapshot for module in snapshot.places().values()}
+    known = {module.Observations for module in snapshot.places().values()}
     for value in vars(importlib.import_module(f"{chapters.__name__}.{chapter}")).values():
         kind = getattr(value, "Snapshot", None) if isinstance(value, ModuleType) else value
         if isinstance(kind, type) and kind in known:

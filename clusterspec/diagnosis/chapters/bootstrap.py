@@ -11,7 +11,7 @@ from clusterspec.probes.workloads.dependencies import Needs
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """The dependencies at one moment."""
 
     needs: Needs | Unavailable

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from clusterspec.diagnosis.chapters import gitops
-from clusterspec.diagnosis.chapters.bootstrap import Snapshot
+from clusterspec.diagnosis.chapters.bootstrap import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -17,7 +17,7 @@ from clusterspec.diagnosis.snapshot import value_or
 
 def _circle(evidence: Evidence) -> list[str]:
     """The dependencies have a cycle."""
-    built, flux = evidence.snapshot(Snapshot), evidence.snapshot(gitops.Snapshot)
+    built, flux = evidence.snapshot(Observations), evidence.snapshot(gitops.Observations)
     needs = value_or(built.needs, None) if built else None
     of_flux = [f"Kustomization {each}" for each in gitops.cycle(flux)] if flux else []
     return [*dict.fromkeys(of_flux or (needs.cycle[:1] if needs else ()))]
@@ -42,7 +42,7 @@ KNOWN_ISSUES = of(
         cause="The timeout is shorter than the normal start takes.",
         remediation="Wait longer, and fail early only on a definite error.",
         matches=contradicted,
-        finds=within(gitops.Snapshot, gitops.hasty),
+        finds=within(gitops.Observations, gitops.hasty),
         about=("units-converge-without-help", "decision-timeouts-nest"),
         reproduce="clusterspec lab run --profile conformance --fault timeout_too_short",
     ),

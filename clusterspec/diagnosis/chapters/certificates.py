@@ -53,7 +53,7 @@ class Website:
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """websites: by host. issuance: with completed requests and orders."""
 
     plan: Plan | Unavailable

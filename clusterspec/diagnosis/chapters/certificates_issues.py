@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from clusterspec.diagnosis.chapters import dns
-from clusterspec.diagnosis.chapters.certificates import Snapshot
+from clusterspec.diagnosis.chapters.certificates import Observations
 from clusterspec.diagnosis.issuers import issuer_called, issuer_of
 from clusterspec.diagnosis.known_issue import (
     KnownIssue,
@@ -17,13 +17,13 @@ from clusterspec.diagnosis.known_issue import (
 from clusterspec.diagnosis.snapshot import value_or
 
 
-def _expired(snapshot: Snapshot) -> list[str]:
+def _expired(snapshot: Observations) -> list[str]:
     """A website has an expired certificate."""
     sites = value_or(snapshot.websites, {}).items()
     return [host for host, each in sites if each.own is not None and each.own.not_after < each.at]
 
 
-def _by_http(snapshot: Snapshot) -> list[str]:
+def _by_http(snapshot: Observations) -> list[str]:
     """An issuer has an HTTP-01 solver."""
     issuers = value_or(snapshot.issuers, ())
     return [each.name for each in issuers for solver in each.solvers if "HTTP-01" in solver.challenges]
@@ -38,7 +38,7 @@ class _CertificateOf(NamedTuple):
         return f"Certificate of {self.hosts[0]}"
 
 
-def _mixed(snapshot: Snapshot) -> list[str | _CertificateOf]:
+def _mixed(snapshot: Observations) -> list[str | _CertificateOf]:
     """The issuers of chains of another environment than the planned one; else all, if none has its directory."""
     plan = value_or(snapshot.plan, None)
     if plan is None:
@@ -60,7 +60,7 @@ KNOWN_ISSUES = of(
         cause="The VPS does not retrieve the zone, or too rarely.",
         remediation="Find out why zone transfers to the VPS fail.",
         inspection="Compare the answers to `dig SOA {cluster.domain}` of {vips.dns} and of {vantages.vps.address}.",
-        matches=on(dns.Snapshot, lambda snapshot: snapshot.frozen),
+        matches=on(dns.Observations, lambda snapshot: snapshot.frozen),
         object="NameServer vps",
         reproduce="clusterspec lab run --profile conformance --fault dns01_record_late",
     ),
@@ -69,7 +69,7 @@ KNOWN_ISSUES = of(
         symptom="From one day to the next, browsers reject the website.",
         cause="It has expired: it has no Certificate, cert-manager is down, or its challenges keep failing.",
         remediation="Start cert-manager; read the status of its Challenges.",
-        finds=within(Snapshot, _expired),
+        finds=within(Observations, _expired),
         object="Certificate of *",
         host="*",
         reproduce="clusterspec lab run --profile conformance --fault certificate_expired",
@@ -80,7 +80,7 @@ KNOWN_ISSUES = of(
         cause="The VPS forwards port 443 only.",
         remediation="Use DNS-01 solvers only.",
         matches=contradicted,
-        finds=within(Snapshot, _by_http),
+        finds=within(Observations, _by_http),
         object="ClusterIssuer *",
         about=("certificates/issuance", "decision-dns01-only"),
         reproduce="clusterspec lab run --profile conformance --fault proven_by_http",
@@ -91,7 +91,7 @@ KNOWN_ISSUES = of(
         cause="Staging and production are mixed: it asks the other one, or has not issued its certificates again.",
         remediation="Keep a single setting for the ACME environment, then reissue the certificates by `cmctl renew`.",
         matches=contradicted,
-        finds=within(Snapshot, _mixed),
+        finds=within(Observations, _mixed),
         object="*",
         about=("decision-one-acme-switch",),
         reproduce="clusterspec lab run --profile conformance --fault staging_in_production",

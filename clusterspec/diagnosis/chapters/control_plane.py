@@ -26,7 +26,7 @@ T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """The control plane at one moment. Tables are by the name of the control-plane node.
 
     vip, servers: the health of the API at its VIP and on each node. anonymous: the answer of each API server to an

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from clusterspec.diagnosis.chapters import nodes
-from clusterspec.diagnosis.chapters.control_plane import Snapshot
+from clusterspec.diagnosis.chapters.control_plane import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -32,14 +32,14 @@ _SOON = 30
 """Days."""
 
 
-def _unheld(snapshot: Snapshot) -> bool:
+def _unheld(snapshot: Observations) -> bool:
     """The API does not answer at its VIP, but on a control-plane node."""
     return snapshot.silent and any(each.answering for each in value_or(snapshot.servers, {}).values())
 
 
 def _refusing(evidence: Evidence) -> dict[str, ServiceState]:
     """Return the state of the API server's service on each node where it refuses connections."""
-    snapshot, machines = evidence.snapshot(Snapshot), evidence.snapshot(nodes.Snapshot)
+    snapshot, machines = evidence.snapshot(Observations), evidence.snapshot(nodes.Observations)
     if snapshot is None or machines is None:
         return {}
     refuse = (
@@ -50,7 +50,7 @@ def _refusing(evidence: Evidence) -> dict[str, ServiceState]:
 
 def _server_down(evidence: Evidence) -> list[str]:
     """The API answers at its VIP, and on one node the API server does not run."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     down = [name for name, each in _refusing(evidence).items() if each is not ServiceState.RUNNING]
     return down if snapshot and snapshot.answers else []
 
@@ -60,21 +60,21 @@ def _bound_elsewhere(evidence: Evidence) -> list[str]:
     return [name for name, each in _refusing(evidence).items() if each is ServiceState.RUNNING]
 
 
-def _unreached_members(snapshot: Snapshot) -> list[str]:
+def _unreached_members(snapshot: Observations) -> list[str]:
     """The members of etcd to which the workstation cannot connect. Many listen only on loopback, or are filtered."""
     return [
         name for name, outcome in value_or(snapshot.members, {}).items() if not isinstance(outcome, Connected)
     ]
 
 
-def _reaches_a_member(snapshot: Snapshot) -> bool:
+def _reaches_a_member(snapshot: Observations) -> bool:
     """Only then does a closed port of another member say anything."""
     return any(isinstance(outcome, Connected) for outcome in value_or(snapshot.members, {}).values())
 
 
 def _etcd_states(evidence: Evidence) -> dict[str, ServiceState]:
     """What the supervisor of each node says of its etcd, where it could be asked."""
-    machines = evidence.snapshot(nodes.Snapshot)
+    machines = evidence.snapshot(nodes.Observations)
     if machines is None:
         return {}
     services = {name: machines.program(name, _ETCD) for name in value_or(machines.programs, {})}
@@ -85,18 +85,18 @@ def _stopped_members(evidence: Evidence) -> set[str]:
     return {name for name, state in _etcd_states(evidence).items() if state is not ServiceState.RUNNING}
 
 
-def _lost_members(evidence: Evidence, snapshot: Snapshot) -> list[str]:
+def _lost_members(evidence: Evidence, snapshot: Observations) -> list[str]:
     """The members that cannot be reached, without those that are known to run."""
     states = _etcd_states(evidence)
     return [name for name in _unreached_members(snapshot) if states.get(name) is not ServiceState.RUNNING]
 
 
-def _api_answers(snapshot: Snapshot) -> list[ApiHealth]:
+def _api_answers(snapshot: Observations) -> list[ApiHealth]:
     answers = (snapshot.vip, *value_or(snapshot.servers, {}).values())
     return [answer for answer in answers if isinstance(answer, ApiHealth)]
 
 
-def _api_reports_etcd_failed(snapshot: Snapshot) -> bool:
+def _api_reports_etcd_failed(snapshot: Observations) -> bool:
     """/readyz lists its checks when one fails: "[+]log ok [-]etcd failed: reason withheld"."""
     outcomes = [answer.outcome for answer in _api_answers(snapshot)]
     return any(isinstance(outcome, HttpStatus) and "[-]etcd" in outcome.text for outcome in outcomes)
@@ -104,7 +104,7 @@ def _api_reports_etcd_failed(snapshot: Snapshot) -> bool:
 
 def _member_down(evidence: Evidence) -> list[str]:
     """Exactly one member of etcd accepts no connections, on a Ready node, and the API is ready at its VIP."""
-    snapshot, machines = evidence.snapshot(Snapshot), evidence.snapshot(nodes.Snapshot)
+    snapshot, machines = evidence.snapshot(Observations), evidence.snapshot(nodes.Observations)
     if snapshot is None or machines is None or not snapshot.answers or not _reaches_a_member(snapshot):
         return []
     ready = {node.name for node in value_or(machines.nodes, ()) if nodes.ready(node) == nodes.READY}
@@ -114,7 +114,7 @@ def _member_down(evidence: Evidence) -> list[str]:
 
 def _quorum_lost(evidence: Evidence) -> list[str]:
     """No API server is ready, and at least half of the members of etcd accept no connections."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     # A server is ready only while its own check of etcd passes, which needs the quorum.
     if snapshot is None or any(answer.answering for answer in _api_answers(snapshot)):
         return []
@@ -127,7 +127,7 @@ def _quorum_lost(evidence: Evidence) -> list[str]:
 
 def _members_are_dead(evidence: Evidence) -> bool:
     """Their supervisors say so; or the API's check of etcd fails, and the workstation reaches the other members."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     if snapshot is None:
         return False
     stopped = _stopped_members(evidence).issuperset(_lost_members(evidence, snapshot))
@@ -135,7 +135,7 @@ def _members_are_dead(evidence: Evidence) -> bool:
 
 
 def _count_members(evidence: Evidence) -> str:
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     lost = len(_lost_members(evidence, snapshot)) if snapshot else 0
     members = len(value_or(snapshot.members, {})) if snapshot else 0
     state = "down" if _members_are_dead(evidence) else "not reachable from the workstation"
@@ -144,10 +144,10 @@ def _count_members(evidence: Evidence) -> str:
     return f"{lost} of {members} members of etcd {'is' if lost == 1 else 'are'} {state}."
 
 
-def _nowhere(program: str) -> Callable[[nodes.Snapshot], bool]:
+def _nowhere(program: str) -> Callable[[nodes.Observations], bool]:
     """Return a match: some nodes have a service, and it runs on none of them."""
 
-    def matches(snapshot: nodes.Snapshot) -> bool:
+    def matches(snapshot: nodes.Observations) -> bool:
         found = (snapshot.program(name, program) for name in value_or(snapshot.programs, {}))
         states = {each.state for each in found if each is not None}
         return bool(states) and ServiceState.RUNNING not in states
@@ -155,7 +155,7 @@ def _nowhere(program: str) -> Callable[[nodes.Snapshot], bool]:
     return matches
 
 
-def _open(snapshot: Snapshot) -> list[str]:
+def _open(snapshot: Observations) -> list[str]:
     """An API server answers an anonymous request, and not with 401."""
     answers = value_or(snapshot.anonymous, {}).items()
     return [name for name, each in answers if isinstance(each, Response) and each.status != UNAUTHORIZED]
@@ -180,7 +180,7 @@ KNOWN_ISSUES = of(
         cause="No control-plane node holds the VIP: keepalived or Talos does not run, or its health check fails.",
         remediation="Start it, or repair its health check.",
         inspection="On each control-plane node, see whether `ip address` lists {vips.api}.",
-        matches=on(Snapshot, _unheld),
+        matches=on(Observations, _unheld),
         object="VIP {vips.api}",
         about=("*",),
         underlies=True,
@@ -246,7 +246,7 @@ KNOWN_ISSUES = of(
         symptom="New pods stay Pending without an event; running pods are not affected.",
         cause="No scheduler runs, or none can renew its lease.",
         remediation="Start the schedulers, and check their connection to the API.",
-        matches=on(nodes.Snapshot, _nowhere("kube-scheduler")),
+        matches=on(nodes.Observations, _nowhere("kube-scheduler")),
         object="Lease kube-system/kube-scheduler",
         about=("*",),
         reproduce="clusterspec lab run --profile conformance --fault schedulers_stopped",
@@ -256,7 +256,7 @@ KNOWN_ISSUES = of(
         symptom="New namespaces get no service account, workloads get no pods, and dead nodes stay Ready.",
         cause="No controller manager runs, or none can renew its lease.",
         remediation="Start the controller managers, and check their connection to the API.",
-        matches=on(nodes.Snapshot, _nowhere("kube-controller-manager")),
+        matches=on(nodes.Observations, _nowhere("kube-controller-manager")),
         object="Lease kube-system/kube-controller-manager",
         about=("*",),
         reproduce="clusterspec lab run --profile conformance --fault controller_managers_stopped",
@@ -266,7 +266,7 @@ KNOWN_ISSUES = of(
         symptom="An anonymous request is answered 200, or 403 for system:anonymous, instead of 401.",
         cause="An API server allows anonymous authentication.",
         remediation="Set --anonymous-auth=false on every control-plane node.",
-        finds=within(Snapshot, _open),
+        finds=within(Observations, _open),
         reproduce="clusterspec lab run --profile conformance --fault anonymous_access_allowed",
     ),
     KnownIssue(

@@ -52,7 +52,7 @@ class Plan:
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """The name servers, and PowerDNS.
 
     soas: SOA answers of `PRIMARY` and `VPS`, and over other transports and from other clients.

@@ -10,7 +10,7 @@ from clusterspec.diagnosis.chapters.dns import (
     PRIMARY,
     VPS,
     WORKSTATION,
-    Snapshot,
+    Observations,
 )
 from clusterspec.diagnosis.known_issue import (
     Evidence,
@@ -27,13 +27,13 @@ _ACCEPTED = {"NOERROR", "NXDOMAIN"}
 """The answers of a server that accepts unsigned updates."""
 
 
-def frozen_with_planned_refresh(snapshot: Snapshot) -> bool:
+def frozen_with_planned_refresh(snapshot: Observations) -> bool:
     """The VPS serves an old zone, although the refresh interval is as planned."""
     soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return snapshot.frozen and soa is not None and plan is not None and soa.refresh == plan.refresh
 
 
-def intercepted(snapshot: Snapshot) -> bool:
+def intercepted(snapshot: Observations) -> bool:
     """Transfers are cut on the way to the VPS only, with MTU probing on; or the pod does not exclude Cilium's proxy."""
     pod, transfers = value_or(snapshot.pod, None), value_or(snapshot.transfers, {})
     open_to_proxies = pod is not None and "53/TCP" not in pod.kept_from_proxies
@@ -44,7 +44,7 @@ def intercepted(snapshot: Snapshot) -> bool:
 
 def packets_too_large(evidence: Evidence) -> bool:
     """The VPS' tailnet has an MTU above 1280, or PowerDNS' pod has MTU probing off."""
-    snapshot, path = evidence.snapshot(Snapshot), evidence.snapshot(public_path.Snapshot)
+    snapshot, path = evidence.snapshot(Observations), evidence.snapshot(public_path.Observations)
     way = value_or(path.route, None) if path else None
     in_tailnet = (
         path is not None and isinstance(way, NetworkPath) and way.source == value_or(path.tailnet, "")
@@ -53,20 +53,20 @@ def packets_too_large(evidence: Evidence) -> bool:
     return unprobed or (in_tailnet and isinstance(way, NetworkPath) and way.mtu > TAILNET)
 
 
-def vip_is_local(snapshot: Snapshot) -> bool:
+def vip_is_local(snapshot: Observations) -> bool:
     """A Service with the DNS VIP has externalTrafficPolicy Local."""
     plan = value_or(snapshot.plan, None)
     own = (each for each in value_or(snapshot.services, ()) if plan and plan.vip in each.external_addresses)
     return any(each.traffic_policy == "Local" for each in own)
 
 
-def forwards_elsewhere(snapshot: Snapshot) -> bool:
+def forwards_elsewhere(snapshot: Observations) -> bool:
     """The cluster DNS forwards the domain to another address than the DNS VIP."""
     to, plan = value_or(snapshot.forwarded, ""), value_or(snapshot.plan, None)
     return bool(to) and plan is not None and to != plan.vip
 
 
-def signed_at_parent(snapshot: Snapshot) -> bool:
+def signed_at_parent(snapshot: Observations) -> bool:
     """The parent has a DS record for the zone, which has no DNSKEY."""
     parent, primary = (value_or(snapshot.chain, {}).get(each) for each in (PARENT, PRIMARY))
     if not isinstance(parent, Answer) or not isinstance(primary, Answer):
@@ -75,7 +75,7 @@ def signed_at_parent(snapshot: Snapshot) -> bool:
     return bool(parent.data("DS")) and primary.rcode == "NOERROR" and not primary.data("DNSKEY")
 
 
-def without_addresses(snapshot: Snapshot) -> bool:
+def without_addresses(snapshot: Observations) -> bool:
     """The parent or the zone has no address for one of its name servers."""
     plan, referral = value_or(snapshot.plan, None), value_or(snapshot.name_servers, {}).get(PARENT)
     names = plan.nameservers if plan else ()
@@ -84,7 +84,7 @@ def without_addresses(snapshot: Snapshot) -> bool:
     return without_glue or any(isinstance(each, Answer) and not each.data("A") for each in addresses)
 
 
-def notifies(snapshot: Snapshot) -> bool:
+def notifies(snapshot: Observations) -> bool:
     """The zone's kind or PowerDNS' settings turn NOTIFY on."""
     settings = value_or(snapshot.settings, {})
     return value_or(snapshot.kind, "") in NOTIFYING or any(
@@ -92,7 +92,7 @@ def notifies(snapshot: Snapshot) -> bool:
     )
 
 
-def name_servers_differ(snapshot: Snapshot) -> bool:
+def name_servers_differ(snapshot: Observations) -> bool:
     """The primary and the parent have different NS records."""
     plan, servers = value_or(snapshot.plan, None), value_or(snapshot.name_servers, {})
     parent, primary = servers.get(PARENT), servers.get(PRIMARY)
@@ -102,13 +102,13 @@ def name_servers_differ(snapshot: Snapshot) -> bool:
     return bool(delegated) and delegated != {each.rstrip(".").lower() for each in primary.data("NS")}
 
 
-def transfer_clients_differ(snapshot: Snapshot) -> bool:
+def transfer_clients_differ(snapshot: Observations) -> bool:
     """allow-axfr-ips differs from the planned networks."""
     plan, allowed = value_or(snapshot.plan, None), value_or(snapshot.settings, {}).get("allow-axfr-ips")
     return plan is not None and allowed is not None and powerdns.networks(allowed) != plan.clients
 
 
-def api_exposed(snapshot: Snapshot) -> list[str]:
+def api_exposed(snapshot: Observations) -> list[str]:
     """A Service with the API's port has an external address."""
     api, services = f"{powerdns.API_PORT}/TCP", value_or(snapshot.services, ())
     return [each.name for each in services if each.external_addresses and api in each.ports]
@@ -116,23 +116,23 @@ def api_exposed(snapshot: Snapshot) -> list[str]:
 
 def silent_secondary(evidence: Evidence) -> bool:
     """The VPS accepts no connections on port 53."""
-    path = evidence.snapshot(public_path.Snapshot)
+    path = evidence.snapshot(public_path.Observations)
     return path is not None and public_path.closed(path, public_path.NAME_SERVER)
 
 
-def wrong_mname(snapshot: Snapshot) -> bool:
+def wrong_mname(snapshot: Observations) -> bool:
     """The SOA names none of the planned name servers."""
     soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return soa is not None and plan is not None and soa.mname.rstrip(".") not in plan.nameservers
 
 
-def long_refresh(snapshot: Snapshot) -> bool:
+def long_refresh(snapshot: Observations) -> bool:
     """The primary's refresh interval is longer than planned."""
     soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return soa is not None and plan is not None and soa.refresh > plan.refresh
 
 
-def unannounced(snapshot: Snapshot) -> bool:
+def unannounced(snapshot: Observations) -> bool:
     """PowerDNS is Ready, its Service works through every node, and the DNS VIP does not answer the workstation."""
     runs = any(each.name == "powerdns" and each.ready > 0 for each in value_or(snapshot.workloads, ()))
     silent = (
@@ -141,7 +141,7 @@ def unannounced(snapshot: Snapshot) -> bool:
     return runs and silent and not vip_is_local(snapshot)
 
 
-def public_transfer(snapshot: Snapshot) -> bool:
+def public_transfer(snapshot: Observations) -> bool:
     """The VPS accepts a zone transfer from the public internet."""
     return isinstance(value_or(snapshot.transfers, {}).get(INTERNET), Transferred)
 
@@ -152,19 +152,19 @@ def open_to_updates(evidence: Evidence) -> bool:
     return any(each.rcode in _ACCEPTED for each in updates)
 
 
-def short_expire(snapshot: Snapshot) -> bool:
+def short_expire(snapshot: Observations) -> bool:
     """The SOA's expire is shorter than planned, or its minimum longer."""
     soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return soa is not None and plan is not None and (soa.expire < plan.expire or soa.minimum > plan.minimum)
 
 
-def serial_went_backwards(snapshot: Snapshot) -> bool:
+def serial_went_backwards(snapshot: Observations) -> bool:
     """The serial of the VPS is after that of the primary."""
     primary, vps = snapshot.soa(PRIMARY), snapshot.soa(VPS)
     return primary is not None and vps is not None and serials.newer(vps.serial, primary.serial)
 
 
-def tsig_differs(snapshot: Snapshot) -> bool:
+def tsig_differs(snapshot: Observations) -> bool:
     """cert-manager has a TSIG key that PowerDNS does not have, or has with another value."""
     keys = value_or(snapshot.tsig, {})
     known = keys.get("PowerDNS", {})

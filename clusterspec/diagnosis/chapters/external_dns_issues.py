@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis.chapters.dns import Snapshot
+from clusterspec.diagnosis.chapters.dns import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -17,13 +17,13 @@ from clusterspec.probes.nameservers.zone import private
 
 def _private_targets(evidence: Evidence) -> frozenset[str]:
     """Return the names of the zone with a private address."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     transfers = value_or(snapshot.transfers, {}).values() if snapshot else ()
     records = (record for each in transfers if isinstance(each, Transferred) for record in each.records)
     return frozenset(each.name.rstrip(".") for each in private((*records, *evidence.facts(Record))))
 
 
-def _earlier_owner(snapshot: Snapshot) -> bool:
+def _earlier_owner(snapshot: Observations) -> bool:
     """The zone has ownership TXT records of several owner ids."""
     transfers = (each for each in value_or(snapshot.transfers, {}).values() if isinstance(each, Transferred))
     return any(len({one.owner for one in ownership_records(each.records)}) > 1 for each in transfers)
@@ -39,7 +39,7 @@ KNOWN_ISSUES = of(
             "Find out who uses the other owner id: it may be a second cluster. If nobody does, give external-dns "
             "its earlier id back."
         ),
-        matches=on(Snapshot, _earlier_owner),
+        matches=on(Observations, _earlier_owner),
         about=("ingress-hosts-have-records",),
         reproduce="clusterspec lab run --profile conformance --fault owner_id_changed",
     ),

@@ -16,7 +16,7 @@ from clusterspec.probes.workloads.dependencies import Needs
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """The state of Flux. planned: the inventory's table [gitops]. workloads: of the whole cluster."""
 
     planned: Gitops | Unavailable
@@ -43,7 +43,7 @@ COLLECTORS: Mapping[str, Collector] = {
 }
 
 
-def troubled(*kinds: str) -> Callable[[Snapshot], bool]:
+def troubled(*kinds: str) -> Callable[[Observations], bool]:
     """Return a match: a source or Kustomization is not Ready for one of these reasons (`flux_troubles`)."""
     return lambda snapshot: any(
         each.trouble in kinds
@@ -51,12 +51,12 @@ def troubled(*kinds: str) -> Callable[[Snapshot], bool]:
     )
 
 
-def cycle(snapshot: Snapshot) -> tuple[str, ...]:
+def cycle(snapshot: Observations) -> tuple[str, ...]:
     """Return the Kustomizations of a cycle of dependencies."""
     return Needs({each.key: frozenset(each.needs) for each in value_or(snapshot.kustomizations, ())}).cycle
 
 
-def hasty(snapshot: Snapshot) -> list[Kustomization]:
+def hasty(snapshot: Observations) -> list[Kustomization]:
     """Return the Kustomizations whose health check failed in time, although all their workloads are ready now."""
     ready = {
         flux.object_key(each.kind, "apps", each.namespace, each.name): each.complete
@@ -67,11 +67,11 @@ def hasty(snapshot: Snapshot) -> list[Kustomization]:
 
 
 # Former names.
-def has_cycle(snapshot: Snapshot) -> bool:
+def has_cycle(snapshot: Observations) -> bool:
     """Tell whether there is a `cycle`."""
     return bool(cycle(snapshot))
 
 
-def was_hasty(snapshot: Snapshot) -> bool:
+def was_hasty(snapshot: Observations) -> bool:
     """Tell whether a Kustomization is `hasty`."""
     return bool(hasty(snapshot))

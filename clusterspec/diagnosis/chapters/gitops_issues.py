@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from clusterspec.diagnosis.chapters.gitops import Snapshot
+from clusterspec.diagnosis.chapters.gitops import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -40,7 +40,7 @@ def _issued_secrets(evidence: Evidence) -> list[_IssuedSecret]:
     return [_IssuedSecret(held.key, held.hosts, str(held)) for held in _edited(evidence) if held.certificate]
 
 
-def _wrong_branch(snapshot: Snapshot) -> list[Source]:
+def _wrong_branch(snapshot: Observations) -> list[Source]:
     """A branch does not exist, or the platform's source has another one than planned."""
     planned = value_or(snapshot.planned, None)
     own = planned and planned.branch and ("GitRepository", planned.namespace, planned.source)
@@ -52,7 +52,7 @@ def _wrong_branch(snapshot: Snapshot) -> list[Source]:
     ]
 
 
-def _suspended(snapshot: Snapshot) -> list[object]:
+def _suspended(snapshot: Observations) -> list[object]:
     found = (
         *value_or(snapshot.sources, ()),
         *value_or(snapshot.kustomizations, ()),
@@ -61,7 +61,7 @@ def _suspended(snapshot: Snapshot) -> list[object]:
     return [each for each in found if each.suspended]
 
 
-def _down(snapshot: Snapshot) -> bool:
+def _down(snapshot: Observations) -> bool:
     """A Deployment of Flux has no ready pod; its namespace may have others, such as a dashboard."""
     planned = value_or(snapshot.planned, None)
     return planned is not None and any(
@@ -72,12 +72,12 @@ def _down(snapshot: Snapshot) -> bool:
 
 def _unavailable(evidence: Evidence) -> bool:
     """A download fails, although every Deployment of Flux has a ready pod."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     running = snapshot is not None and bool(value_or(snapshot.workloads, ())) and not _down(snapshot)
     return running and any(each.failure for each in evidence.facts(Download))
 
 
-def _pending(snapshot: Snapshot) -> list[HelmRelease]:
+def _pending(snapshot: Observations) -> list[HelmRelease]:
     return [
         each
         for each in value_or(snapshot.releases, ())
@@ -92,7 +92,7 @@ KNOWN_ISSUES = of(
         symptom="Merged commits are not applied; every object is Ready, or the branch is not found.",
         cause="The GitRepository follows another branch, or the branch was renamed or deleted.",
         remediation="Correct spec.ref.branch.",
-        finds=within(Snapshot, _wrong_branch),
+        finds=within(Observations, _wrong_branch),
         reproduce="clusterspec lab run --profile conformance --fault branch_wrong",
     ),
     KnownIssue(
@@ -123,7 +123,7 @@ KNOWN_ISSUES = of(
         symptom="Commits to one component have no effect, without an error.",
         cause="It was suspended for a repair (`flux suspend`), and not resumed.",
         remediation="Compare the cluster with Git (`flux diff`), then run `flux resume`.",
-        finds=within(Snapshot, _suspended),
+        finds=within(Observations, _suspended),
         reproduce="clusterspec lab run --profile conformance --fault kustomization_suspended",
     ),
     KnownIssue(
@@ -140,7 +140,9 @@ KNOWN_ISSUES = of(
         symptom="Flux fails for days, and no message arrives.",
         cause="The provider of an Alert refuses its messages, or its address is wrong.",
         remediation="Correct the address or the token in the Provider.",
-        finds=within(Snapshot, lambda found: [each for each in value_or(found.alerts, ()) if each.failed]),
+        finds=within(
+            Observations, lambda found: [each for each in value_or(found.alerts, ()) if each.failed]
+        ),
         object="Alert *",
         about=("mistake-alerts",),
         reproduce="clusterspec lab run --profile conformance --fault alert_undelivered",
@@ -179,7 +181,7 @@ KNOWN_ISSUES = of(
         symptom='A HelmRelease stays in pending-upgrade, or fails with "another operation is in progress".',
         cause="Helm waits for an object that never gets ready, or helm-controller was stopped during an upgrade.",
         remediation="Read `helm history` and `flux events`, and correct in Git the object for which Helm waits.",
-        finds=within(Snapshot, _pending),
+        finds=within(Observations, _pending),
         reproduce="clusterspec lab run --profile conformance --fault release_pending",
     ),
     KnownIssue(

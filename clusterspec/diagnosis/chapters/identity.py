@@ -129,7 +129,7 @@ def _taken(flow: Iterable[Step]) -> Iterator[str]:
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """Identity at one moment, from the public internet.
 
     shown: the certificate at the provider's public name. described: by issuer. logins, exchanges: by relying party.

@@ -4,7 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from clusterspec.diagnosis.chapters.identity import ID_TOKEN, USERINFO, Described, Login, Registered, Snapshot
+from clusterspec.diagnosis.chapters.identity import (
+    ID_TOKEN,
+    USERINFO,
+    Described,
+    Login,
+    Observations,
+    Registered,
+)
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     Finds,
@@ -33,50 +40,50 @@ _ALTERED = "redirect-uri-exact"
 """The scenario that alters redirect URIs: a refusal is its expected result."""
 
 
-def _logins(snapshot: Snapshot) -> list[Login]:
+def _logins(snapshot: Observations) -> list[Login]:
     return list(value_or(snapshot.logins, {}).values())
 
 
 def _clients(wrong: Callable[[Registered], bool]) -> Finds:
-    def found(snapshot: Snapshot) -> list[str]:
+    def found(snapshot: Observations) -> list[str]:
         realm = value_or(snapshot.realm, None)
         return [party for party, each in realm.clients.items() if wrong(each)] if realm else []
 
-    return within(Snapshot, found)
+    return within(Observations, found)
 
 
-def _another_group(snapshot: Snapshot) -> bool:
+def _another_group(snapshot: Observations) -> bool:
     """Gitea has another admin group than the inventory."""
     plan = value_or(snapshot.plan, None)
     wanted = plan.administrators.get("gitea") if plan else None
     return bool(wanted) and bool(set(value_or(snapshot.gitea_groups, ())) - {wanted})
 
 
-def _codes_live_long(snapshot: Snapshot) -> bool:
+def _codes_live_long(snapshot: Observations) -> bool:
     plan, realm = value_or(snapshot.plan, None), value_or(snapshot.realm, None)
     return plan is not None and realm is not None and realm.code_lifetime > plan.code_lifetime
 
 
-def _groups_missing(snapshot: Snapshot) -> bool:
+def _groups_missing(snapshot: Observations) -> bool:
     """The realm lacks the groups claim in the ID token or in userinfo."""
     realm = value_or(snapshot.realm, None)
     return realm is not None and realm.groups_in < {ID_TOKEN, USERINFO}
 
 
-def _allows_everyone(snapshot: Snapshot) -> bool:
+def _allows_everyone(snapshot: Observations) -> bool:
     """No step of the flow refuses users outside the allowed group."""
     realm = value_or(snapshot.realm, None)
     return realm is not None and _DENIES not in realm.taken
 
 
-def _named_otherwise(snapshot: Snapshot) -> bool:
+def _named_otherwise(snapshot: Observations) -> bool:
     """A discovery document at the public name has another issuer or host."""
     return any(
         isinstance(each, Described) and not each.own for each in value_or(snapshot.described, {}).values()
     )
 
 
-def _sent_elsewhere(snapshot: Snapshot) -> bool:
+def _sent_elsewhere(snapshot: Observations) -> bool:
     """An application redirects to another host, while the discovery documents are right."""
     plan = value_or(snapshot.plan, None)
     starts = [each.start for each in _logins(snapshot)]
@@ -84,13 +91,13 @@ def _sent_elsewhere(snapshot: Snapshot) -> bool:
     return bool(elsewhere) and not _named_otherwise(snapshot)
 
 
-def _untrusted(snapshot: Snapshot) -> bool:
+def _untrusted(snapshot: Observations) -> bool:
     return isinstance(snapshot.shown, Handshake) and not snapshot.shown.verified
 
 
 def _refused_for_its_redirect_uri(evidence: Evidence) -> list[str]:
     """The provider refuses an application's own request because of the redirect URI."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     logins = value_or(snapshot.logins, {}).items() if snapshot else ()
     arrived = [
         name for name, each in logins if isinstance(each.arrived, Denied) and each.arrived.why == REDIRECT_URI
@@ -101,7 +108,7 @@ def _refused_for_its_redirect_uri(evidence: Evidence) -> list[str]:
     return arrived or [evidence.scenario.row.lower()] * observed
 
 
-def _unknown_client(snapshot: Snapshot) -> list[str]:
+def _unknown_client(snapshot: Observations) -> list[str]:
     """The provider rejects an application's client secret."""
     answers = value_or(snapshot.exchanges, {}).items()
     return [
@@ -114,7 +121,7 @@ def _no_oidc_mount(evidence: Evidence) -> bool:
     return any(set(each.kinds.values()).isdisjoint(_BY_A_PROVIDER) for each in evidence.facts(Logins))
 
 
-def _no_homeserver(snapshot: Snapshot) -> bool:
+def _no_homeserver(snapshot: Observations) -> bool:
     """The start of a login to Matrix is answered with 404."""
     matrix = value_or(snapshot.logins, {}).get("matrix")
     return matrix is not None and isinstance(matrix.start, Page) and matrix.start.status == NOT_FOUND
@@ -127,7 +134,7 @@ KNOWN_ISSUES = of(
         symptom="Logins succeed, but Gitea has no administrators, or the wrong ones.",
         cause="Gitea's login source names another admin group than the identity provider has.",
         remediation="Configure the same group in both.",
-        matches=on(Snapshot, _another_group),
+        matches=on(Observations, _another_group),
         object="Application gitea",
         reproduce="clusterspec lab run --profile conformance --fault admin_group_forgotten",
     ),
@@ -145,7 +152,7 @@ KNOWN_ISSUES = of(
         symptom="No visible symptom; a code from a log or a history opens an account.",
         cause="The code lifetime was raised, perhaps because of clock skew.",
         remediation="Set it to a minute, ten at most; synchronise the clocks.",
-        matches=on(Snapshot, _codes_live_long),
+        matches=on(Observations, _codes_live_long),
         reproduce="clusterspec lab run --profile conformance --fault code_lifetime_long",
     ),
     KnownIssue(
@@ -153,7 +160,7 @@ KNOWN_ISSUES = of(
         symptom="Logins succeed, but there are no administrators; Vault may refuse all users.",
         cause="The groups scope is not requested, or its mapper does not add the claim to ID token and userinfo.",
         remediation="Add the mapper to the scope, and the scope to the application's request.",
-        matches=on(Snapshot, _groups_missing),
+        matches=on(Observations, _groups_missing),
         reproduce="clusterspec lab run --profile conformance --fault groups_claim_absent",
     ),
     KnownIssue(
@@ -171,7 +178,7 @@ KNOWN_ISSUES = of(
         symptom="Either no user may sign in, or every user may.",
         cause="The group that access is bound to does not exist, or the binding is missing.",
         remediation="Create the group, and bind access to it.",
-        matches=on(Snapshot, _allows_everyone),
+        matches=on(Observations, _allows_everyone),
         reproduce="clusterspec lab run --profile conformance --fault outsiders_let_in",
     ),
     KnownIssue(
@@ -185,7 +192,7 @@ KNOWN_ISSUES = of(
             "Configure the provider with its public name, and give applications that; keep internal addresses "
             "for the API."
         ),
-        matches=on(Snapshot, _named_otherwise),
+        matches=on(Observations, _named_otherwise),
         about=("identity/single_sign_on[Harbor]", "login-leads-to-provider"),
         reproduce="clusterspec lab run --profile conformance --fault issuer_internal",
     ),
@@ -194,7 +201,7 @@ KNOWN_ISSUES = of(
         symptom="The login of one application redirects to an internal name; the others work.",
         cause="One variable is used both for the API and for the browser's URL.",
         remediation="Use two variables: the public name for browsers, the internal one for the API.",
-        matches=on(Snapshot, _sent_elsewhere),
+        matches=on(Observations, _sent_elsewhere),
         about=("identity/*", "login-leads-to-provider"),
         unproven="The lab's applications have one address of the provider, and no variable with two meanings.",
     ),
@@ -203,7 +210,7 @@ KNOWN_ISSUES = of(
         symptom="Browsers warn, and applications fail with an x509 error at the first login; all at once.",
         cause="The provider's certificate is of another authority (as staging), or the ingress controller's default.",
         remediation="Reissue it by the environment's issuer; check its Certificate and Secret.",
-        matches=on(Snapshot, _untrusted),
+        matches=on(Observations, _untrusted),
         object="Certificate of {services.identity.host}",
         host="{services.identity.host}",
         reproduce="clusterspec lab run --profile conformance --fault provider_certificate_untrusted",
@@ -213,7 +220,7 @@ KNOWN_ISSUES = of(
         symptom='Applications reject every login: "issued in the future", or "expired".',
         cause="The clock of the provider's node is wrong: no time service runs there.",
         remediation="Start the node's time service.",
-        matches=on(Snapshot, lambda snapshot: abs(value_or(snapshot.ahead, 0.0)) > _MINUTE),
+        matches=on(Observations, lambda snapshot: abs(value_or(snapshot.ahead, 0.0)) > _MINUTE),
         reproduce="clusterspec lab run --profile conformance --fault provider_clock_off",
     ),
     KnownIssue(
@@ -240,7 +247,7 @@ KNOWN_ISSUES = of(
         cause="The provider and the application have the client secret from two sources.",
         remediation="Read both from the same path in Vault.",
         matches=contradicted,
-        finds=within(Snapshot, _unknown_client),
+        finds=within(Observations, _unknown_client),
         object="Client *",
         about=("decision-sso-one-source", "cluster-has-vault-value"),
         reproduce="clusterspec lab run --profile conformance --fault client_secret_differs",
@@ -250,7 +257,7 @@ KNOWN_ISSUES = of(
         symptom="Clients find no homeserver, although its page may work.",
         cause="The Ingress lacks the paths /_matrix and /_synapse, or the well-known file names another host.",
         remediation="Route both paths to Synapse.",
-        matches=on(Snapshot, _no_homeserver),
+        matches=on(Observations, _no_homeserver),
         object="Ingress of {services.matrix.host}",
         about=("networking/public_path",),
         host="{services.matrix.host}",

@@ -13,7 +13,7 @@ from clusterspec.probes.web.ingresses import Ingress, IngressClass
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """Ingress at one moment.
 
     controllers: the workloads of the ingress controller.

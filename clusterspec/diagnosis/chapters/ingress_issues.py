@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from clusterspec.diagnosis.chapters import certificates
-from clusterspec.diagnosis.chapters.ingress import Snapshot
+from clusterspec.diagnosis.chapters.ingress import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -18,14 +18,14 @@ from clusterspec.probes.web.sessions import Announced
 
 
 def _no_default(evidence: Evidence) -> bool:
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     classes = evidence.facts(IngressClass) or (value_or(snapshot.classes, ()) if snapshot else ())
     return bool(classes) and not any(each.default for each in classes)
 
 
 def _without_secret(evidence: Evidence) -> dict[str, str]:
     """Return the TLS Secrets that do not exist, and are of no Certificate, by host."""
-    snapshot, issued = evidence.snapshot(Snapshot), evidence.snapshot(certificates.Snapshot)
+    snapshot, issued = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
     every = value_or(issued.certificates, ()) if issued else ()
     # The evidence redacts a field that is named "secret". A Certificate without its Secret is not Ready.
     awaited = {host for each in every if not each.ready for host in each.names}
@@ -60,7 +60,7 @@ def _twice(evidence: Evidence) -> list[Ingress]:
 def _limited(evidence: Evidence) -> list[Ingress]:
     """Return the Ingresses of the hosts that have refused a request for its size."""
     hosts = {host for host, answer in evidence.named(Announced).items() if answer.too_large}
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     return [each for each in (value_or(snapshot.ingresses, ()) if snapshot else ()) if hosts & {*each.hosts}]
 
 

@@ -32,7 +32,7 @@ class Plan:
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """The networks at one moment.
 
     hops: the first hop from each node to the pods of each other node, by both names, without the nodes that did not

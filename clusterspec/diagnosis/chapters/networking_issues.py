@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from clusterspec.diagnosis.chapters import dns, nodes
-from clusterspec.diagnosis.chapters.networking import DNS, SPEAKERS, Snapshot
+from clusterspec.diagnosis.chapters.networking import DNS, SPEAKERS, Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -21,20 +21,20 @@ from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import TimedOut
 
 PROXY = "kube-proxy"
-_loops = on(dns.Snapshot, lambda snapshot: value_or(snapshot.loops, otherwise=False))
+_loops = on(dns.Observations, lambda snapshot: value_or(snapshot.loops, otherwise=False))
 
 
-def _hops(snapshot: Snapshot) -> list[Hop | NoRoute]:
+def _hops(snapshot: Observations) -> list[Hop | NoRoute]:
     return [hop for found in value_or(snapshot.hops, {}).values() for hop in found.values()]
 
 
-def _no_hop(snapshot: Snapshot) -> list[str]:
+def _no_hop(snapshot: Observations) -> list[str]:
     """A node has no route to the pods of another one."""
     hops = value_or(snapshot.hops, {}).items()
     return [name for name, found in hops if any(isinstance(each, NoRoute) for each in found.values())]
 
 
-def _unreachable_for_apiserver(snapshot: Snapshot) -> bool:
+def _unreachable_for_apiserver(snapshot: Observations) -> bool:
     """No control-plane node has a route to the pods of some worker."""
     plan = value_or(snapshot.plan, None)
     if plan is None:
@@ -47,7 +47,7 @@ def _unreachable_for_apiserver(snapshot: Snapshot) -> bool:
 
 def _programs(evidence: Evidence) -> list[NodeService]:
     """The services of the nodes that are on, from the snapshot and from the scenario's observations."""
-    machines = evidence.snapshot(nodes.Snapshot)
+    machines = evidence.snapshot(nodes.Observations)
     if machines is None:
         return [*evidence.facts(NodeService)]
     found = (own for name, own in value_or(machines.programs, {}).items() if name not in machines.off)
@@ -60,17 +60,17 @@ def _no_proxy(evidence: Evidence) -> bool:
     return any(each.name == PROXY and each.state is not ServiceState.RUNNING for each in _programs(evidence))
 
 
-def _no_dns(snapshot: Snapshot) -> bool:
+def _no_dns(snapshot: Observations) -> bool:
     """The Deployment of cluster DNS has no ready pod."""
     return any(each.name in DNS and each.ready == 0 for each in value_or(snapshot.workloads, ()))
 
 
-def _no_speaker(snapshot: Snapshot) -> bool:
+def _no_speaker(snapshot: Observations) -> bool:
     """No speaker of MetalLB is ready."""
     return any(each.name in SPEAKERS and each.ready == 0 for each in value_or(snapshot.workloads, ()))
 
 
-def _wrong_interface(snapshot: Snapshot) -> list[str]:
+def _wrong_interface(snapshot: Observations) -> list[str]:
     """An L2Advertisement names interfaces, but not that of the nodes."""
     plan, found = value_or(snapshot.plan, None), value_or(snapshot.advertisements, ())
     return [each.name for each in found if plan and each.interfaces and plan.interface not in each.interfaces]
@@ -78,7 +78,7 @@ def _wrong_interface(snapshot: Snapshot) -> list[str]:
 
 def _filtered(evidence: Evidence) -> bool:
     """A request timed out although all pod routes exist, and all that Services need is running."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     if snapshot is None or not evidence.facts(TimedOut):
         return False
     hops = _hops(snapshot)
@@ -89,7 +89,7 @@ def _filtered(evidence: Evidence) -> bool:
     return routed and not by_a_service and not _loops(evidence)
 
 
-def _outside_route(snapshot: Snapshot) -> list[str]:
+def _outside_route(snapshot: Observations) -> list[str]:
     """A pool has an address outside the advertised route."""
     plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
     return [
@@ -97,7 +97,7 @@ def _outside_route(snapshot: Snapshot) -> list[str]:
     ]
 
 
-def _drifted(snapshot: Snapshot) -> list[str]:
+def _drifted(snapshot: Observations) -> list[str]:
     """The pools or their ranges are not as planned, but inside the advertised route."""
     plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
     if plan is None or not pools or _outside_route(snapshot):
@@ -106,14 +106,14 @@ def _drifted(snapshot: Snapshot) -> list[str]:
     return [name for name in found | planned if found.get(name) != planned.get(name)]
 
 
-def _wrong_assignment(snapshot: Snapshot) -> list[str]:
+def _wrong_assignment(snapshot: Observations) -> list[str]:
     """The auto-assignment of a pool is not as planned."""
     plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
     planned = {each.name: each.auto_assign for each in plan.pools} if plan else {}
     return [each.name for each in pools if each.auto_assign is not planned.get(each.name, each.auto_assign)]
 
 
-def _pod_cidr_outside(snapshot: nodes.Snapshot) -> list[str]:
+def _pod_cidr_outside(snapshot: nodes.Observations) -> list[str]:
     """The pod CIDR of a node is outside the pod network."""
     plan, found = value_or(snapshot.plan, None), value_or(snapshot.nodes, ())
     ranges = {each.name: nodes.pod_range(each) for each in found}
@@ -127,7 +127,7 @@ KNOWN_ISSUES = of(
         symptom="Applications time out between some nodes only.",
         cause="A pod route is missing: the CNI's agent is down, or something else deleted the route.",
         remediation="Restart the CNI's agent on the node that has no route.",
-        finds=within(Snapshot, _no_hop),
+        finds=within(Observations, _no_hop),
         object="Node *",
         about=("networking/cni",),
         reproduce="clusterspec lab run --profile conformance --fault pod_route_missing",
@@ -137,7 +137,7 @@ KNOWN_ISSUES = of(
         symptom="Webhooks time out and aggregated APIs are unavailable, although pods reach each other.",
         cause="The control-plane nodes have no route into the pod network.",
         remediation="Route host traffic to pods; in Cilium by hostLegacyRouting, endpointRoutes and socketLB.",
-        matches=on(Snapshot, _unreachable_for_apiserver),
+        matches=on(Observations, _unreachable_for_apiserver),
         object="PodNetwork {cluster.pod_network}",
         about=(
             "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
@@ -168,7 +168,7 @@ KNOWN_ISSUES = of(
             "Check cluster.pod_network in the inventory. Only if it is right, drain the node, delete the Node "
             "object, and let it register again."
         ),
-        finds=within(nodes.Snapshot, _pod_cidr_outside),
+        finds=within(nodes.Observations, _pod_cidr_outside),
         object="Node *",
         about=("networking/cni",),
         reproduce="clusterspec lab run --profile conformance --fault pod_range_outside",
@@ -202,7 +202,7 @@ KNOWN_ISSUES = of(
         cause="MetalLB announces it on the interfaces of pods (lxc*) instead of the nodes' interface.",
         remediation="Name the nodes' interface in the L2Advertisement.",
         inspection="Run `{describe}`, and compare its interfaces with `ip link` on a node.",
-        finds=within(Snapshot, _wrong_interface),
+        finds=within(Observations, _wrong_interface),
         object="L2Advertisement {services.metallb.namespace}/*",
         reproduce="clusterspec lab run --profile conformance --fault announced_on_no_card",
     ),
@@ -212,7 +212,7 @@ KNOWN_ISSUES = of(
         cause="An address pool of MetalLB was changed by hand.",
         remediation="Give the pool the ranges that the inventory plans, or correct the inventory.",
         matches=contradicted_in("ranges"),
-        finds=within(Snapshot, _drifted),
+        finds=within(Observations, _drifted),
         about=("decision-pools-exact",),
         reproduce="clusterspec lab run --profile conformance --fault pool_changed",
     ),
@@ -222,7 +222,7 @@ KNOWN_ISSUES = of(
         cause="An address pool was enlarged beyond the advertised route.",
         remediation="Advertise a network that covers all pools, or shrink the pool.",
         matches=contradicted,
-        finds=within(Snapshot, _outside_route),
+        finds=within(Observations, _outside_route),
         about=("decision-routes-cover-pools",),
         reproduce="clusterspec lab run --profile conformance --fault pool_outgrown",
     ),
@@ -232,7 +232,7 @@ KNOWN_ISSUES = of(
         cause="A reserved pool assigns its addresses automatically, or the shared one does not.",
         remediation="Set autoAssign as planned: false for the reserved pools, true for the shared one.",
         matches=contradicted_in("auto-assign"),
-        finds=within(Snapshot, _wrong_assignment),
+        finds=within(Observations, _wrong_assignment),
         about=("decision-pools-exact",),
         reproduce="clusterspec lab run --profile conformance --fault reserved_pools_given_away",
     ),

@@ -56,7 +56,7 @@ class Plan:
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """The nodes at one moment. Tables are by the node's name, without the nodes that did not answer.
 
     kubelets: the answer to an anonymous request for the pods, without its body; `Connected` where the kubelet accepts a

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis.chapters.nodes import READY, Snapshot, ready
+from clusterspec.diagnosis.chapters.nodes import READY, Observations, ready
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -32,34 +32,34 @@ FORBIDDEN = "SysctlForbidden"
 MINUTE = 60
 
 
-def _not_ready(snapshot: Snapshot) -> set[str]:
+def _not_ready(snapshot: Observations) -> set[str]:
     return {each.name for each in value_or(snapshot.nodes, ()) if ready(each) != READY}
 
 
-def _powered_off(snapshot: Snapshot) -> list[str]:
+def _powered_off(snapshot: Observations) -> list[str]:
     """A node that may be away, such as a laptop, would hide the cause of every failure while it is."""
     return sorted(snapshot.off - value_or(snapshot.optional, frozenset[str]()))
 
 
-def _hangs(snapshot: Snapshot) -> list[str]:
+def _hangs(snapshot: Observations) -> list[str]:
     """The kubelet of a NotReady node accepts connections and does not answer."""
     kubelets = value_or(snapshot.kubelets, {})
     return sorted(name for name in _not_ready(snapshot) if isinstance(kubelets.get(name), Connected))
 
 
-def _reaches_a_kubelet(snapshot: Snapshot) -> bool:
+def _reaches_a_kubelet(snapshot: Observations) -> bool:
     """Only then does a closed port of another node say anything: a packet filter may close them all."""
     return any(
         isinstance(answer, Response | Connected) for answer in value_or(snapshot.kubelets, {}).values()
     )
 
 
-def _kubelet_is_stopped(snapshot: Snapshot, name: str) -> bool:
+def _kubelet_is_stopped(snapshot: Observations, name: str) -> bool:
     service = snapshot.program(name, "kubelet")
     return service is not None and service.state is not ServiceState.RUNNING
 
 
-def _undead(snapshot: Snapshot) -> list[str]:
+def _undead(snapshot: Observations) -> list[str]:
     """The kubelet of a Ready node does not run, or refuses the connections that other kubelets accept."""
     kubelets = value_or(snapshot.kubelets, {})
 
@@ -71,11 +71,11 @@ def _undead(snapshot: Snapshot) -> list[str]:
     return [node.name for node in value_or(snapshot.nodes, ()) if ready(node) == READY and is_gone(node.name)]
 
 
-def _undead_kubelets_are_stopped(snapshot: Snapshot) -> bool:
+def _undead_kubelets_are_stopped(snapshot: Observations) -> bool:
     return all(_kubelet_is_stopped(snapshot, name) for name in _undead(snapshot))
 
 
-def _only_workers_are_cordoned(snapshot: Snapshot) -> bool:
+def _only_workers_are_cordoned(snapshot: Observations) -> bool:
     """A control-plane node may be cordoned on purpose, to keep workloads off it."""
     cordoned = [node for node in value_or(snapshot.nodes, ()) if not node.schedulable]
     roles = ((f"node-role.kubernetes.io/{role}", "") for node in cordoned for role in node.roles)
@@ -83,25 +83,25 @@ def _only_workers_are_cordoned(snapshot: Snapshot) -> bool:
     return not any(node_roles.reserves(*mark) for mark in (*roles, *taints))
 
 
-def _open(snapshot: Snapshot) -> list[str]:
+def _open(snapshot: Observations) -> list[str]:
     """A kubelet answers an anonymous request, and not with 401."""
     answers = value_or(snapshot.kubelets, {}).items()
     return [name for name, each in answers if isinstance(each, Response) and each.status != UNAUTHORIZED]
 
 
-def _other_addresses(snapshot: Snapshot) -> list[str]:
+def _other_addresses(snapshot: Observations) -> list[str]:
     """A node is registered with another address than the planned one."""
     return [node.name for planned, node in snapshot.pairs if node.ipv4 != (str(planned.address),)]
 
 
-def _second_address(snapshot: Snapshot) -> list[str]:
+def _second_address(snapshot: Observations) -> list[str]:
     """An interface has two IPv4 addresses besides the API VIP. Of lo, Talos' DNS cache has one."""
     vip = {plan.vip} if (plan := value_or(snapshot.plan, None)) else set[str]()
     cards = ((name, each) for name, found in value_or(snapshot.interfaces, {}).items() for each in found)
     return [name for name, each in cards if each.name != "lo" and len({*each.ipv4} - vip) > 1]
 
 
-def _without_role(snapshot: Snapshot) -> list[str]:
+def _without_role(snapshot: Observations) -> list[str]:
     """The role or the taint of a node is not the planned one, and all nodes are Ready."""
     if _not_ready(snapshot):
         return []  # a NotReady node has other taints
@@ -111,14 +111,14 @@ def _without_role(snapshot: Snapshot) -> list[str]:
     ]
 
 
-def _cordoned(snapshot: Snapshot) -> list[str]:
+def _cordoned(snapshot: Observations) -> list[str]:
     """A Ready node accepts no new pods."""
     return [
         each.name for each in value_or(snapshot.nodes, ()) if ready(each) == READY and not each.schedulable
     ]
 
 
-def _other_version(snapshot: Snapshot) -> list[str]:
+def _other_version(snapshot: Observations) -> list[str]:
     """A kubelet has another version than the planned one."""
     plan = value_or(snapshot.plan, None)
     return [
@@ -126,13 +126,13 @@ def _other_version(snapshot: Snapshot) -> list[str]:
     ]
 
 
-def _other_names(snapshot: Snapshot) -> list[str]:
+def _other_names(snapshot: Observations) -> list[str]:
     """The nodes are not the planned ones."""
     plan, found = value_or(snapshot.plan, None), {each.name for each in value_or(snapshot.nodes, ())}
     return sorted(found ^ {each.name for each in plan.nodes}) if plan and found else []
 
 
-def _clock_off(snapshot: Snapshot) -> list[str]:
+def _clock_off(snapshot: Observations) -> list[str]:
     """The clock of a node is more than a minute off."""
     clocks = value_or(snapshot.clocks, {}).items()
     return [name for name, each in clocks if abs(each.seconds) - each.uncertainty > MINUTE]
@@ -140,7 +140,7 @@ def _clock_off(snapshot: Snapshot) -> list[str]:
 
 def _refused_sysctl(evidence: Evidence) -> list[str]:
     """A pod with planned sysctls only failed with SysctlForbidden."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     plan = value_or(snapshot.plan, None) if snapshot else None
     refused = (each for each in evidence.facts(Pod) if each.sysctls and each.reason == FORBIDDEN)
     return [each.node for each in refused if plan and {*each.sysctls} <= plan.sysctls]
@@ -148,7 +148,7 @@ def _refused_sysctl(evidence: Evidence) -> list[str]:
 
 def _allowed_sysctl(evidence: Evidence) -> list[str]:
     """A pod runs with a sysctl that is not planned."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     plan = value_or(snapshot.plan, None) if snapshot else None
     return [
         each.node for each in evidence.facts(Pod) if plan and each.ready and {*each.sysctls} - plan.sysctls
@@ -161,7 +161,7 @@ def _crashed(evidence: Evidence) -> list[NodeService]:
     return [each for each in programs if each.restarts] if all(each.well for each in programs) else []
 
 
-def _pressure(snapshot: Snapshot) -> list[str]:
+def _pressure(snapshot: Observations) -> list[str]:
     """A Ready node reports a problem by another condition."""
     up = (each for each in value_or(snapshot.nodes, ()) if ready(each) == READY)
     return [
@@ -171,7 +171,7 @@ def _pressure(snapshot: Snapshot) -> list[str]:
 
 def _resolves_by_itself(evidence: Evidence) -> list[str]:
     """A resolver of a node is a Service or a pod of the cluster."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     plan = value_or(snapshot.plan, None) if snapshot else None
     return [each.address for each in evidence.facts(Resolver) if plan and each.is_in(plan.own)]
 
@@ -183,10 +183,10 @@ KNOWN_ISSUES = of(
         symptom="A node is NotReady and does not answer; its pods are gone.",
         cause="The machine has no power or no network, or its kernel crashed.",
         remediation="Look at its console; power it on if it is off, and find out why it went off.",
-        finds=within(Snapshot, _powered_off),
+        finds=within(Observations, _powered_off),
         about=("*", "ingress-node-lost"),
         underlies=True,
-        confirms=on(Snapshot, _reaches_a_kubelet),
+        confirms=on(Observations, _reaches_a_kubelet),
         reproduce="clusterspec lab run --profile conformance --fault worker_powered_off",
     ),
     KnownIssue(
@@ -194,7 +194,7 @@ KNOWN_ISSUES = of(
         symptom="A node is NotReady although its pods run; no pod starts there, and kubectl exec hangs.",
         cause="The kubelet hangs (a deadlock, a failed disk, a paused process).",
         remediation="Read the kubelet's log on the node, then restart the kubelet.",
-        finds=within(Snapshot, _hangs),
+        finds=within(Observations, _hangs),
         about=("*",),
         underlies=True,
         reproduce="clusterspec lab run --profile conformance --fault kubelet_paused",
@@ -205,9 +205,9 @@ KNOWN_ISSUES = of(
         cause="containerd crashed; an orphaned kubelet renews the node's lease, and the kubelet's service has failed.",
         remediation="Reboot the node. Trust a node only when a new pod starts on it.",
         inspection="On {name}, see whether the kubelet runs. Its port may only be closed to the workstation.",
-        finds=within(Snapshot, _undead),
+        finds=within(Observations, _undead),
         about=("*",),
-        confirms=on(Snapshot, _undead_kubelets_are_stopped),
+        confirms=on(Observations, _undead_kubelets_are_stopped),
         reproduce="clusterspec lab run --profile conformance --fault kubelet_undead",
     ),
     KnownIssue(
@@ -215,7 +215,7 @@ KNOWN_ISSUES = of(
         symptom="Any client in the network can list a node's pods, read their logs and execute commands in them.",
         cause="The kubelet allows anonymous authentication, and its authorization may be off.",
         remediation="Set authentication.anonymous.enabled: false and authorization.mode: Webhook.",
-        finds=within(Snapshot, _open),
+        finds=within(Observations, _open),
         reproduce="clusterspec lab run --profile conformance --fault kubelet_open",
     ),
     KnownIssue(
@@ -224,7 +224,7 @@ KNOWN_ISSUES = of(
         cause="The card has a static address and one by DHCP, or an old address was never removed.",
         remediation="Remove the unplanned address, and disable DHCP on the card.",
         matches=contradicted,
-        finds=within(Snapshot, _second_address),
+        finds=within(Observations, _second_address),
         about=("decision-workers-without-dhcp",),
         reproduce="clusterspec lab run --profile conformance --fault extra_address_on_interface",
     ),
@@ -236,7 +236,7 @@ KNOWN_ISSUES = of(
             "If the inventory has the right address, restore the node's static configuration; else correct the "
             "inventory."
         ),
-        finds=within(Snapshot, _other_addresses),
+        finds=within(Observations, _other_addresses),
         reproduce="clusterspec lab run --profile conformance --fault node_address_changed",
     ),
     KnownIssue(
@@ -244,8 +244,8 @@ KNOWN_ISSUES = of(
         symptom="New pods stay Pending although their node is Ready; running pods are not affected.",
         cause="A node is cordoned (spec.unschedulable): an administrator or an interrupted drain did it.",
         remediation="Run `kubectl uncordon` for the node once its maintenance is finished.",
-        finds=within(Snapshot, _cordoned),
-        confirms=on(Snapshot, _only_workers_are_cordoned),
+        finds=within(Observations, _cordoned),
+        confirms=on(Observations, _only_workers_are_cordoned),
         reproduce="clusterspec lab run --profile conformance --fault node_cordoned",
     ),
     KnownIssue(
@@ -256,7 +256,7 @@ KNOWN_ISSUES = of(
             "Give the node the label and the taint of its role in the inventory, by `kubectl label` and `kubectl "
             "taint`."
         ),
-        finds=within(Snapshot, _without_role),
+        finds=within(Observations, _without_role),
         reproduce="clusterspec lab run --profile conformance --fault node_role_missing",
     ),
     KnownIssue(
@@ -264,7 +264,7 @@ KNOWN_ISSUES = of(
         symptom="One node runs another version of Kubernetes than the others.",
         cause="An upgrade stopped half way, or a node booted an older image.",
         remediation="Finish the upgrade of the node, or correct cluster.kubernetes_version in the inventory.",
-        finds=within(Snapshot, _other_version),
+        finds=within(Observations, _other_version),
         reproduce="clusterspec lab run --profile conformance --fault kubelet_of_another_version",
     ),
     KnownIssue(
@@ -274,7 +274,7 @@ KNOWN_ISSUES = of(
         remediation="Compare `kubectl get nodes` with the inventory: join a missing node, or correct the inventory.",
         inspection="Compare `kubectl get nodes` with the nodes of the inventory.",
         matches=contradicted,
-        finds=within(Snapshot, _other_names),
+        finds=within(Observations, _other_names),
         about=("nodes/*", "decision-gates-count-nodes", "nodes-ready"),
         unproven="No fault adds a machine to the lab, or removes one from the API.",
     ),
@@ -284,7 +284,7 @@ KNOWN_ISSUES = of(
         cause="Its time service is down, or cannot reach its servers.",
         remediation="Start the time service; `talosctl time` shows the offset.",
         inspection="On {name}, compare the time with that of another machine.",
-        finds=within(Snapshot, _clock_off),
+        finds=within(Observations, _clock_off),
         about=("identity/*", "nodes/*", "certificates/*"),
         unproven="The machines of the lab share the clock of the computer that it runs on.",
     ),
@@ -319,7 +319,7 @@ KNOWN_ISSUES = of(
         symptom="Pods are evicted from one node, and no new pod starts there.",
         cause="The node lacks memory, disk space or process IDs, as its conditions say.",
         remediation="Free the resource: remove unused images and logs, or move a workload.",
-        finds=within(Snapshot, _pressure),
+        finds=within(Observations, _pressure),
         reproduce="clusterspec lab run --profile conformance --fault node_under_pressure",
     ),
     KnownIssue(
@@ -328,7 +328,7 @@ KNOWN_ISSUES = of(
         cause="The node has the label node.kubernetes.io/exclude-from-external-load-balancers.",
         remediation="Remove the label from the worker.",
         finds=within(
-            Snapshot, lambda found: [each for each in value_or(found.nodes, ()) if not each.balanced]
+            Observations, lambda found: [each for each in value_or(found.nodes, ()) if not each.balanced]
         ),
         reproduce="clusterspec lab run --profile conformance --fault node_excluded",
     ),

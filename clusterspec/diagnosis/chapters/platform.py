@@ -20,7 +20,7 @@ _STORES = ("etcd", "vault")
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """The platform's services at one moment. at: that moment, in UTC.
 
     mirrored: the registries to mirror, as planned. mirrors: of each node. registry: the workloads of the registry

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from clusterspec.diagnosis.chapters.platform import Snapshot
+from clusterspec.diagnosis.chapters.platform import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -21,7 +21,7 @@ _OVERDUE = timedelta(hours=25)
 """A day, and an hour for the job to finish."""
 
 
-def _mirrors(snapshot: Snapshot) -> dict[str, list[Mirror]]:
+def _mirrors(snapshot: Observations) -> dict[str, list[Mirror]]:
     """Return the mirrors with several endpoints, of each node that answered."""
     nodes = value_or(snapshot.mirrors, {}).items()
     return {
@@ -29,18 +29,18 @@ def _mirrors(snapshot: Snapshot) -> dict[str, list[Mirror]]:
     }
 
 
-def _skipped(snapshot: Snapshot) -> list[str]:
+def _skipped(snapshot: Observations) -> list[str]:
     """A node has no mirror for a registry that is to be mirrored."""
     wanted = set(value_or(snapshot.mirrored, ()))
     return [name for name, found in _mirrors(snapshot).items() if wanted - {one.registry for one in found}]
 
 
-def _without_fallback(snapshot: Snapshot) -> list[str]:
+def _without_fallback(snapshot: Observations) -> list[str]:
     """All endpoints of a mirror are on the same host."""
     return [name for name, found in _mirrors(snapshot).items() for one in found if len(set(one.hosts)) == 1]
 
 
-def _overdue(snapshot: Snapshot) -> list[str]:
+def _overdue(snapshot: Observations) -> list[str]:
     """A CronJob for snapshots is missing or suspended, or has not succeeded recently."""
     at, jobs = value_or(snapshot.at, None), value_or(snapshot.jobs, {}).items()
     return [
@@ -59,7 +59,7 @@ def _useless(evidence: Evidence) -> bool:
 
 def _rare(evidence: Evidence) -> bool:
     """A CronJob that the scenario observed does not run within a day."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     at = value_or(snapshot.at, None) if snapshot else None
     following = [each.next_run(at) for each in evidence.facts(CronJob)] if at else []
     return at is not None and any(each is None or each - at > _OVERDUE for each in following)
@@ -72,7 +72,7 @@ KNOWN_ISSUES = of(
         symptom="The cache lacks the images that a node pulls.",
         cause="The node's configuration has no mirror for the registry.",
         remediation="Configure the mirror for each registry on every node.",
-        finds=within(Snapshot, _skipped),
+        finds=within(Observations, _skipped),
         object="Node *",
         about=("platform/cache_down",),
         reproduce="clusterspec lab run --profile conformance --fault registry_mirror_skipped",
@@ -83,7 +83,7 @@ KNOWN_ISSUES = of(
         cause="The node's registry mirror has no endpoint besides the cache.",
         remediation="Configure the upstream registry as the last endpoint.",
         matches=contradicted,
-        finds=within(Snapshot, _without_fallback),
+        finds=within(Observations, _without_fallback),
         object="Node *",
         about=("decision-mirrors-fall-back",),
         reproduce="clusterspec lab run --profile conformance --fault mirror_without_upstream",
@@ -93,7 +93,7 @@ KNOWN_ISSUES = of(
         symptom="The newest snapshot is more than a day old.",
         cause="The CronJob is suspended, fails, or was never scheduled.",
         remediation="Read the log of its last Job, and run it by hand.",
-        finds=within(Snapshot, _overdue),
+        finds=within(Observations, _overdue),
         reproduce="clusterspec lab run --profile conformance --fault backups_overdue",
     ),
     KnownIssue(

@@ -25,7 +25,7 @@ _UNKNOWN = "unknown.invalid"
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """The public path at one moment.
 
     ports: connections from the public internet to the services of the VPS. unknown_sni: TLS handshakes with an unknown
@@ -71,13 +71,13 @@ def forwarded(shown: Mapping[str, Handshake | NetworkFailure]) -> bool:
     return at_vps.issuer == at_vip.issuer or at_vps.fingerprints == at_vip.fingerprints
 
 
-def closed(snapshot: Snapshot, service: str) -> bool:
+def closed(snapshot: Observations, service: str) -> bool:
     """Return whether a service of the VPS accepted no connection."""
     connection = value_or(snapshot.ports, {}).get(service)
     return connection is not None and not isinstance(connection, Connected)
 
 
-def reaches_the_vps(snapshot: Snapshot) -> bool:
+def reaches_the_vps(snapshot: Observations) -> bool:
     """Return whether the VPS itself answers on some port. Otherwise a closed port says nothing of its program."""
     return any(isinstance(outcome, Connected | Refused) for outcome in value_or(snapshot.ports, {}).values())
 

@@ -8,7 +8,7 @@ from clusterspec.diagnosis.chapters import certificates
 from clusterspec.diagnosis.chapters.public_path import (
     PROXY,
     VPS,
-    Snapshot,
+    Observations,
     closed,
     forwarded,
     reaches_the_vps,
@@ -36,7 +36,7 @@ _ERRORS, _NOT_FOUND = 400, 404
 
 def _terminated_at_vps(evidence: Evidence) -> bool:
     """For a website that works at the ingress VIP, the VPS presents its own certificate, as for an unknown name."""
-    path, snapshot = evidence.snapshot(Snapshot), evidence.snapshot(certificates.Snapshot)
+    path, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
     if path is None or snapshot is None:
         return False
     unknown = value_or(path.unknown_sni, {})
@@ -46,17 +46,17 @@ def _terminated_at_vps(evidence: Evidence) -> bool:
     return any(isinstance(each, Handshake) and each.fingerprints == own.fingerprints for each in shown)
 
 
-def _http_forwarded(snapshot: Snapshot) -> bool:
+def _http_forwarded(snapshot: Observations) -> bool:
     """The VPS does not answer plain HTTP itself."""
     return isinstance(snapshot.plain_http, Response) and snapshot.plain_http.status != _NOT_FOUND
 
 
-def _exposed(snapshot: Snapshot) -> bool:
+def _exposed(snapshot: Observations) -> bool:
     """A VIP accepts connections from the public internet."""
     return any(isinstance(each, Connected) for each in value_or(snapshot.exposed, {}).values())
 
 
-def _no_route(snapshot: Snapshot) -> bool:
+def _no_route(snapshot: Observations) -> bool:
     """The VPS has no tailnet route to the API VIP, which answers at home."""
     route, health = value_or(snapshot.route, None), value_or(snapshot.api, None)
     through = isinstance(route, NetworkPath) and route.source == value_or(snapshot.tailnet, "")
@@ -65,7 +65,7 @@ def _no_route(snapshot: Snapshot) -> bool:
 
 def _garbled(evidence: Evidence) -> bool:
     """The VPS accepts connections, the ingress VIP has trusted certificates, and no website shakes hands at the VPS."""
-    path, snapshot = evidence.snapshot(Snapshot), evidence.snapshot(certificates.Snapshot)
+    path, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
     if path is None or snapshot is None or closed(path, PROXY) or _no_route(path):
         return False
     trusted = [each for each in value_or(snapshot.websites, {}).values() if each.authorities]
@@ -74,7 +74,7 @@ def _garbled(evidence: Evidence) -> bool:
 
 def _expiring(evidence: Evidence) -> bool:
     """A certificate that the VPS presented for its own websites expires soon."""
-    snapshot = evidence.snapshot(certificates.Snapshot)
+    snapshot = evidence.snapshot(certificates.Observations)
     times = [each.at for each in value_or(snapshot.websites, {}).values()] if snapshot else []
     return any(each.not_after - at < _SOON for each in evidence.facts(Handshake) for at in times)
 
@@ -100,7 +100,7 @@ KNOWN_ISSUES = of(
         symptom="A website of the cluster answers on port 80 of the VPS.",
         cause="The VPS forwards port 80 to the cluster.",
         remediation="Let the VPS itself answer port 80.",
-        matches=on(Snapshot, _http_forwarded),
+        matches=on(Observations, _http_forwarded),
         reproduce="clusterspec lab run --profile conformance --fault http_passed_on",
     ),
     KnownIssue(
@@ -108,7 +108,7 @@ KNOWN_ISSUES = of(
         symptom="The API VIP answers the public internet.",
         cause="The VPS forwards packets of the public internet into the tailnet, and masquerades their source.",
         remediation="Turn off IP forwarding on the VPS, or filter the traffic into the tailnet.",
-        matches=on(Snapshot, _exposed),
+        matches=on(Observations, _exposed),
         reproduce="clusterspec lab run --profile conformance --fault open_to_the_world",
     ),
     KnownIssue(
@@ -125,7 +125,7 @@ KNOWN_ISSUES = of(
         cause="No node advertises the route, or the tailnet rejects it for its host bits (10.0.3.4/28).",
         remediation="Advertise one network without host bits that covers all VIPs, such as 10.0.3.0/27.",
         inspection="On the VPS, run `tailscale status` and `ip route get {vips.api}`.",
-        matches=on(Snapshot, _no_route),
+        matches=on(Observations, _no_route),
         object="Tunnel vps",
         about=("decision-routes-cover-pools", "tailnet-route-restored"),
         reproduce="clusterspec lab run --profile conformance --fault advertised_route_missing",
@@ -135,7 +135,7 @@ KNOWN_ISSUES = of(
         symptom="A website of the VPS is down; scanners reach the ingress controller with any SNI.",
         cause="The VPS forwards unknown names by default.",
         remediation="Make the VPS' own server the default of the map.",
-        matches=on(Snapshot, lambda snapshot: forwarded(value_or(snapshot.unknown_sni, {}))),
+        matches=on(Observations, lambda snapshot: forwarded(value_or(snapshot.unknown_sni, {}))),
         about=("networking/vps_proxy",),
         reproduce="clusterspec lab run --profile conformance --fault unknown_names_passed_on",
     ),
@@ -147,8 +147,8 @@ KNOWN_ISSUES = of(
         inspection=(
             "See whether the VPS {vantages.vps.address} is on and can be reached, and what `ss -lnt` lists there."
         ),
-        matches=on(Snapshot, lambda snapshot: closed(snapshot, PROXY)),
-        confirms=on(Snapshot, reaches_the_vps),
+        matches=on(Observations, lambda snapshot: closed(snapshot, PROXY)),
+        confirms=on(Observations, reaches_the_vps),
         reproduce="clusterspec lab run --profile conformance --fault vps_proxy_stopped",
     ),
     KnownIssue(

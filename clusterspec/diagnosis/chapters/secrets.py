@@ -26,7 +26,7 @@ EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS = "external-secrets", "reloader", sea
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """The state of all secrets. at: UTC.
 
     servers: of Vault, by pod. external_secrets, sealed: without those of scenarios. keys: of the sealed-secrets

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from clusterspec.diagnosis.chapters.secrets import Snapshot
+from clusterspec.diagnosis.chapters.secrets import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -24,43 +24,43 @@ _YEAR = timedelta(hours=8760)
 _EXPIRING = timedelta(days=30)
 
 
-def _a_server_sealed(snapshot: Snapshot) -> list[str]:
+def _a_server_sealed(snapshot: Observations) -> list[str]:
     return [name for name, each in value_or(snapshot.servers, {}).items() if each == SealStatus(sealed=True)]
 
 
-def _without_key(snapshot: Snapshot) -> list[str]:
+def _without_key(snapshot: Observations) -> list[str]:
     """No server of Vault is unsealed, and their pods lack a Secret or one of its keys."""
     lacked = [each.pod for each in value_or(snapshot.lacked, ()) if each.missing.of == "Secret"]
     servers = value_or(snapshot.servers, {}).values()
     return lacked if servers and SealStatus(sealed=False) not in servers else []
 
 
-def _as_version_1(snapshot: Snapshot) -> list[Store]:
+def _as_version_1(snapshot: Observations) -> list[Store]:
     """A store reads Vault's engine as KV version 1, and none of its ExternalSecrets is Ready."""
     stores, found = value_or(snapshot.stores, ()), value_or(snapshot.external_secrets, ())
     failing = {each.store for each in found} - {each.store for each in found if each.ready}
     return [each for each in stores if each.version == "v1" and f"{each.kind}/{each.name}" in failing]
 
 
-def _regenerated(snapshot: Snapshot) -> list[ExternalSecret]:
+def _regenerated(snapshot: Observations) -> list[ExternalSecret]:
     """An ExternalSecret with a generator is refreshed within a year."""
     found = value_or(snapshot.external_secrets, ())
     return [each for each in found if each.generators and each.refresh is not None and each.refresh < _YEAR]
 
 
-def _pair_differs(snapshot: Snapshot) -> bool:
+def _pair_differs(snapshot: Observations) -> bool:
     """The key of layer 00 does not match its certificate, or the cluster has another pair."""
     pair = value_or(snapshot.pair, None)
     keys = {key.certificate.public_key for key in value_or(snapshot.keys, ())}
     return pair is not None and (not pair.whole or (bool(keys) and pair.certificate.public_key not in keys))
 
 
-def _other_pair(snapshot: Snapshot) -> bool:
+def _other_pair(snapshot: Observations) -> bool:
     """A SealedSecret that was only sealed for another name or namespace cannot be decrypted either."""
     return _pair_differs(snapshot) or any(secret.undecryptable for secret in value_or(snapshot.sealed, ()))
 
 
-def _additional_pair(snapshot: Snapshot) -> bool:
+def _additional_pair(snapshot: Observations) -> bool:
     """The cluster has the key pair of layer 00 and others."""
     pair, keys = (
         value_or(snapshot.pair, None),
@@ -69,7 +69,7 @@ def _additional_pair(snapshot: Snapshot) -> bool:
     return pair is not None and len(keys) > 1 and pair.certificate.public_key in keys
 
 
-def _expiring(snapshot: Snapshot) -> bool:
+def _expiring(snapshot: Observations) -> bool:
     """The certificate of layer 00 expires within 30 days."""
     pair, at = value_or(snapshot.pair, None), value_or(snapshot.at, None)
     return pair is not None and at is not None and pair.certificate.not_after - at < _EXPIRING
@@ -77,7 +77,7 @@ def _expiring(snapshot: Snapshot) -> bool:
 
 def _by_hand(evidence: Evidence) -> tuple[SecretDigests, ...]:
     """The scenario observed Secrets, and all SealedSecrets are decrypted."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     sealed = value_or(snapshot.sealed, ()) if snapshot else ()
     return evidence.facts(SecretDigests) if sealed and all(each.decrypted for each in sealed) else ()
 
@@ -90,7 +90,7 @@ KNOWN_ISSUES = of(
         cause="A Vault server restarted and did not unseal itself, or an administrator sealed it.",
         remediation="Unseal it, then check in its log why it did not unseal itself.",
         inspection="Run `vault status` in the pod {name}, and read its log.",
-        finds=within(Snapshot, _a_server_sealed),
+        finds=within(Observations, _a_server_sealed),
         object="Pod {services.vault.namespace}/*",
         hides=("*SecretStore *", "ExternalSecret *", "StatefulSet {services.vault.namespace}/*"),
         reproduce="clusterspec lab run --profile conformance --fault vault_server_sealed",
@@ -100,7 +100,7 @@ KNOWN_ISSUES = of(
         symptom="After a power cut no Vault server starts; their pods have the event FailedMount.",
         cause="The unseal key is no longer in its Secret. Only the running servers had it, or Vault itself.",
         remediation="Restore the Secret from a copy outside the cluster. Never fill it from Vault.",
-        finds=within(Snapshot, _without_key),
+        finds=within(Observations, _without_key),
         object="Pod {services.vault.namespace}/*",
         reproduce="clusterspec lab run --profile disruptive --fault unseal_key_only_in_vault",
     ),
@@ -109,7 +109,7 @@ KNOWN_ISSUES = of(
         symptom="A secret store is Ready, and every ExternalSecret that refers to it is not.",
         cause="The store reads Vault's secrets engine as KV version 1, and the engine has version 2.",
         remediation="Set spec.provider.vault.version of the store to v2.",
-        finds=within(Snapshot, _as_version_1),
+        finds=within(Observations, _as_version_1),
         about=("secrets/external_secrets",),
         hides=("ExternalSecret *",),
         reproduce="clusterspec lab run --profile conformance --fault store_of_kv_version_1",
@@ -120,7 +120,7 @@ KNOWN_ISSUES = of(
         cause="A generator creates a new password at every refresh, and the application keeps the first one.",
         remediation="Set refreshInterval to at least 8760h, or keep the password in Vault.",
         matches=contradicted,
-        finds=within(Snapshot, _regenerated),
+        finds=within(Observations, _regenerated),
         object="ExternalSecret *",
         about=("pods-replaced-on-secret-change", "decision-generators-do-not-rotate"),
         reproduce="clusterspec lab run --profile conformance --fault generator_rotates",
@@ -157,7 +157,7 @@ KNOWN_ISSUES = of(
             "Run `kubectl get sealedsecrets -A`; one that fails alone may be sealed for another name or "
             "namespace."
         ),
-        matches=on(Snapshot, _other_pair),
+        matches=on(Observations, _other_pair),
         object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
         about=("bootstrap/destroy", "destroy-leaves-no-trace", "sealed-for-other-key-refused"),
         reproduce="clusterspec lab run --profile conformance --fault sealing_key_replaced",
@@ -173,7 +173,7 @@ KNOWN_ISSUES = of(
             "Turn renewal off, and seal the affected secrets again with the key of layer 00. Only then delete the "
             "new key pair."
         ),
-        matches=on(Snapshot, _additional_pair),
+        matches=on(Observations, _additional_pair),
         object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
         about=("secrets/sealed_secrets", "bootstrap/destroy"),
         reproduce="clusterspec lab run --profile conformance --fault sealing_key_renewed",
@@ -183,7 +183,7 @@ KNOWN_ISSUES = of(
         symptom="kubeseal will soon refuse the sealing certificate.",
         cause="The certificate of layer 00 expires within 30 days.",
         remediation="Renew the certificate with the same key.",
-        matches=on(Snapshot, _expiring),
+        matches=on(Observations, _expiring),
         object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
         reproduce="clusterspec lab run --profile conformance --fault sealing_certificate_ending",
     ),

@@ -13,7 +13,7 @@ from clusterspec.probes.cluster.storage import Claim, Deployment, StorageClass, 
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class Observations:
     """provisioners: the workloads of the inventory's service "storage"; pending: pods."""
 
     classes: tuple[StorageClass, ...] | Unavailable

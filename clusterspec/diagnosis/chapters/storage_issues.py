@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis.chapters.storage import Snapshot
+from clusterspec.diagnosis.chapters.storage import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -15,7 +15,7 @@ from clusterspec.probes.cluster.storage import Claim, Deployment, StorageClass
 
 
 def _classes(evidence: Evidence) -> set[StorageClass]:
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     return {*evidence.facts(StorageClass), *(value_or(snapshot.classes, ()) if snapshot else ())}
 
 
@@ -26,7 +26,7 @@ def _second_default(evidence: Evidence) -> list[str]:
 
 def _rolling(evidence: Evidence) -> list[Deployment]:
     """A single-replica Deployment with an RWO volume has the strategy RollingUpdate."""
-    snapshot = evidence.snapshot(Snapshot)
+    snapshot = evidence.snapshot(Observations)
     claims = value_or(snapshot.claims, ()) if snapshot else ()
     found = (*evidence.facts(Deployment), *(value_or(snapshot.deployments, ()) if snapshot else ()))
     return [

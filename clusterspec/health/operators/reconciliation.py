@@ -23,6 +23,7 @@ NOT_RECONCILED = Rule(
     harmless="It was changed five seconds ago.",
     check="conditions",
     grace=90,
+    former_reasons=("NeverReconciled",),
 )
 RENEWAL_OVERDUE = Rule(
     "RenewalOverdue",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
@@ -27,11 +28,15 @@ def availability(snapshot: Snapshot) -> Availability:
     for finding in of_scenario(snapshot, "workloads"):
         if finding.level == "problem":
             problems[finding.object].append(finding)
-    unavailable = (
-        replace(_counted(snapshot, ref), troubles=tuple(map(_trouble, problems[ref])))
-        for ref in sorted(problems, key=lambda ref: (ref.namespace, ref.name, ref.kind))
+    return Availability(SCENARIOS["workloads"].count(snapshot), unhealthy(snapshot, problems))
+
+
+def unhealthy(snapshot: Snapshot, findings: Mapping[Ref, Sequence[Finding]]) -> tuple[Unhealthy, ...]:
+    """Return these workloads with the numbers of their pods, and with their findings as troubles."""
+    return tuple(
+        replace(_counted(snapshot, ref), troubles=tuple(map(_trouble, findings[ref])))
+        for ref in sorted(findings, key=lambda ref: (ref.namespace, ref.name, ref.kind))
     )
-    return Availability(SCENARIOS["workloads"].count(snapshot), tuple(unavailable))
 
 
 def _counted(snapshot: Snapshot, ref: Ref) -> Unhealthy:

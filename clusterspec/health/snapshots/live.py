@@ -111,7 +111,7 @@ def _take(
     if before_scrubbing:
         before_scrubbing(items)
     if not logs:
-        _drop_termination_messages(items)
+        drop_termination_messages(items)
     scrubber = Scrubber()
     scrubber.objects(items)
     objects_only = Snapshot(items, now, complete)
@@ -162,7 +162,7 @@ def _lists(
     return answers
 
 
-def _drop_termination_messages(items: Sequence[JsonObject]) -> None:
+def drop_termination_messages(items: Sequence[JsonObject]) -> None:
     """Such a message is often the end of the log, unless the runtime has written it."""
     for status in (part(item, "status") for item in items if item["kind"] == "Pod"):
         for container in (*parts(status, "initContainerStatuses"), *parts(status, "containerStatuses")):

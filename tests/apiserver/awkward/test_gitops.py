@@ -7,9 +7,10 @@ import jinja2
 import pytest
 
 from clusterspec import paths
+from clusterspec.health.gitops import custom_resources, settling
 from clusterspec.inventory import Gitops
 from clusterspec.kube.flux import branch as branch_of
-from clusterspec.probes.gitops import custom_resources, flux, flux_history, git, ownership, settling
+from clusterspec.probes.gitops import flux, flux_history, git, ownership
 from clusterspec.resources import volumes
 from clusterspec.resources.namespaces import Scratch
 from clusterspec.resources.objects import labels
@@ -158,7 +159,7 @@ def test_a_custom_resource_is_named_with_its_own_message(api, space):
     assert [str(one) for one in found.unready if f" {space.name}/" in str(one)] == [
         f"Terraform {space.name}/again: TerraformAppliedFail: 503 Service Unavailable",
         f"Terraform {space.name}/refused: TFExecPlanFailed: 403",
-        f"Terraform {space.name}/unseen: NeverReconciled: it has no condition Ready",
+        f"Terraform {space.name}/unseen: NotReconciled: it has no condition Ready",
         f"Zone {space.name}/twice: ZoneDuplicated: it exists",
     ]
 

@@ -44,7 +44,7 @@ CONTROLLERS = tuple(
     Workload("Deployment", SPACE, f"{name}-controller", 1, 1, 1) for name in ("kustomize", "source")
 )
 RELOADER = Workload("Deployment", "core", "reloader", 1, 1, 1)
-LOOK = gitops.Snapshot(
+LOOK = gitops.Observations(
     planned=Gitops("main"),
     sources=(SOURCE,),
     kustomizations=(ROOT, CORE),
@@ -57,18 +57,18 @@ HEALTHY: Sequence[object] = (LOOK,)
 HEALTHY_FACTS: Sequence[object] = (Download("flux-system/flux-system"), Holdings(900))
 
 
-def _source(trouble: str) -> gitops.Snapshot:
+def _source(trouble: str) -> gitops.Observations:
     """The platform with another source, which is not Ready."""
     return replace(LOOK, sources=(SOURCE, replace(SOURCE, name="other", ready=False, trouble=trouble)))
 
 
-def _kustomization(trouble: str, *needs: str, **changes: object) -> gitops.Snapshot:
+def _kustomization(trouble: str, *needs: str, **changes: object) -> gitops.Observations:
     """The platform with another Kustomization, which is not Ready."""
     other = replace(ROOT, name="other", ready=False, trouble=trouble, needs=needs, objects=frozenset())
     return replace(LOOK, kustomizations=(ROOT, CORE, replace(other, **changes)))
 
 
-def _without(name: str) -> gitops.Snapshot:
+def _without(name: str) -> gitops.Observations:
     """The platform with a Deployment of Flux that has no pod."""
     workloads = (
         replace(each, desired=0, ready=0, updated=0) if each.name == name else each for each in CONTROLLERS

@@ -13,10 +13,10 @@ from clusterspec.diagnosis.chapters.identity import (
     USERINFO,
     Described,
     Login,
+    Observations,
     Plan,
     Realm,
     Registered,
-    Snapshot,
     Step,
 )
 from clusterspec.diagnosis.snapshot import Unavailable
@@ -80,7 +80,7 @@ REALM = Realm(
     flow=_flow(),
     clients={"gitea": REGISTERED, "vault": replace(REGISTERED, signature="RS256")},
 )
-LOOK = Snapshot(
+LOOK = Observations(
     plan=Plan(HOST, 20.0, {"gitea": "gitea-admins", "matrix": ""}),
     shown=TRUSTED,
     described={ISSUER: Described(ISSUER, ISSUER, frozenset({HOST}))},
@@ -93,15 +93,15 @@ LOOK = Snapshot(
 )
 
 
-def _with(**fields: Any) -> Sequence[Snapshot]:
+def _with(**fields: Any) -> Sequence[Observations]:
     return (replace(LOOK, **fields),)
 
 
-def _realm(**fields: Any) -> Sequence[Snapshot]:
+def _realm(**fields: Any) -> Sequence[Observations]:
     return _with(realm=replace(REALM, **fields))
 
 
-def _gitea(**fields: Any) -> Sequence[Snapshot]:
+def _gitea(**fields: Any) -> Sequence[Observations]:
     return _realm(clients={**REALM.clients, "gitea": replace(REGISTERED, **fields)})
 
 

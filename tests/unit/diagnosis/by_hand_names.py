@@ -85,7 +85,7 @@ ELSEWHERE = _answer(ZONE, "NS", "ns9.example.org.")
 DNS_SERVICE = Service("powerdns-dns", "LoadBalancer", "Cluster", ("53/TCP", "53/UDP"), ("10.0.3.3",))
 API = Service("powerdns-api", "ClusterIP", "", ("8081/TCP",), ())
 EXTERNAL_DNS, POWERDNS = _workload("external-dns", "external-dns"), _workload("dns-system", "powerdns")
-NAMES = dns.Snapshot(
+NAMES = dns.Observations(
     plan=dns.Plan(
         zone=ZONE,
         nameservers=(FIRST, SECOND),
@@ -126,7 +126,7 @@ BY_HTTP = replace(
 RESOURCE = CertificateResource(
     "test-app", "test", "test", (SITE,), "ClusterIssuer/letsencrypt-prod", ready=True, revision=1
 )
-CERTIFICATES = certificates.Snapshot(
+CERTIFICATES = certificates.Observations(
     plan=certificates.Plan("production", "https://acme.example/dir"),
     websites={SITE: WEBSITE},
     issuers=(INTERNAL, ISSUER),
@@ -134,7 +134,7 @@ CERTIFICATES = certificates.Snapshot(
     issuance=(),
 )
 OPEN = Connected()
-PATH = public_path.Snapshot(
+PATH = public_path.Observations(
     ports=dict.fromkeys((public_path.NAME_SERVER, public_path.PROXY, public_path.WEB), OPEN),
     unknown_sni={public_path.VPS: VPS_OWN, public_path.INGRESS: DEFAULT},
     plain_http=Response(404),
@@ -149,7 +149,7 @@ OF_SITE = Ingress(
 OF_MEMBERS = replace(
     OF_SITE, name="members", paths=(f"{SITE}/members",), rootless=(SITE,), authenticated=True
 )
-INGRESS = ingress.Snapshot(
+INGRESS = ingress.Observations(
     classes=(IngressClass("nginx", "k8s.io/ingress-nginx", default=True),),
     ingresses=(OF_SITE,),
     controllers=(_workload("ingress-system", "ingress-nginx-controller", 2),),

@@ -74,7 +74,7 @@ def _running(*names: str) -> tuple[NodeService, ...]:
     return tuple(NodeService(each, ServiceState.RUNNING, restarts=0) for each in names)
 
 
-NODES = nodes.Snapshot(
+NODES = nodes.Observations(
     plan=nodes.Plan(
         nodes=tuple(
             Planned(name, "controlplane" if name in CONTROL else "worker", IPv4Address(address))
@@ -101,7 +101,7 @@ DNS = Workload("Deployment", "kube-system", "coredns", 2, 2, 2)
 SPEAKERS = Workload("DaemonSet", "metallb-system", "speaker", 5, 5, 5)
 METRICS = Workload("Deployment", "kube-system", "metrics-server", 1, 1, 1)
 LEADER = Leadership("controlplane2_1", datetime(2026, 11, 30, 22, 44, tzinfo=UTC))
-CONTROL_PLANE = control_plane.Snapshot(
+CONTROL_PLANE = control_plane.Observations(
     vip=READY,
     servers=dict.fromkeys(CONTROL, READY),
     anonymous=dict.fromkeys(CONTROL, UNAUTHORIZED),
@@ -115,7 +115,7 @@ HOPS = {
     name: {other: Hop("eth0", address) for other, address in ADDRESSES.items() if other != name}
     for name in ADDRESSES
 }
-NETWORKS = networking.Snapshot(
+NETWORKS = networking.Observations(
     plan=networking.Plan(
         pools=(ON_REQUEST, COMMON),
         route=IPv4Network("10.0.3.0/27"),

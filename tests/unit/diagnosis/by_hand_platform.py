@@ -58,7 +58,7 @@ CLOSED = replace(OPEN, decrypted=False, reason="no key could decrypt secret (tok
 OPERATOR = _deployment("external-secrets-system", "external-secrets")
 RELOADER = _deployment("kube-system", "reloader")
 CONTROLLER = _deployment("kube-system", "sealed-secrets-controller")
-SECRETS = secrets.Snapshot(
+SECRETS = secrets.Observations(
     servers={f"instance-{number}": UNSEALED for number in range(3)},
     stores=(STORE,),
     external_secrets=(ASKED, DRAWN),
@@ -72,7 +72,7 @@ CACHE, WORLD = "https://registry.example.org/docker-hub-proxy", "https://registr
 UPSTREAM = "registry-upstream.example"
 MIRROR = Mirror(UPSTREAM, (CACHE, WORLD))
 RUNS = CronJob("1 3 * * *", suspended=False, last=NOW - timedelta(hours=20))
-PLATFORM = platform.Snapshot(
+PLATFORM = platform.Observations(
     mirrored=(UPSTREAM,),
     mirrors={
         "worker0": (MIRROR,),
@@ -94,7 +94,7 @@ IN_A_CIRCLE = {
     "Deployment external-secrets-system/external-secrets": frozenset({"Secret external-secrets-system/own"}),
     "Secret external-secrets-system/own": frozenset({"ExternalSecret gitea/oauth"}),
 }
-BOOTSTRAP = bootstrap.Snapshot(Needs(NEEDS))
+BOOTSTRAP = bootstrap.Observations(Needs(NEEDS))
 HEARD = Consumer("Deployment", "gitea", "gitea", frozenset({"oauth"}))
 SNAPSHOT = Snapshot("/snapshots/etcd-20261124T210000Z.db", 40960, NOW)
 ROLLOUT = Rollout("Deployment", "gitea", "gitea", 1)
@@ -113,16 +113,16 @@ HEALTHY_FACTS: Sequence[object] = (
 )
 
 
-def _without(absent: Workload) -> secrets.Snapshot:
+def _without(absent: Workload) -> secrets.Observations:
     running = tuple(each for each in (OPERATOR, RELOADER, CONTROLLER) if each != absent)
     return replace(SECRETS, operators=(*running, replace(absent, ready=0)))
 
 
-def _at_worker1(*endpoints: str) -> platform.Snapshot:
+def _at_worker1(*endpoints: str) -> platform.Observations:
     return replace(PLATFORM, mirrors={"worker0": (MIRROR,), "worker1": (Mirror(UPSTREAM, endpoints),)})
 
 
-def job(**changes: Any) -> platform.Snapshot:
+def job(**changes: Any) -> platform.Observations:
     """The platform with another CronJob of Vault."""
     return replace(PLATFORM, jobs={"etcd": RUNS, "vault": replace(RUNS, **changes)})
 
@@ -147,7 +147,7 @@ LOOKS: Mapping[str, Sequence[object]] = {
         replace(SECRETS, external_secrets=(ASKED, replace(DRAWN, refresh=timedelta(seconds=5)))),
     ),
     "mirror_without_upstream": (_at_worker1(CACHE, f"{CACHE}/"),),
-    "needs_itself": (bootstrap.Snapshot(Needs(IN_A_CIRCLE)),),
+    "needs_itself": (bootstrap.Observations(Needs(IN_A_CIRCLE)),),
     "registry_down": (replace(PLATFORM, registry=(_deployment("registry", "registry", 0),)),),
     "registry_mirror_skipped": (_at_worker1(WORLD),),
     "restart_not_asked": HEALTHY,

@@ -37,7 +37,7 @@ CHANGES = re.compile(
 def plane(api, *members):
     names = [f"node{number}" for number in range(len(members))]
     ports = dict(zip(names, members, strict=True))
-    return control_plane.Snapshot(UNSEEN, dict.fromkeys(names, api), UNSEEN, ports, UNSEEN, UNSEEN)
+    return control_plane.Observations(UNSEEN, dict.fromkeys(names, api), UNSEEN, ports, UNSEEN, UNSEEN)
 
 
 def red(snapshot, verdict=Verdict.UNKNOWN, scenario="storage-class-default"):
@@ -145,11 +145,11 @@ def changed(recording, kind, **fields):
 
 def test_a_kubelet_behind_a_packet_filter_is_not_dead():
     issue = discover()["zombie-kubelet"]
-    names = evidence("kubelet_undead")[0].snapshot(nodes.Snapshot).kubelets
+    names = evidence("kubelet_undead")[0].snapshot(nodes.Observations).kubelets
     all_closed = changed(
-        "kubelet_undead", nodes.Snapshot, programs=UNSEEN, kubelets=dict.fromkeys(names, Refused())
+        "kubelet_undead", nodes.Observations, programs=UNSEEN, kubelets=dict.fromkeys(names, Refused())
     )
-    one_closed = changed("kubelet_undead", nodes.Snapshot, programs=UNSEEN)
+    one_closed = changed("kubelet_undead", nodes.Observations, programs=UNSEEN)
     assert not issue.matches(all_closed)
     assert (issue.matches(one_closed), issue.confirms(one_closed)) == (True, False)
 
@@ -157,7 +157,7 @@ def test_a_kubelet_behind_a_packet_filter_is_not_dead():
 def test_a_member_whose_node_does_not_say_that_it_is_stopped_is_a_suspect():
     issue, unasked = (
         discover()["etcd-member-down"],
-        changed("etcd_member_stopped", nodes.Snapshot, programs=UNSEEN),
+        changed("etcd_member_stopped", nodes.Observations, programs=UNSEEN),
     )
     assert (issue.matches(unasked), issue.confirms(unasked)) == (True, False)
 
@@ -165,28 +165,32 @@ def test_a_member_whose_node_does_not_say_that_it_is_stopped_is_a_suspect():
 @pytest.mark.parametrize("slug", ["vps-proxy-down", "secondary-down"])
 def test_a_vps_that_cannot_be_reached_does_not_prove_that_its_programs_are_stopped(slug):
     ports = dict.fromkeys((public_path.PROXY, public_path.NAME_SERVER), TimedOut(3.0))
-    unreached = changed("vps_proxy_stopped", public_path.Snapshot, ports=ports)
+    unreached = changed("vps_proxy_stopped", public_path.Observations, ports=ports)
     assert (discover()[slug].matches(unreached), discover()[slug].confirms(unreached)) == (True, False)
 
 
 def test_a_cordoned_control_plane_node_may_be_meant():
-    found = evidence("node_cordoned")[0].snapshot(nodes.Snapshot).nodes
+    found = evidence("node_cordoned")[0].snapshot(nodes.Observations).nodes
     cordoned = tuple(replace(node, schedulable="control-plane" not in node.roles) for node in found)
-    assert not discover()["node-cordoned"].confirms(changed("node_cordoned", nodes.Snapshot, nodes=cordoned))
+    assert not discover()["node-cordoned"].confirms(
+        changed("node_cordoned", nodes.Observations, nodes=cordoned)
+    )
 
 
 @pytest.mark.parametrize(
     "mark", [{"roles": frozenset({"master"})}, {"taints": ("dedicated=master:NoSchedule",)}]
 )
 def test_so_may_a_master_of_another_distribution(mark):
-    found = evidence("node_cordoned")[0].snapshot(nodes.Snapshot).nodes
+    found = evidence("node_cordoned")[0].snapshot(nodes.Observations).nodes
     cordoned = tuple(node if node.schedulable else replace(node, **mark) for node in found)
-    assert not discover()["node-cordoned"].confirms(changed("node_cordoned", nodes.Snapshot, nodes=cordoned))
+    assert not discover()["node-cordoned"].confirms(
+        changed("node_cordoned", nodes.Observations, nodes=cordoned)
+    )
 
 
 @pytest.mark.parametrize(("optional", "blamed"), [("worker1", False), ("worker0", True)])
 def test_a_node_that_may_be_away_is_not_blamed_for_being_off(optional, *, blamed):
-    off = changed("worker_powered_off", nodes.Snapshot, optional=frozenset({optional}))
+    off = changed("worker_powered_off", nodes.Observations, optional=frozenset({optional}))
     assert discover()["node-powered-off"].matches(off) is blamed
 
 

@@ -69,8 +69,8 @@ def test_a_look_sends_each_get_once(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize("chapter", snapshot.places())
 def test_every_field_of_a_look_has_its_sight(chapter: str) -> None:
     module: Any = snapshot.places()[chapter]
-    assert {each.name for each in dataclasses.fields(module.Snapshot)} == set(module.COLLECTORS)
-    unseen = module.Snapshot(**dict.fromkeys(module.COLLECTORS, Unavailable("no API")))
+    assert {each.name for each in dataclasses.fields(module.Observations)} == set(module.COLLECTORS)
+    unseen = module.Observations(**dict.fromkeys(module.COLLECTORS, Unavailable("no API")))
     assert facts.decode(json.loads(json.dumps(facts.encode(unseen)))) == unseen
 
 
@@ -94,7 +94,7 @@ def _red(*attachments: Attachment, fact: object = None) -> Scenario:
 
 
 def _attached(classes: tuple[StorageClass, ...] | Unavailable) -> Attachment:
-    empty = storage.Snapshot(**dict.fromkeys(storage.COLLECTORS, ()))
+    empty = storage.Observations(**dict.fromkeys(storage.COLLECTORS, ()))
     text = json.dumps(facts.encode(dataclasses.replace(empty, classes=classes)))
     return Attachment(f"storage{FACTS}", "application/json", text=text)
 

@@ -19,7 +19,7 @@ INGRESSES = (Ingress("git", "web", ("git.example",)), Ingress("shop", "web", ("s
 
 def test_the_limit_of_uploads_is_that_of_the_refusing_host():
     observed = facts.encode({"git.example": Announced(413), "shop.example": Announced(100)})
-    evidence = Evidence(None, (observed,), {ingress.Snapshot: ingress.Snapshot((), INGRESSES, ())})
+    evidence = Evidence(None, (observed,), {ingress.Observations: ingress.Observations((), INGRESSES, ())})
     assert [each.object for each in ISSUES["upload-limit"].findings(evidence, {})] == ["Ingress git/web"]
 
 
@@ -27,8 +27,8 @@ def test_the_limit_of_uploads_is_that_of_the_refusing_host():
 def test_a_secret_that_a_certificate_is_still_to_write_is_not_called_unknown(ready):
     made = CertificateResource("shop", "web", "[redacted: value]", ("shop.example",), "Issuer/own", ready)
     snapshots = {
-        ingress.Snapshot: ingress.Snapshot((), INGRESSES, (), {"shop.example": "shop/tls"}),
-        certificates.Snapshot: SimpleNamespace(certificates=(made,)),
+        ingress.Observations: ingress.Observations((), INGRESSES, (), {"shop.example": "shop/tls"}),
+        certificates.Observations: SimpleNamespace(certificates=(made,)),
     }
     assert ISSUES["tls-secret-missing"].matches(Evidence(None, (), snapshots)) == ready
 

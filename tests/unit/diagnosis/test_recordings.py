@@ -140,12 +140,12 @@ def test_what_an_object_shows_is_taken_for_no_known_issue(recording: str) -> Non
 
 def test_a_certificate_that_was_just_renewed_does_not_blame_the_vps() -> None:
     each = made(by_hand_names.HEALTHY)
-    found = each.snapshot(certificates.Snapshot)
+    found = each.snapshot(certificates.Observations)
     host, site = next(iter(found.websites.items()))
     renewed = replace(
         found, websites={host: replace(site, at_vps=replace(site.at_vps, fingerprints=("new",)))}
     )
-    changed = replace(each, snapshots={**each.snapshots, certificates.Snapshot: renewed})
+    changed = replace(each, snapshots={**each.snapshots, certificates.Observations: renewed})
     assert site.authorities
     assert not discover()["sni-terminated-at-vps"].matches(changed)
 

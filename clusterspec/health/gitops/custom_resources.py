@@ -1,4 +1,4 @@
-"""The custom resources that Flux applies, by their own conditions.
+"""The custom resources that Flux applies, for a wait until each says that it is ready: no grace period applies.
 
 A Kustomization without `wait` is Ready whatever they report, and one with it does not repeat their message.
 """
@@ -9,6 +9,11 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_READY
+from clusterspec.health.operators.reconciliation import NOT_RECONCILED
+from clusterspec.health.operators.status_conditions import CONDITION_FAILED
+from clusterspec.kube.conditions import condition
 from clusterspec.kube.flux import GROUP
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
@@ -71,27 +76,27 @@ def conditions(
                         if part(item, "spec").get("suspend") is True:
                             suspended.append(name)
                         else:
-                            found[name] = _finding(name, item)
+                            found[name] = _finding(Ref(kind.name, *place), item)
     ready = sorted(name for name, one in found.items() if one is None)
     return Conditions(tuple(ready), tuple(sorted(filter(None, found.values()))), tuple(sorted(suspended)))
 
 
 def _ready(item: JsonObject) -> JsonObject:
     """Return the condition that says whether it works; nothing if it has none."""
-    every = {one.get("type"): one for one in parts(item, "status", "conditions")}
-    return next((every[each] for each in _TYPES if each in every), dict[str, object]())
+    return next(filter(None, (condition(item, name) for name in _TYPES)), dict[str, object]())
 
 
-def _finding(name: str, item: JsonObject) -> Finding | None:
+def _finding(subject: Ref, item: JsonObject) -> Finding | None:
     ready = _ready(item)
     if not ready:
-        return Finding(
-            name, "NeverReconciled", "it has no condition Ready", "Check that its controller runs."
-        )
+        return Finding.of(NOT_RECONCILED, subject, "it has no condition Ready")
     if ready.get("status") == "True":
         return None
     # During each retry Ready is only "Progressing"; the condition of the step that failed stays.
     failed = (one for one in parts(item, "status", "conditions") if "Fail" in str(one.get("reason")))
     said = ready if ready.get("status") == "False" else next(failed, ready)
-    reason, message = str(said.get("reason") or "NotReady"), str(said.get("message", ""))
-    return Finding(name, reason, message, "Correct what the message names; its controller's log has more.")
+    reason, message = str(said.get("reason") or ""), str(said.get("message", ""))
+    advice = "Correct what the message names; its controller's log has more."
+    return Finding.of(
+        CONDITION_FAILED if reason else NOT_READY, subject, message, reason=reason, remediation=advice
+    )

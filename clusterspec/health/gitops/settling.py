@@ -5,9 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
+from clusterspec.health.gitops import custom_resources
+from clusterspec.health.workloads import readiness
 from clusterspec.kube.flux import GROUP
-from clusterspec.probes.gitops import custom_resources, flux
-from clusterspec.probes.workloads import availability
+from clusterspec.probes.gitops import flux
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -32,7 +33,7 @@ def observe(api: Api, root: str = "", *, helm: bool = False) -> Settling:
     """
     # Flux first, so that whatever a Ready object has created is in a later list.
     of_flux = _of_flux(api, root, helm=helm) if root else Settling((), 0)
-    workloads = availability.availability(api)
+    workloads = readiness.availability(api)
     return Settling((*of_flux.pending, *map(str, workloads.unavailable)), of_flux.objects + workloads.objects)
 
 

@@ -1,0 +1,92 @@
+"""The workloads for which a new cluster still waits. No grace period applies; the reasons are those of the rules."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.analysis import by_object
+from clusterspec.health.fields import Pods, is_alive, is_ready
+from clusterspec.health.scenarios import facts
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.snapshots.files import of_objects
+from clusterspec.health.snapshots.live import drop_termination_messages
+from clusterspec.kube import rollouts
+from clusterspec.kube.conditions import condition
+from clusterspec.probes.cluster import snapshots
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.workloads.availability import Availability, counted_pods, kind_of_trouble
+
+_RESTARTS, _LATELY_SECONDS = 3, 30
+"""A container that has crashed so often, last so recently, is between two crashes, even if it is Ready."""
+
+
+def availability(api: Api) -> Availability:
+    """Look at all Deployments, StatefulSets, DaemonSets and pods, except those of scenarios.
+
+    Sends four lists, and one of Events if a pod is missing or not ready; without the right to that, the reasons are
+    those in the objects.
+
+    Raises:
+        CannotObserve: a list of workloads or pods failed.
+
+    """
+    taken = snapshots.take(api, *rollouts.KINDS, "Pod")
+    items = [item for ref, item in taken.objects.items() if ref.kind != "Pod" or is_alive(item)]
+    waiting = set(_waiting(Snapshot(items, taken.taken, taken.complete)))
+    if not waiting:
+        return Availability(len(items))
+    drop_termination_messages(items)
+    snapshot = of_objects([*items, *_warnings(api)], taken=taken.taken, complete=taken.complete)
+    found = snapshot.derived(by_object)
+    reasons = {
+        ref: [finding for finding in found.get(ref, ()) if finding.check == "workloads"] for ref in waiting
+    }
+    held = {
+        ref: why for ref, why in reasons.items() if _must_be_ready(snapshot, ref) or any(map(_lasts, why))
+    }
+    return Availability(len(items), facts.unhealthy(snapshot, held))
+
+
+def _waiting(snapshot: Snapshot) -> Iterator[Ref]:
+    """Yield the workloads that lack a pod or have one that does not serve; a pod without any is its own."""
+    for ref, workload in snapshot.derived(Pods).workload.items():
+        pod = snapshot.get(ref)
+        if not is_ready(pod) or _has_just_crashed(snapshot, pod):
+            yield workload
+    yield from (ref for kind in rollouts.KINDS for ref in snapshot.of(kind) if _must_be_ready(snapshot, ref))
+
+
+def _has_just_crashed(snapshot: Snapshot, pod: JsonObject) -> bool:
+    return any(
+        status.get("restartCount", 0) >= _RESTARTS
+        and snapshot.age(part(status, "lastState", "terminated").get("finishedAt")) < _LATELY_SECONDS
+        for status in parts(pod, "status", "containerStatuses")
+    )
+
+
+def _must_be_ready(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether it is waited for without any finding: a workload that lacks a pod, or a running pod that is no task."""
+    item = snapshot.get(ref)
+    if ref.kind != "Pod":
+        counted = counted_pods((ref.kind, ref.namespace, ref.name), item)
+        return counted.ready < counted.desired
+    stays = part(item, "spec").get("restartPolicy", "Always") == "Always"
+    is_running = part(item, "status").get("phase") == "Running"
+    return stays and is_running and condition(item, "Ready").get("status") == "False"
+
+
+def _lasts(finding: Finding) -> bool:
+    """Whether it says more than that a pod is starting."""
+    return kind_of_trouble(finding.reason) != "other" or not (finding.young or finding.warning)
+
+
+def _warnings(api: Api) -> list[JsonObject]:
+    try:
+        events = api.list("the warnings", "/api/v1/events", fieldSelector="type=Warning")
+    except CannotObserve:
+        return []
+    return [{**event, "kind": "Event", "apiVersion": "v1"} for event in events]
