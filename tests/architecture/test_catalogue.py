@@ -1,0 +1,88 @@
+"""Every finding has a rule, every rule is in the catalogue, and a name has one meaning."""
+
+import ast
+from collections import defaultdict
+
+from clusterspec.findings import catalogue
+from clusterspec.health.settings.reasons import is_known
+from tests.architecture.code import Module, modules
+
+COPYING = {
+    "reports/causes.py": "reads the cause in a record",
+    "tracing/objects.py": "gives the finding at the end of a walk its path",
+    "tracing/walk.py": "names other findings without their evidence",
+}
+"""The modules that make a finding from another one."""
+SHARED = {
+    "OOMKilled": {"OOMKilledWithinADay"},
+    "AddressChanged": {"NodeAddressChanged"},
+    "GrantedToEveryAccount": {"GrantedToEveryToken"},
+    "NameNotResolved": {"PodCannotResolve"},
+    "NodeMissing": {"NodeNotOffered"},
+    "NoRoute": {"AlertNotRouted", "TunnelBroken"},
+    "NotForwarded": {"RouterNotForwarding"},
+    "PoolNearlyFull": {"StoragePoolNearlyFull"},
+    "ReloadFailed": {"ConfigurationRejected"},
+    "VolumeNotMounted": {"VolumeNotProvided"},
+    "WrongAddress": {"CloneUrlWrong"},
+}
+"""Each word that leads to several rules, with those that quote it or had it."""
+
+
+def calls(module: Module, function: str) -> list[ast.Call]:
+    return [call for call in module.nodes(ast.Call) if ast.unparse(call.func) == function]
+
+
+def importers(name: str, source: str) -> list[Module]:
+    return modules(mentioning=rf"from clusterspec\.findings\.{source} import (?:\([^)]*|.*)\b{name}\b")
+
+
+def test_a_finding_is_made_of_a_rule():
+    making = {module.name for module in importers("Finding", "finding") if calls(module, "Finding")}
+    assert making == set(COPYING)
+
+
+def test_every_rule_is_in_the_catalogue():
+    declared = {
+        (module.place(call), getattr(call.args[0], "value", None) if call.args else None)
+        for module in importers("Rule", "rule")
+        for call in calls(module, "Rule")
+        if module.package != "compat"
+    }
+    rules = catalogue.all_rules()
+    assert [place for place, reason in declared if reason not in rules] == []
+    assert len(declared) == len(rules)
+
+
+def test_every_name_of_a_rule_leads_to_it():
+    """The catalogue finds only those that are literals in the declaration."""
+    rules = catalogue.all_rules().values()
+    further = ((name, rule) for rule in rules for name in (*rule.own_reasons, *rule.former_reasons))
+    assert [name for name, rule in further if rule not in catalogue.called(name)] == []
+
+
+def test_a_word_that_code_puts_in_place_of_a_reason_is_known():
+    words = {
+        keyword.value.value
+        for module in importers("Finding", "finding")
+        for call in (*calls(module, "Finding.of"), *calls(module, "replace"))
+        for keyword in call.keywords
+        if keyword.arg == "reason" and isinstance(keyword.value, ast.Constant)
+    }
+    assert "NotReady" in words
+    assert [word for word in words if not is_known(word)] == []
+
+
+def test_no_word_leads_to_several_rules_by_accident():
+    reasons = defaultdict(set)
+    for rule in catalogue.all_rules().values():
+        for name in rule.names:
+            reasons[name].add(rule.reason)
+    assert {name: rules - {name} for name, rules in reasons.items() if len(rules) > 1} == SHARED
+    assert len({name.lower() for name in reasons}) == len(reasons)
+
+
+def test_only_the_rule_of_a_step_lacks_examples():
+    packages = (package for package in catalogue.PACKAGES if package not in {"steps", "fixtures"})
+    rules = (rule for topic in catalogue.by_topic(packages).values() for rule in topic)
+    assert [rule for rule in rules if not (rule.summary and rule.failing and rule.harmless)] == []
