@@ -6,9 +6,7 @@ failing examples of all rules, in a namespace of their own, and slips in the clu
 
 import copy
 import functools
-import importlib
 import json
-import pkgutil
 import random
 import re
 from datetime import UTC, datetime, timedelta
@@ -70,8 +68,7 @@ def while_starting(snapshot, *, knows_its_time):
 @functools.cache
 def failing_examples():
     """Each as it is stored, and whether something in it runs."""
-    for module in pkgutil.iter_modules(examples.__path__):
-        importlib.import_module(f"{examples.__name__}.{module.name}")
+    examples.load()
     found = []
     for build in dict.fromkeys(build for builds in examples.FAILING.values() for build in builds):
         site = Site(NAMESPACE)

@@ -17,7 +17,7 @@ from clusterspec.repository.waivers import Waiver, Waivers
 from tests.apiserver.site import Site
 from tests.unit.dates.year import DAY, HOUR, at, moments, written
 from tests.unit.health.backups import objects
-from tests.unit.health.examples.certificates import KEY, serves
+from tests.unit.health.examples.certificates.validity import KEY, serves
 
 
 def certificate(ends):

@@ -4,8 +4,8 @@ import pytest
 
 from clusterspec import health
 from tests.apiserver.site import Site
-from tests.unit.health.examples.certificates import LETS_ENCRYPT, ended_yesterday, renewed
-from tests.unit.health.examples.risks import RBAC, of_cluster
+from tests.unit.health.examples.certificates.validity import LETS_ENCRYPT, ended_yesterday, renewed
+from tests.unit.health.objects import RBAC, of_cluster
 
 OWN = {"selfSigned": {}}
 STAGING = {"acme": {"server": "https://acme-staging-v02.api.letsencrypt.org/directory"}}

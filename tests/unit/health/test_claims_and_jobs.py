@@ -5,8 +5,8 @@ import pytest
 from tests.apiserver import failures
 from tests.apiserver.objects import READY, container
 from tests.apiserver.site import Site, ago, said
-from tests.unit.health.examples.jobs import failed_job
-from tests.unit.health.examples.lifecycle import deleted
+from tests.unit.health.examples.workloads.jobs import failed_job
+from tests.unit.health.objects import deleted
 from tests.unit.health.verdicts import causes, names, only_cause
 
 FLUX = {"labels": {"kustomize.toolkit.fluxcd.io/name": "apps"}}

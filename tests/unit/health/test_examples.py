@@ -1,20 +1,18 @@
 """Every rule reports its failing examples, and nothing is said of its harmless ones."""
 
-import importlib
-import pkgutil
 from datetime import UTC, datetime
 
 import pytest
 
 from clusterspec import health
 from clusterspec.findings import catalogue
+from clusterspec.health import analysis
 from clusterspec.health.analysis import by_object
 from clusterspec.health.scenarios.selection import on_request
 from tests.apiserver.site import Site
 from tests.unit.health import examples
 
-for module in pkgutil.iter_modules(examples.__path__):
-    importlib.import_module(f"{examples.__name__}.{module.name}")
+examples.load()
 
 
 def cases(registered):
@@ -61,3 +59,14 @@ def test_a_harmless_example_is_not(rule, build):
         str(finding) for finding in found if finding.rule is rule and not (finding.young or finding.suspect)
     ] == []
     assert [str(finding) for finding in health.findings(snapshot) if finding.level == "problem"] == []
+
+
+def test_the_order_of_the_analyzers_decides_no_finding(monkeypatch):
+    def stated(snapshot):
+        return {ref: list(map(str, found)) for ref, found in by_object(snapshot).items()}
+
+    builds = dict.fromkeys(build for builds in examples.FAILING.values() for build in builds)
+    snapshots = list(map(snapshot_of, builds))
+    forwards, analyzers = list(map(stated, snapshots)), analysis.analyzers
+    monkeypatch.setattr(analysis, "analyzers", lambda name: analyzers(name)[::-1])
+    assert list(map(stated, snapshots)) == forwards

@@ -1,0 +1,37 @@
+"""What a scenario says of the objects that it could not judge is true."""
+
+from datetime import UTC, datetime
+
+import pytest
+
+from clusterspec import health
+from clusterspec.health.scenarios import coverage
+from tests.apiserver.objects import READY
+from tests.apiserver.site import Site, ago
+from tests.unit.health.examples.workloads.availability import creating
+
+
+def test_a_namespace_that_is_being_deleted_is_not_said_to_start():
+    site = Site("shop")
+    site.items[0]["metadata"] |= {"creationTimestamp": ago(1), "deletionTimestamp": ago(1)}
+    seen = coverage.of(health.of_objects(site.items), "terminating")
+    assert seen.why.startswith("Namespace shop is being deleted, which may still be in time")
+    assert [gap.why.partition(",")[0] for gap in seen.gaps] == ["being deleted"]
+
+
+def test_a_file_with_pods_is_not_said_to_lack_them():
+    shop, blog = Site("shop"), Site("blog")
+    shop.workload("web", READY)
+    blog.service()
+    (gap,) = coverage.of(health.of_objects([*shop.items, *blog.items]), "services").gaps
+    assert gap.why == "the file has the kind Pod, but no whole list of it for that namespace"
+
+
+@pytest.mark.parametrize(
+    ("pods", "extent"), [((), "unknown"), (({"phase": "Succeeded"},), "unknown"), ((READY,), "all")]
+)
+def test_while_one_workload_starts_only_another_that_runs_lets_the_scenario_pass(pods, extent):
+    site = Site("shop")
+    site.workload("web", creating(5), nodeName="nuc")
+    site.workload("other", *pods, replicas=pods.count(READY))
+    assert coverage.of(health.of_objects(site.items, taken=datetime.now(UTC)), "workloads").extent == extent

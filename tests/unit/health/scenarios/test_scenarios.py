@@ -1,0 +1,194 @@
+"""Each scenario about objects reports its findings from the one snapshot, and only those."""
+
+from datetime import UTC, datetime
+
+import pytest
+from pytest_bdd.parser import FeatureParser
+
+from clusterspec import health
+from clusterspec.health.scenarios import coverage, facts
+from clusterspec.health.scenarios.definitions import FURTHER, SCENARIOS
+from clusterspec.steps.nodes.rules import against_plan
+from tests.apiserver.objects import READY, condition, crashing
+from tests.apiserver.site import Site, ago, said
+from tests.architecture.code import features
+from tests.unit.health import objects
+from tests.unit.health.examples.pods import memory_kills
+from tests.unit.health.examples.scheduling import rescheduling
+
+
+@pytest.fixture
+def site():
+    return Site("shop")
+
+
+def snapshot_of(site, **expectations):
+    return objects.expecting(site, **expectations)
+
+
+def judged(snapshot, check):
+    return health.judge(snapshot, check, (), datetime.now(UTC).date())
+
+
+def problems(site, check, **expectations):
+    found = judged(snapshot_of(site, **expectations), check).open
+    return [f"{finding.object}: {finding.reason}" for finding in found]
+
+
+def test_the_subjects_are_the_scenarios_with_the_tag_health():
+    titles, tagged = {}, set()
+    for path in features():
+        feature = FeatureParser(str(path.parent), path.name).parse()
+        for scenario in feature.scenarios.values():
+            (name,) = (tag.removeprefix("id:") for tag in scenario.tags if tag.startswith("id:"))
+            titles[name] = scenario.name
+            if "health" in scenario.tags | feature.tags:
+                tagged.add(name)
+    assert sorted(subject.id for subject in SCENARIOS.values()) == sorted(tagged)
+    every = (*SCENARIOS.values(), *FURTHER.values())
+    assert [subject.id for subject in every if titles[subject.id] != subject.title] == []
+
+
+def test_a_node_under_pressure_is_ready(site):
+    objects.node(site, "a", condition("DiskPressure", "True", "KubeletHasDiskPressure"))
+    objects.node(site, "b", ready="Unknown")
+    assert problems(site, "nodes") == ["Node b: NotReady"]
+    assert problems(site, "node-conditions") == ["Node a: DiskPressure", "Node b: NotReady"]
+
+
+@pytest.mark.parametrize("check", ["nodes", "node-conditions", "scheduling", "addresses"])
+def test_an_optional_node_may_be_away(site, check):
+    objects.node(site)
+    objects.node(site, "laptop", condition("DiskPressure", "Unknown"), ready="Unknown")
+    found = judged(snapshot_of(site, optional_nodes=("lap*",)), check)
+    assert (found.open, found.warnings) == ((), ())
+
+
+def test_only_an_optional_node_may_differ_from_the_plan(site):
+    for name in ("a", "stray", "laptop-1"):
+        objects.node(site, name)
+    found = against_plan(snapshot_of(site, optional_nodes=("laptop-*",)), ["a", "lost", "laptop-2"])
+    assert [(finding.object, finding.reason) for finding in found] == [
+        ("Node lost", "NodeMissing"),
+        ("Node stray", "NodeUnplanned"),
+    ]
+
+
+def test_flux_reports_only_its_own_controllers(site):
+    site.workload("source-controller", replicas=0)
+    site.workload("kustomize-controller", crashing())
+    site.workload("wiki", crashing())
+    site.workload("idle", replicas=0)
+    assert problems(site, "flux") == [
+        "Deployment shop/kustomize-controller: CrashLoopBackOff",
+        "Deployment shop/source-controller: ScaledToZero",
+    ]
+    assert problems(site, "replicas", idle_workloads=("shop/source-*",)) == [
+        "Deployment shop/idle: ScaledToZero"
+    ]
+
+
+def test_a_store_is_reported_by_its_own_reason(site):
+    site.add("SecretStore", "vault", said("Ready", "False", "InvalidProviderConfig", "403"), spec={})
+    site.add("Widget", "other", said("Ready", "False", "Broken"), spec={})
+    assert problems(site, "stores") == ["SecretStore shop/vault: InvalidProviderConfig"]
+
+
+def test_a_deleted_claim_in_use_is_a_finding_and_a_fact(site):
+    deleted = {"deletionTimestamp": ago(5), "finalizers": ["kubernetes.io/pvc-protection"]}
+    site.add("PersistentVolumeClaim", "data", {"phase": "Bound"}, deleted, spec={})
+    site.workload("web", READY, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}])
+    assert problems(site, "claims") == ["PersistentVolumeClaim shop/data: StuckTerminating"]
+    assert [(claim.name, claim.deleting) for claim in facts.deleted_claims(snapshot_of(site))] == [
+        ("data", True)
+    ]
+
+
+def test_a_dead_api_leads_to_its_absent_service(site):
+    site.service("other")
+    objects.of_cluster(
+        site,
+        "apiregistration.k8s.io/v1",
+        "APIService",
+        "v1.example.org",
+        spec={"service": {"namespace": "shop", "name": "gone"}},
+        status=said("Available", "False", "ServiceNotFound", 'service/gone in "shop" is not present'),
+    )
+    assert problems(site, "apis") == ["Service shop/gone: NotFound"]
+
+
+@pytest.mark.parametrize(("hours", "expected"), [(0.01, 1), (10, 1), (25, 0)])
+def test_a_kill_for_memory_counts_for_a_day(site, hours, expected):
+    memory_kills.killed_today(site, hours)
+    assert problems(site, "memory") == ["Deployment shop/web: OOMKilled"] * expected
+
+
+def test_an_infeasible_resize_takes_no_room_from_other_pods(site):
+    rescheduling.resized(site)
+    assert problems(site, "scheduling") == ["Deployment shop/web: ResizeInfeasible"]
+
+
+def test_a_runtime_class_also_narrows_the_nodes(site):
+    objects.node(site)
+    objects.of_cluster(
+        site, "node.k8s.io/v1", "RuntimeClass", "gpu", scheduling={"nodeSelector": {"gpu": "yes"}}
+    )
+    objects.placed(site, "a", runtimeClassName="gpu")
+    assert problems(site, "scheduling") == ["Deployment shop/web: NextPodUnschedulable"]
+
+
+def test_a_cluster_that_grows_may_get_the_node(site):
+    rescheduling.label_gone(site)
+    objects.of_cluster(site, "karpenter.sh/v1", "NodePool", "spot", spec={})
+    found = judged(snapshot_of(site), "scheduling")
+    assert (found.open, [finding.reason for finding in found.warnings]) == ((), ["NextPodUnschedulable"])
+
+
+def test_a_risk_is_no_suspect_of_a_failed_website(site):
+    rescheduling.label_gone(site)
+    site.service()
+    site.ingress()
+    assert problems(site, "scheduling")
+    assert health.trace(snapshot_of(site), site.host, "http").finding is None
+
+
+def test_the_next_pod_needs_its_objects_and_its_secrets_apart(site):
+    site.add("ConfigMap", "other", data={})
+    site.add("Secret", "other", data={})
+    site.service("other")
+    sources = [{"configMapRef": {"name": "settings"}}, {"secretRef": {"name": "login"}}]
+    site.workload(
+        "web", READY, app={"envFrom": sources, "env": [{"name": "DB", "value": "db.shop.svc:5432"}]}
+    )
+    assert problems(site, "next-pods") == ["ConfigMap shop/settings: NotFound"]
+    assert [finding.object for finding in judged(snapshot_of(site), "next-pods").warnings] == [
+        "Service shop/db"
+    ]
+    assert problems(site, "next-secrets") == ["Secret shop/login: NotFound"]
+
+
+def test_budgets_and_paused_deployments_are_problems_only_of_their_scenarios(site):
+    site.workload("web", READY)
+    site.item("Deployment")["spec"]["paused"] = True
+    status = {"expectedPods": 1, "desiredHealthy": 1, "currentHealthy": 1, "disruptionsAllowed": 0}
+    site.add("PodDisruptionBudget", "web", status, spec={"selector": {"matchLabels": {"app": "web"}}})
+    assert problems(site, "budgets") == ["PodDisruptionBudget shop/web: BlocksEviction"]
+    assert problems(site, "paused") == ["Deployment shop/web: Paused"]
+    assert health.findings(snapshot_of(site)) == ()
+
+
+def test_what_is_unavailable_is_recorded_from_the_findings(site):
+    site.workload("web", READY, crashing())
+    site.workload("wiki", READY)
+    (workload,) = facts.availability(snapshot_of(site)).unavailable
+    assert workload.headline == "Deployment shop/web: 1 of 2 ready"
+    assert [(trouble.kind, trouble.reason, trouble.pod) for trouble in workload.troubles] == [
+        ("crash", "CrashLoopBackOff", "web-1")
+    ]
+
+
+@pytest.mark.parametrize("check", [*list(SCENARIOS)[6:], *FURTHER])
+def test_a_file_without_its_kinds_neither_fails_nor_passes_a_scenario(site, check):
+    snapshot = health.of_objects(site.items)
+    assert judged(snapshot, check).open == ()
+    assert coverage.of(snapshot, check).extent in {"none", "refused"}
