@@ -9,7 +9,7 @@ from clusterspec.health.nodes import failure_domains
 from clusterspec.health.scenarios.selection import on_request
 from tests.apiserver.site import Site
 from tests.unit.health.backups import objects
-from tests.unit.health.examples import domains as examples
+from tests.unit.health.examples.nodes import failure_domains as examples
 from tests.unit.health.objects import asks, placed
 
 

@@ -10,7 +10,7 @@ from clusterspec.nightly.profiles import covered
 from tests.apiserver.objects import READY, crashing
 from tests.apiserver.site import Site, said
 from tests.unit.health.backups import objects
-from tests.unit.health.examples import next_node as examples
+from tests.unit.health.examples.nodes import next_node as examples
 from tests.unit.health.objects import asks, expecting, node, placed
 
 
