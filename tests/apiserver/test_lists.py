@@ -85,7 +85,7 @@ def test_a_check_of_the_network_lists_no_kind_twice_and_saves_one_run(server, tm
     assert len(verdicts) == len(scenarios)
     assert verdicts["workloads-available"][0] == verdicts["next-pods-schedulable"][0] == "pass"
     assert verdicts["hosts-answer"] == ("unsupported", "there is no published host.")
-    assert verdicts["no-urgent-alert"] == ("unsupported", "there is no Alertmanager or Prometheus")
+    assert verdicts["no-urgent-alert"] == ("unsupported", "there is no Alertmanager or Prometheus.")
     assert len([*tmp_path.glob("reports/out/runs/*/run.json")]) == 1
     written = [file.read_bytes() for file in tmp_path.rglob("*") if file.is_file()]
     assert not any(form in text for text in written for form in (CANARY.encode(), b64encode(CANARY.encode())))
