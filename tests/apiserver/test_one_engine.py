@@ -116,8 +116,7 @@ def test_a_check_lists_each_kind_once(cluster, ask):
         subject.id for subject in SCENARIOS.values()
     }
     lists = [event["requestURI"] for event in events if event["verb"] == "list"]
-    # One pod is asked for first, to learn whether the user may see all namespaces.
-    asked = Counter(uri.partition("?")[0] for uri in lists if not uri.endswith("/pods?limit=1"))
+    asked = Counter(uri.partition("?")[0] for uri in lists)
     assert asked["/api/v1/nodes"] == 1
     assert [path for path, times in asked.items() if times > 1] == []
 
