@@ -87,7 +87,7 @@ def findings(case: Case) -> tuple[Finding, ...]:
 
 def colour(found: Sequence[Finding]) -> str:
     """Return "red", "warning" or "green"."""
-    if any(defect.level == "problem" for defect in found):
+    if any(finding.level == "problem" for finding in found):
         return "red"
     return "warning" if found else "green"
 
@@ -105,7 +105,7 @@ def _shares(judged: Judged) -> Iterator[str]:
         results = [found for case, found in judged if case.verdict == verdict]
         by_all = sum(colour(found) == wanted for found in results)
         by_status = sum(
-            colour([defect for defect in found if defect.check == "conditions"]) == wanted
+            colour([finding for finding in found if finding.check == "conditions"]) == wanted
             for found in results
         )
         total = max(len(results), 1)
@@ -114,7 +114,7 @@ def _shares(judged: Judged) -> Iterator[str]:
             f"alone; the aim is {aim:.0%}"
         )
     degraded = (found for case, found in judged if case.verdict == "Degraded" and colour(found) == "red")
-    by_entry = sum(all(defect.rule is KNOWN_STATE for defect in found) for found in degraded)
+    by_entry = sum(all(finding.rule is KNOWN_STATE for finding in found) for found in degraded)
     yield f"Of the Degraded that are red, {by_entry} are so by an entry of operators.toml"
 
 

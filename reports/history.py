@@ -16,8 +16,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from clusterspec import text
-from clusterspec.compat import node_ids
-from clusterspec.reports import results, store
+from clusterspec.reports import node_ids, results, store
 from clusterspec.reports.findings import Seen
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Verdict

@@ -23,9 +23,8 @@ from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
 from pathlib import Path
 
-from clusterspec.compat import node_ids
 from clusterspec.redaction.redactor import Redactor, SecretFound
-from clusterspec.reports import codec
+from clusterspec.reports import codec, node_ids
 from clusterspec.reports.model import Run
 from clusterspec.state import atomic
 

@@ -79,17 +79,17 @@ def measure(incidents: Iterable[Path], healthy: Iterable[Path]) -> Figures:
 def judge(recorded: Recording) -> Sequence[Statement]:
     """Return what the scenarios about objects report, each finding once."""
     snapshot = health.take(RecordedApi(recorded))
-    defects = {
-        (str(defect.object), defect.reason): defect
+    findings = {
+        (str(analyzed.object), analyzed.reason): analyzed
         for found in snapshot.derived(analysis.by_object).values()
-        for defect in found
+        for analyzed in found
     }
     statements: dict[Statement, None] = {}
     for check in SCENARIOS:
         judged = health.judge(snapshot, check, (), snapshot.taken.date())
         for finding in (*judged.open, *judged.warnings):
-            defect = defects.get((finding.object, finding.reason))
-            rule = defect.rule if defect else catalogue.rule_of(finding.reason)
+            analyzed = findings.get((finding.object, finding.reason))
+            rule = analyzed.rule if analyzed else catalogue.rule_of(finding.reason)
             statements[Statement(finding, rule.reason if rule else finding.reason, not finding.warning)] = (
                 None
             )

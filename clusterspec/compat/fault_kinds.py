@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 _METHODS = {"_harm": "_inject", "_undo": "_revert", "_undone": "_is_reverted", "_look": "_save"}
@@ -16,7 +17,8 @@ def with_both_names(hook: Any) -> Any:
 
 
 def _alias(kind: Any) -> None:
+    own: Mapping[str, object] = kind.__dict__
     for former, present in _METHODS.items():
-        if method := vars(kind).get(former) or vars(kind).get(present):
+        if method := own.get(former) or own.get(present):
             setattr(kind, present, method)
             setattr(kind, former, method)

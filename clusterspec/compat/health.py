@@ -10,13 +10,14 @@ from clusterspec.health.admission import webhooks
 from clusterspec.health.capacity import nearly_full
 from clusterspec.health.gitops import flux_controllers
 from clusterspec.health.nodes import conditions, drains
-from clusterspec.health.operators import conversions, deletions
+from clusterspec.health.operators import conversions, deletions, suspensions
 from clusterspec.health.pods import memory_kills
 from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.secrets import stores
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import claims
 from clusterspec.health.workloads import next_pods
+from clusterspec.probes.jsonobjects import JsonObject
 
 CERTIFICATE = "its certificate"
 SUPPLIERS = frozenset({"its issuerRef", "its secretStoreRef", "its storeRef"})
@@ -39,3 +40,11 @@ def of_risks(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
 def is_log(evidence: Evidence) -> bool:
     """Whether it is quoted from the log of a container."""
     return evidence.source.startswith("log ")
+
+
+def is_suspended_by_hand(item: JsonObject) -> bool:
+    """Whether a person has suspended or paused an object apart from its manifest.
+
+    item: of a snapshot, or as the API returns it.
+    """
+    return any(suspensions._write_by_hand(item, switch) for switch in suspensions._SWITCHES)  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001

@@ -26,4 +26,8 @@ def in_a_trace(initialise: Callable[..., None]) -> Callable[..., None]:
 
 def among_results(of: Callable[..., Any]) -> Any:
     """For `Outcome.of`."""
-    return staticmethod(lambda results: of(map(_typed, results)))  # pyright: ignore[reportUnknownLambdaType, reportUnknownArgumentType]
+
+    def accept(results: Any) -> Any:
+        return of(map(_typed, results))
+
+    return staticmethod(accept)

@@ -52,11 +52,11 @@ def finding(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Finding | N
 def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Finding]:
     """Return why the routes of an unpublished name have no address, from which its record would be made."""
     return [
-        replace(defect, suspect=False)
+        replace(finding, suspect=False)
         for route in routes(snapshot, host)
         if not table(snapshot.get(route), "status", "loadBalancer").get("ingress")
-        for defect in snapshot.derived(by_object).get(route, ())
-        if defect.rule in _OF_THE_CLASS
+        for finding in snapshot.derived(by_object).get(route, ())
+        if finding.rule in _OF_THE_CLASS
     ]
 
 
@@ -93,9 +93,9 @@ def _describe_response(answer: Response | NetworkFailure) -> str:
 def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence) -> Finding:
     # A gateway's error may also come from the network between the controller and the pod.
     doubtful = not trace.status or trace.status >= HTTPStatus.BAD_GATEWAY
-    for defect in snapshot.derived(by_object).get(route, ()):
-        if defect.suspect and not doubtful:
-            return replace(defect, suspect=False, evidence=(*defect.evidence, direct))
+    for finding in snapshot.derived(by_object).get(route, ()):
+        if finding.suspect and not doubtful:
+            return replace(finding, suspect=False, evidence=(*finding.evidence, direct))
     annotations = table(snapshot.get(route), "metadata", "annotations")
     settings = [f"{key}: {value}" for key, value in annotations.items() if "ingress" in key]
     settings += (

@@ -57,7 +57,7 @@ def traced(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link] = ()) 
     finding = walked.finding or Finding(walked.start, "Unknown")
     # The product's own words go before the list of who refers to a missing object.
     quoting = sorted(
-        (finding, *reversed(walked.symptoms)), key=lambda defect: defect.rule in {NOT_FOUND, KEY_NOT_FOUND}
+        (finding, *reversed(walked.symptoms)), key=lambda link: link.rule in {NOT_FOUND, KEY_NOT_FOUND}
     )
     under_way = finding.rule is not None and finding.reason in finding.rule.under_way
     return Finding(
@@ -69,7 +69,7 @@ def traced(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link] = ()) 
         change=str(walked.change or ""),
         path=path_of(snapshot, walked, hops),
         rule=finding.rule,
-    ).quoting(*{str(quote): quote for defect in quoting for quote in defect.evidence}.values())
+    ).quoting(*{str(quote): quote for link in quoting for quote in link.evidence}.values())
 
 
 def behind(
@@ -86,7 +86,7 @@ def explained(snapshot: Snapshot, finding: Finding, hops: Sequence[Link] = ()) -
 
 def path_of(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link]) -> tuple[Link, ...]:
     """Return the hops of the network, then the objects; only the last one is broken."""
-    reasons = {defect.object: defect.reason for defect in (*walked.symptoms, walked.finding) if defect}
+    reasons = {finding.object: finding.reason for finding in (*walked.symptoms, walked.finding) if finding}
     path = [replace(hop, state=AFFECTED) if hop.state == BROKEN else hop for hop in hops]
     for ref in walked.path:
         if ref.kind == "Host" and hops and ref not in reasons:

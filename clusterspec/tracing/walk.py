@@ -117,7 +117,7 @@ def for_good(failure: Failure, snapshot: Snapshot, needed: Sequence[str], within
 
 def _is_a_problem(root: health.Cause) -> bool:
     """A warning is one only if it explains a problem."""
-    return any(defect.level == "problem" for defect in (root.finding, *root.symptoms) if defect)
+    return any(finding.level == "problem" for finding in (root.finding, *root.symptoms) if finding)
 
 
 def _stays(finding: Finding, snapshot: Snapshot, wait_seconds: float) -> bool:

@@ -229,7 +229,7 @@ class Watch:
 
 def _stuck(snapshot: Snapshot) -> frozenset[Ref]:
     """Return the objects that have failed as they are now declared, and the releases that wait for them."""
-    failed = {defect.object for defect in walk.findings(snapshot) if _ends_a_rollout(snapshot, defect)}
+    failed = {finding.object for finding in walk.findings(snapshot) if _ends_a_rollout(snapshot, finding)}
     appliers = revisions.appliers(snapshot)
     releases = {appliers[ref] for ref in failed if ref in appliers}
     # Only a Kustomization's or an Application's own stage says whether it has failed at this revision.
@@ -237,18 +237,18 @@ def _stuck(snapshot: Snapshot) -> frozenset[Ref]:
     return frozenset({*own, *releases, *(appliers[ref] for ref in releases if ref in appliers)})
 
 
-def _ends_a_rollout(snapshot: Snapshot, defect: Finding) -> bool:
-    is_failure = defect.level == "problem" and not (defect.aside or defect.suspect)
-    of_itself = defect.check in {"workloads", "jobs", "conditions"} and defect.object.kind not in _APPLIERS
-    return is_failure and of_itself and not rollouts.is_of_former_pods(snapshot, defect)
+def _ends_a_rollout(snapshot: Snapshot, finding: Finding) -> bool:
+    is_failure = finding.level == "problem" and not (finding.aside or finding.suspect)
+    of_itself = finding.check in {"workloads", "jobs", "conditions"} and finding.object.kind not in _APPLIERS
+    return is_failure and of_itself and not rollouts.is_of_former_pods(snapshot, finding)
 
 
 def _starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
     """Yield what is not ready and still in time, and the workloads of containers that have just ended."""
-    for defect in walk.within_grace(snapshot):
-        is_brief = defect.rule is None or defect.rule.grace <= _LONGEST_GRACE_SECONDS
-        if is_brief and defect.level == "problem" and defect.object.kind not in _APPLIERS:
-            yield defect.object, text.first_line(defect.message or defect.reason, 160)
+    for finding in walk.within_grace(snapshot):
+        is_brief = finding.rule is None or finding.rule.grace <= _LONGEST_GRACE_SECONDS
+        if is_brief and finding.level == "problem" and finding.object.kind not in _APPLIERS:
+            yield finding.object, text.first_line(finding.message or finding.reason, 160)
     for pod, workload in snapshot.derived(Pods).workload.items():
         ends = (
             restarts.last_end(status)
@@ -264,4 +264,4 @@ def _starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
 def _is_permanent(snapshot: Snapshot, cause: Cause) -> bool:
     rule = findings_catalogue.rule_of(cause.reason)
     own = snapshot.derived(analysis.by_object).get(Ref.read(cause.object), ())
-    return any(defect.rule is rule and (defect.permanent or analysis.settled(defect)) for defect in own)
+    return any(finding.rule is rule and (finding.permanent or analysis.settled(finding)) for finding in own)

@@ -35,11 +35,11 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
 def _causes(snapshot: health.Snapshot, host: PublishedHost, seen: str) -> Iterator[Result]:
     """Records are made from the address in the status of a route, which one that is not served lacks."""
     unaccepted = filter(None, (gateways.unaccepted(snapshot, host, route) for route in host.routes))
-    defects = [*answers.ingress_class_findings(snapshot, host.name), *(() if host.listeners else unaccepted)]
-    for defect in defects:
-        cause = objects.explained(snapshot, defect)
+    findings = [*answers.ingress_class_findings(snapshot, host.name), *(() if host.listeners else unaccepted)]
+    for finding in findings:
+        cause = objects.explained(snapshot, finding)
         yield replace(cause, affects=(host.name,)).quoting(seen)
-    if not defects:
+    if not findings:
         cause = Finding.of(
             NAME_NOT_RESOLVED, Ref("Name", "", host.name), seen, f"{host.routes[0]} publishes it"
         )

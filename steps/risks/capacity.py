@@ -85,7 +85,7 @@ def quotas_are_left(unhealthy: Unhealthy, judged_objects: JudgedObjects, running
 
 def _further(found: Iterable[Finding], snapshot: Snapshot) -> list[Finding]:
     """Return what only the history or the inventory shows: all else is a finding of the snapshot, or accepted."""
-    judged = {(str(defect.object), defect.reason) for defect in nearly_full.analyze_further(snapshot)}
+    judged = {(str(full.object), full.reason) for full in nearly_full.analyze_further(snapshot)}
     return [finding for finding in found if (finding.object, finding.reason) not in judged]
 
 

@@ -55,7 +55,8 @@ def _packages(module: str) -> set[str]:
 def uses_of_compat(imports: Imports) -> Iterator[tuple[str, str]]:
     """Yield each living module with what it imports of the code for former programs."""
     for module, imported in sorted(imports.items()):
-        if COMPAT not in _packages(f"{module}."):
+        # A package as a program is the former spelling of a command.
+        if COMPAT not in _packages(f"{module}.") and not module.endswith(".__main__"):
             closed = (each for each in sorted(imported - OPEN_TO_ALL) if COMPAT in _packages(each))
             yield from ((module, each) for each in closed if (module, each) not in EXCEPTIONS)
 

@@ -14,8 +14,8 @@ from clusterspec.provisioning.target import Target
 class SysctlRefused(FileChanged):
     """A kubelet's file forbids a sysctl. The pods that it has rejected are removed with the fault."""
 
-    def _revert(self, target: Target, place: str, saved: str) -> None:
-        super()._revert(target, place, saved)
+    def _revert(self, target: Target, host: str, program: str) -> None:
+        super()._revert(target, host, program)
         for pod in parts(get(target, "/api/v1/pods") or {}, "items"):
             if part(pod, "status").get("reason") == "SysctlForbidden":
                 path = "/api/v1/namespaces/{namespace}/pods/{name}".format_map(pod["metadata"])

@@ -99,11 +99,11 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
     copies = tuple(_copy(snapshot, stored, backup) for backup in _worth_showing(stored))
     involved = {ref for backup in stored.backups if not backup.is_one_run for ref in backup.objects}
     own = [
-        defect
-        for defect in snapshot.derived(_findings)
-        if (defect.check == "backups" and stored.ref in {defect.object, *defect.related})
-        or not involved.isdisjoint((defect.object, *defect.needed_by))
-        or (defect.check == "backups" and not involved.isdisjoint(defect.related))
+        finding
+        for finding in snapshot.derived(_findings)
+        if (finding.check == "backups" and stored.ref in {finding.object, *finding.related})
+        or not involved.isdisjoint((finding.object, *finding.needed_by))
+        or (finding.check == "backups" and not involved.isdisjoint(finding.related))
     ]
     users = snapshot.derived(Users).workloads.get(stored.ref, {})
     copiers = {*stored.destination_of, *(backup.plan for backup in stored.backups)}
@@ -123,9 +123,11 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
         tuple(f"{user.kind} {user.name}" for user in users if user not in copiers),
         text_at(item, "status.capacity.storage", "spec.resources.requests.storage", "spec.storage.size"),
         _replicas(snapshot, stored),
-        "failing" if any(defect.level == "problem" for defect in own) and copies else _state(stored, copies),
+        "failing"
+        if any(finding.level == "problem" for finding in own) and copies
+        else _state(stored, copies),
         copies,
-        tuple(f"{defect.object}: {defect.reason}" for defect in own),
+        tuple(f"{finding.object}: {finding.reason}" for finding in own),
         (*_notes(stored), *failed),
         Restore(proof.passed, proof.seconds, proof.scenario) if proof else None,
     )

@@ -38,7 +38,7 @@ class Request:
     @classmethod
     def of(cls, start: Ref | str, symptom: Symptom = "") -> Request:
         """start: an object, or as text also a host, an address or a URL."""
-        if isinstance(start, str) and " " in start.strip():
+        if not isinstance(start, Ref) and " " in start.strip():
             start = Ref.parse(start)
         if isinstance(start, Ref) and start.kind != "Host":
             return cls(start, symptom)

@@ -1,4 +1,4 @@
-"""Services that lead to no ready pod. `announcing` judges their addresses, and `service_ports` their ports."""
+"""Services that lead to no ready pod. `load_balancers` judges their addresses, and `service_ports` their ports."""
 
 from __future__ import annotations
 

@@ -31,14 +31,6 @@ def is_suspended(item: JsonObject) -> bool:
     return any(table(item, "spec").get(switch) is True for switch in _SWITCHES)
 
 
-def is_suspended_by_hand(item: JsonObject) -> bool:
-    """Whether a person has suspended or paused an object apart from its manifest.
-
-    item: of a snapshot, or as the API returns it.
-    """
-    return any(_write_by_hand(item, switch) for switch in _SWITCHES)
-
-
 def _write_by_hand(item: JsonObject, switch: str) -> JsonObject | None:
     if table(item, "spec").get(switch) is not True or "deletionTimestamp" in item["metadata"]:
         return None

@@ -18,7 +18,6 @@ import jsonschema
 import pytest
 
 from clusterspec import paths
-from clusterspec.compat import node_ids
 from clusterspec.faults import journal as fault_journal
 from clusterspec.faults import old_journals as former_faults
 from clusterspec.fixtures import faults, pins
@@ -26,7 +25,7 @@ from clusterspec.inventory import InventoryErrors, load
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning import events
 from clusterspec.provisioning.rebuild.journal import Journal
-from clusterspec.reports import attachments, codec, history, results, store
+from clusterspec.reports import attachments, codec, history, node_ids, results, store
 from clusterspec.reports.__main__ import main
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Verdict

@@ -19,8 +19,8 @@ NAMES_IT = failure(fact="x", expected=f"the {WORKLOAD} has pods")
 
 def logging_errors(level):
     snapshot = health.of_objects(application("blog"), taken=SNAPSHOT.taken)
-    defect = Finding.of(ERROR_LOGGED, WORKLOAD, "it logs an error", level=level, since=THEN)
-    snapshot.derived(analysis.by_object)[WORKLOAD] = [defect]
+    finding = Finding.of(ERROR_LOGGED, WORKLOAD, "it logs an error", level=level, since=THEN)
+    snapshot.derived(analysis.by_object)[WORKLOAD] = [finding]
     return snapshot
 
 

@@ -107,7 +107,7 @@ def selecting(**labels):
 def test_policy_without_a_target(attached, message):
     wiki = route("wiki", rule(name="admin"), labels={"login": "yes"})
     found = list(policy_targets.analyze(snapshot(gateway(), wiki, attached)))
-    assert [message in defect.message for defect in found] == ([True] if message else [])
+    assert [message in finding.message for finding in found] == ([True] if message else [])
 
 
 @pytest.mark.parametrize(("statuses", "is_met"), [(["True"], True), (["True", "False"], False), ([], False)])
