@@ -75,6 +75,8 @@ PODS_NOT_MASQUERADED = Fault(
     cause="NoEgress",
     object="Node *",
     must_fail=("pods-reach-outside",),
+    # An application on that node cannot exchange a code at the provider's public name.
+    may_fail=("identity/*", "secret-read-after-login"),
 )
 WILDCARD_SEARCHED = Fault(
     slug="wildcard_searched",
