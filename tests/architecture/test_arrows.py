@@ -6,7 +6,8 @@ from tests.architecture.code import PACKAGE, PACKAGES, importing, modules
 
 
 def test_every_package_is_in_a_layer() -> None:
-    assert sorted(file.parent.name for file in PACKAGE.glob("*/__init__.py")) == list(PACKAGES)
+    # `compat` wraps every layer; imports.py says what may be imported of it.
+    assert {file.parent.name for file in PACKAGE.glob("*/__init__.py")} - {"compat"} == set(PACKAGES)
 
 
 def test_the_package_imports_neither_tests_nor_benchmarks() -> None:
