@@ -23,7 +23,7 @@ from clusterspec import health
 from clusterspec.findings.finding import Finding
 from clusterspec.health.operators.status_fields import KNOWN_STATE
 from clusterspec.health.snapshot import moment
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 
 _COLOURS = ("red", "warning", "green")
 _EXPECTED = {"Healthy": "green", "Suspended": "green", "Degraded": "red"}

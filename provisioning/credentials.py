@@ -11,10 +11,10 @@ from pathlib import Path
 from clusterspec import userfiles
 from clusterspec.inventory import Credential, Inventory
 from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.jsonobjects import part
 from clusterspec.probes import memory
 from clusterspec.probes.cluster import labs
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import printed
 from clusterspec.provisioning import vantages

@@ -11,11 +11,11 @@ from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 from clusterspec.inventory.problem import Problem
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes import sent
 from clusterspec.probes.cluster import kubeconfig
 from clusterspec.probes.cluster.kubeconfig import Contexts, Kubeconfig, name_of
 from clusterspec.probes.cluster.kubefiles import Unusable
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 __all__ = ["Kubeconfig", "adopted", "cluster_name", "files", "find", "learn", "name_of", "of"]
 VARIABLE = "KUBECONFIG"

@@ -13,7 +13,7 @@ from typing import Any
 from urllib.parse import quote, urlsplit
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.probes.jsonobjects import Shape, shaped
+from clusterspec.jsonobjects import Shape, shaped
 from clusterspec.probes.outcomes import NetworkFailure, Untrusted
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually

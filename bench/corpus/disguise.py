@@ -17,7 +17,7 @@ from typing import Any
 from urllib.parse import quote, urlsplit
 
 from bench.corpus.recording import CORPUS, Recording
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 
 MARK = "fade"
 """A word that is also hexadecimal and base64."""

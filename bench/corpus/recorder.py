@@ -13,8 +13,8 @@ import urllib3
 
 from bench.corpus import disguise
 from bench.corpus.recording import Recording, lines, log_key
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import NamespaceVantage
 from clusterspec.provisioning.lab import network

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, part
 
 CORPUS = Path(__file__).resolve().parents[2] / "tests/corpus"
 HEALTHY = CORPUS / "healthy"

@@ -16,8 +16,8 @@ from urllib.parse import parse_qsl
 import urllib3
 
 from bench.corpus.recording import Recording, lines, log_key
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, part
 
 _PATH = re.compile(
     r"(?P<version>/api/v1|/apis/[^/]+/[^/]+)(?:/namespaces/(?P<namespace>[^/]+)(?=/))?"

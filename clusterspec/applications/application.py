@@ -11,9 +11,9 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from clusterspec.findings.finding import Finding
+    from clusterspec.jsonobjects import Shape
     from clusterspec.probes.browser.site import Pages
     from clusterspec.probes.capacity.levels import Expiry
-    from clusterspec.probes.jsonobjects import Shape
     from clusterspec.probes.oidc.relying_party import Access, Account, Party, Refusal, SignedIn, Start
     from clusterspec.probes.oidc.tokens import Revealed
     from clusterspec.probes.oidc.walk import Page, Walker

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from clusterspec.findings.finding import Finding, Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import JsonObject, parsed
+from clusterspec.jsonobjects import JsonObject, parsed
 from clusterspec.probes.outcomes import NetworkFailure, TlsFailed, Untrusted
 from clusterspec.probes.web import http
 from clusterspec.probes.web.rules import UNANSWERED

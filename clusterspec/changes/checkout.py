@@ -15,7 +15,7 @@ import yaml
 from clusterspec import userfiles
 from clusterspec.changes.model import SHORT_COMMIT
 from clusterspec.health.snapshots import free_text
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 
 _GIT_SECONDS = 20
 _COMMIT = re.compile(r"[0-9a-f]{40}")

@@ -13,7 +13,7 @@ from clusterspec.health.network.services import Service
 from clusterspec.health.references.index import ROUTES, References
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 CONTROLLING = ("Deployment", "StatefulSet", "DaemonSet")
 _BUILT_IN = re.compile(r"|apps|batch|policy|autoscaling|(?!gateway\.|snapshot\.)[a-z.]+\.k8s\.io")

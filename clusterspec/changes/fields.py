@@ -16,7 +16,7 @@ from typing import Any, cast
 from clusterspec.changes.key import Key
 from clusterspec.changes.model import HIDDEN, PRESENT, generated_name
 from clusterspec.findings.ref import Ref
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 WRITTEN = "data (last written)"
 """The field of a Secret that stands for all its values."""

@@ -16,11 +16,11 @@ from clusterspec.health.references.index import ROUTES, References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots import files, live
 from clusterspec.health.snapshots.live import Secrets
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube import routes
 from clusterspec.kube.objects import ref_of
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 _NEVER_DECLARED = frozenset(
     {"CiliumNode", "CSINode", "EndpointSlice", "Event", "HelmChart", "PersistentVolume", "VolumeAttachment"}

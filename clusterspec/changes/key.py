@@ -12,9 +12,9 @@ import os
 from contextlib import suppress
 from dataclasses import dataclass, field
 
+from clusterspec.jsonobjects import part
 from clusterspec.probes import sent
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve
 
 VARIABLE = "CLUSTERSPEC_FINGERPRINT_KEY"

@@ -11,7 +11,7 @@ from typing import Any, cast
 from clusterspec.changes.checkout import Checkout, Commit
 from clusterspec.changes.model import Difference, generated_name
 from clusterspec.findings.ref import Ref
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 _KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _LISTS_OF_FILES = ("resources", "bases", "components")

@@ -15,7 +15,7 @@ from clusterspec.changes.suspect_fields import (
 )
 from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.findings.ref import Ref
-from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.reports.model import Cause
 
 _APPLIERS = frozenset({"Application", "Kustomization"})

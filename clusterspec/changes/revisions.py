@@ -10,10 +10,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.gitops import appliers as gitops
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots import free_text
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube import argocd, flux
 from clusterspec.kube.gitops import commit_of
 from clusterspec.kube.objects import kind_of, ref_of
-from clusterspec.probes.jsonobjects import JsonObject
 
 _LOGIN = re.compile(r"(?<=://)[^/]*@")
 

@@ -20,9 +20,9 @@ from clusterspec.cli.owner import Owner
 from clusterspec.discovery.scope import as_far_as_visible, visible
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.backups import memory
+from clusterspec.jsonobjects import part
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig
-from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning.secret import heard_by
 from clusterspec.redaction.redactor import Redactor

@@ -13,10 +13,10 @@ from clusterspec.discovery import cluster
 from clusterspec.discovery import survey as surveys
 from clusterspec.discovery.draft import Sources
 from clusterspec.discovery.scope import visible
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.fields import namespace_of
 from clusterspec.kube.objects import EVERYWHERE, Objects
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject
 from clusterspec.reports import store
 from clusterspec.reports.recorder import Recorder
 

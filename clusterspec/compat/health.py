@@ -17,7 +17,7 @@ from clusterspec.health.secrets import stores
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import claims
 from clusterspec.health.workloads import next_pods
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 
 CERTIFICATE = "its certificate"
 SUPPLIERS = frozenset({"its issuerRef", "its secretStoreRef", "its storeRef"})

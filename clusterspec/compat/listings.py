@@ -18,6 +18,7 @@ from clusterspec.health.scenarios.selection import of_scenario
 from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.files import of_objects
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube import objects
 from clusterspec.kube.fields import is_ours, place
 from clusterspec.kube.objects import EVERYWHERE
@@ -26,7 +27,6 @@ from clusterspec.probes.capacity.levels import Level
 from clusterspec.probes.cluster import rights, snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.snapshots import api_version
-from clusterspec.probes.jsonobjects import JsonObject
 from clusterspec.probes.recovery.templates import Template
 
 SCRATCH_NAMESPACE = re.compile(r"clusterspec-[0-9a-f]{8}-")

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube import flux
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.probes.jsonobjects import JsonObject
 
 
 def applied(entry: str) -> tuple[str, str, str, str]:

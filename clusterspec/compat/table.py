@@ -14,15 +14,9 @@ PACKAGES = (
     *("probes", "provisioning", "reports", "repository", "steps", "workbench"),
 )
 """The packages that were at the top of a checkout."""
-_FILES = (Path(__file__).with_name("former.toml"), *sorted(Path(__file__).parent.glob("tables/*.toml")))
-_DOCUMENTS = [tomllib.loads(file.read_text(encoding="utf-8")) for file in _FILES]
+_TABLE = tomllib.loads(Path(__file__).with_name("former.toml").read_text(encoding="utf-8"))
 
-
-def _section(name: str) -> dict[str, Any]:
-    return {key: value for document in _DOCUMENTS for key, value in document.get(name, {}).items()}
-
-
-MOVED: Mapping[str, str] = {old: new for old, new in _section("modules").items() if isinstance(new, str)}
+MOVED: Mapping[str, str] = {old: new for old, new in _TABLE["modules"].items() if isinstance(new, str)}
 """Former name and later name, both without the prefix."""
 
 
@@ -34,14 +28,14 @@ def _latest(short: str) -> str:
 
 def _by_module(name: str) -> Mapping[str, Mapping[str, Any]]:
     entries = defaultdict[str, dict[str, Any]](dict)
-    for key, value in _section(name).items():
+    for key, value in _TABLE[name].items():
         module, _, member = key.partition(":")
         entries[_latest(module)][member] = value
     return dict(entries)
 
 
 SPLIT: Mapping[str, list[str]] = {
-    _latest(old): new for old, new in _section("modules").items() if not isinstance(new, str)
+    _latest(old): new for old, new in _TABLE["modules"].items() if not isinstance(new, str)
 }
 """The modules that have taken over names of a module."""
 NAMES = _by_module("names")

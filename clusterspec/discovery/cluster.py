@@ -9,11 +9,11 @@ from functools import cached_property
 from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress import hosts
 from clusterspec.health.ingress.hosts import PublishedHost
+from clusterspec.jsonobjects import part
 from clusterspec.kube.objects import Objects
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import objects, snapshots
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
-from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import secrets
 from clusterspec.probes.web import routes

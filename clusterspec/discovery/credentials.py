@@ -10,8 +10,8 @@ from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
 from clusterspec.discovery.workloads import Workload
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import place
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 Reference = tuple[str, str, str]
 """Namespace, name and key."""

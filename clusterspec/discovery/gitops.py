@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.fields import place
 from clusterspec.kube.flux import OWNER, branch
-from clusterspec.probes.jsonobjects import JsonObject, part
 
 _LOGIN = {"identity": "git-key", "known_hosts": "git-known-hosts", "password": "git-token"}
 """The credentials of an inventory by the key in Flux' Secret."""

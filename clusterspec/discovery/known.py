@@ -11,8 +11,8 @@ from clusterspec.discovery.products import PROVIDERS, recognised
 from clusterspec.discovery.settings import Setting, settings, values
 from clusterspec.discovery.workloads import Workload, addresses_of, hosts_of, services_of, workloads
 from clusterspec.health.ingress.hosts import PublishedHost
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.objects import Objects
-from clusterspec.probes.jsonobjects import JsonObject
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,7 +15,7 @@ from typing import Any
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import is_ipv4
-from clusterspec.probes.jsonobjects import JsonObject, listed, part
+from clusterspec.jsonobjects import JsonObject, listed, part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 

@@ -12,8 +12,8 @@ from urllib.parse import urlsplit
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known, is_ipv4
 from clusterspec.discovery.workloads import services_of
+from clusterspec.jsonobjects import part, parts
 from clusterspec.kube.fields import place
-from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.together import at_once

@@ -12,8 +12,8 @@ from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known, is_ipv4
 from clusterspec.health.nodes import roles
 from clusterspec.inventory import CONTROLPLANE, WORKER
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import place
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 _SAFE = frozenset(
     {

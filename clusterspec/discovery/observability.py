@@ -10,8 +10,8 @@ from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
 from clusterspec.discovery.settings import Setting, settings, values
 from clusterspec.discovery.workloads import Workload, services_of
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import place
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 _PORTS: Mapping[str, tuple[int, ...]] = {
     "prometheus": (9090,),

@@ -9,9 +9,9 @@ from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
 from clusterspec.discovery.products import PROVIDERS
 from clusterspec.discovery.workloads import Workload, hosts_of
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import place
 from clusterspec.probes.cluster import storage
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.web import ingresses
 
 _DEFAULT_PODS = "app.kubernetes.io/name=ingress-nginx,app.kubernetes.io/component!=admission-webhook"

@@ -21,11 +21,11 @@ from clusterspec.discovery import gitops, networks
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
 from clusterspec.inventory.reach import Place, Program
+from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.kube.fields import place
 from clusterspec.probes.cluster.apiserver import HttpStatus, api_health
 from clusterspec.probes.cluster.etcd import ETCD_PORT
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.network import tcp
 from clusterspec.probes.nodes import talos_api
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure

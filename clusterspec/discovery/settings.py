@@ -16,9 +16,9 @@ import yaml
 
 from clusterspec.discovery.cluster import Cluster
 from clusterspec.discovery.workloads import Workload
+from clusterspec.jsonobjects import part, parts
 from clusterspec.kube import flux
 from clusterspec.kube.fields import place
-from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.scripts import options
 from clusterspec.repository.values import walk
 

@@ -14,9 +14,9 @@ from clusterspec.discovery.known import Known
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Inventory, Waiting
 from clusterspec.inventory.load import checked
+from clusterspec.jsonobjects import part
 from clusterspec.kube.objects import Objects
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import part
 
 _BRIEFLY = Waiting(within=3.0, every=1.5)
 """A check says how the cluster is now: it waits only for what is about to pass."""

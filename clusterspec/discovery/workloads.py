@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
 from clusterspec.discovery.cluster import Cluster
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import place
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 _KINDS = ("Deployment", "StatefulSet", "DaemonSet")
 _LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/component", "app", "component", "k8s-app", "name")

@@ -13,7 +13,7 @@ from clusterspec.drills.site import Site
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import CLAIM
 from clusterspec.health.fields import Pods, containers, created, template
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 
 GIVE_THE_COMMAND = "give the command that restores it in the scenario"
 

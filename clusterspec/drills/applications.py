@@ -14,7 +14,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import CLAIM
 from clusterspec.health.fields import is_ready, labels, template
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.waiting import Timeouts
 
 READER, _GATE = "clusterspec-reader", "clusterspec-gate"

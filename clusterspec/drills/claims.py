@@ -9,8 +9,8 @@ from clusterspec.drills import rules
 from clusterspec.drills.model import CannotDrill
 from clusterspec.drills.site import Shell, Site
 from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.quantities import quantity
-from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.probes.outcomes import CannotObserve
 
 _GIB, _MIB, _KIB = 2**30, 2**20, 2**10

@@ -29,8 +29,8 @@ from clusterspec.drills.site import Site, statuses
 from clusterspec.drills.workshop import Workshop
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.quantities import quantity
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 _VERSION = "postgresql.cnpg.io/v1"

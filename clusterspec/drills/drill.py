@@ -18,8 +18,8 @@ from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.backups import data as all_data
 from clusterspec.health.backups.data import Data
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import part
 from clusterspec.kube.quantities import quantity
-from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.text import listed
 

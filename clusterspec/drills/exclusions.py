@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, part
 
 LABELS: Mapping[str, str] = {"velero.io/exclude-from-backup": "true"}
 ANNOTATIONS: Mapping[str, str] = {"k8up.io/backup": "false", "stork.libopenstorage.org/skip-resource": "true"}

@@ -12,7 +12,7 @@ from clusterspec.drills.site import NO_PROGRAM, Site
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.data import place
 from clusterspec.health.fields import is_ready, labels, selects
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.text import listed
 

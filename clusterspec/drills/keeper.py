@@ -12,7 +12,7 @@ from clusterspec.drills import exclusions, pods, watch
 from clusterspec.drills.model import Files, Place, Watched
 from clusterspec.drills.site import Site, is_running
 from clusterspec.findings.ref import Ref
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.probes.outcomes import CannotObserve
 
 _VERSION, _CONTAINER = "batch/v1", "watch"

@@ -10,7 +10,7 @@ from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.model import Backup
 from clusterspec.health.backups.objects import Users
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 
 Engine = Literal["mariadb", "postgresql"]
 """MariaDB's client also serves MySQL."""

@@ -14,7 +14,7 @@ from clusterspec.drills.scripts import Call
 from clusterspec.drills.site import Site
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import containers, template
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 
 _GOOGLE = "GOOGLE_APPLICATION_CREDENTIALS"
 _K8UP_REPOSITORIES = {

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec.drills.site import Site
 from clusterspec.findings.ref import Ref
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 
 ROLE = "clusterspec/drill"
 """The label that tells a "restorer", which has the way to the backups, from a "copy" of an application."""

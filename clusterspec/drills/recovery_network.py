@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 from clusterspec.drills import pods
 from clusterspec.drills.site import Site
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 
 CLUSTER_LABEL = "cnpg.io/cluster"
 _ROLE_LABEL = "cnpg.io/instanceRole"

@@ -16,7 +16,7 @@ from clusterspec.drills.model import CannotDrill
 from clusterspec.drills.scripts import UNKNOWN, Call
 from clusterspec.drills.site import NO_PROGRAM, Shell
 from clusterspec.findings.ref import Ref
-from clusterspec.probes.jsonobjects import JsonObject, listed, parsed, part
+from clusterspec.jsonobjects import JsonObject, listed, parsed, part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed
 from clusterspec.text import listed as in_words

@@ -13,7 +13,7 @@ from clusterspec.drills.access import GIVE_THE_COMMAND, Access
 from clusterspec.drills.model import CannotDrill, Copy, Origin
 from clusterspec.drills.site import NO_PROGRAM, Site
 from clusterspec.drills.workshop import RESTORED, Workshop
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 
 Restorer = Callable[[Site, Origin], Copy]
 ACCESSES: Mapping[str, Callable[[Site, Origin], Access]] = {

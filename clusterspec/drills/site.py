@@ -17,9 +17,9 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes import sent
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, Vantage
 from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually, never

@@ -5,8 +5,8 @@ from __future__ import annotations
 from clusterspec.drills.model import Origin, Place
 from clusterspec.drills.site import Site
 from clusterspec.health.backups.objects import Users
+from clusterspec.jsonobjects import part, parts
 from clusterspec.kube.quantities import quantity
-from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 _KIB = 2**10

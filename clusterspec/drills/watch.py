@@ -13,7 +13,7 @@ from clusterspec.drills import claims, rules
 from clusterspec.drills.model import Place, Watched
 from clusterspec.drills.site import Site, statuses
 from clusterspec.findings.finding import Found
-from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.probes.outcomes import CannotObserve
 
 VOLUMES = "/clusterspec/watched"

@@ -13,7 +13,7 @@ from clusterspec.drills.model import CannotDrill, Files, Origin, Place, Watched
 from clusterspec.drills.site import Shell, Site, is_running
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import template
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 RESTORED = "/clusterspec/restored"

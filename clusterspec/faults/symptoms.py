@@ -16,10 +16,10 @@ from clusterspec.faults import context, hosts, reach
 from clusterspec.faults.kinds import etcd
 from clusterspec.faults.kinds.kubernetes import get, settled
 from clusterspec.faults.words import filled
+from clusterspec.jsonobjects import part
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.etcd import ETCD_PORT
 from clusterspec.probes.gitops import flux, ownership
-from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.nameservers import serials
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.pinned import Pinned

@@ -9,11 +9,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from clusterspec.findings.finding import Evidence
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts, table, tables
 from clusterspec.kube import selectors
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.objects import kind_of
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
 
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController")
 SCRATCH = re.compile(r"clusterspec-[0-9a-f]{8}-")

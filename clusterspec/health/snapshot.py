@@ -12,8 +12,8 @@ from datetime import UTC, datetime
 from clusterspec.findings.ref import Ref
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.health.snapshots.omissions import LeftOut
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.objects import Objects, kind_of
-from clusterspec.probes.jsonobjects import JsonObject, part
 
 
 def moment(stamp: object) -> datetime | None:

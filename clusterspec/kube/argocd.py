@@ -8,9 +8,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from itertools import zip_longest
 
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.conditions import conditions
 from clusterspec.kube.gitops import AppliedObject, Stage
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 GROUP = "argoproj.io"
 KINDS = ("Application", f"Application.{GROUP}")

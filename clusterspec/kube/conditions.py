@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 
 def conditions(item: JsonObject) -> list[JsonObject]:

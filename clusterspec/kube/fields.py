@@ -6,7 +6,7 @@ import re
 from base64 import b64decode
 from collections.abc import Mapping
 
-from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, part
 
 SCRATCH = re.compile(r"clusterspec-(?:[0-9a-f]{8}-)?[0-9a-f]{4,6}-\w+x\d")
 """A part of the name of everything that a scenario creates, in the cluster and in applications."""

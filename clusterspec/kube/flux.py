@@ -11,9 +11,9 @@ from datetime import datetime, timedelta
 
 from clusterspec.durations import duration
 from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.conditions import condition, conditions, is_observed
 from clusterspec.kube.gitops import HEADS, AppliedObject, Stage
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 GROUP = "toolkit.fluxcd.io"
 OWNER = f"kustomize.{GROUP}/name"

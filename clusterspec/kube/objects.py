@@ -8,8 +8,8 @@ from datetime import datetime
 from typing import Any, Self, TypeVar, cast
 
 from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.fields import is_ours, occupies_node
-from clusterspec.probes.jsonobjects import JsonObject, part
 
 T = TypeVar("T")
 EVERYWHERE = "*"

@@ -5,8 +5,8 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass
 
+from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube.conditions import condition, is_observed
-from clusterspec.probes.jsonobjects import JsonObject, table
 
 KINDS = ("Deployment", "StatefulSet", "DaemonSet")
 _REVISION = "deployment.kubernetes.io/revision"

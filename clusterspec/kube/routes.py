@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import Literal
 
 from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube import traefik_rules
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 Match = Literal["prefix", "exact", "pattern"]
 CLASS_ANNOTATION = "kubernetes.io/ingress.class"

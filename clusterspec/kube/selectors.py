@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 
-from clusterspec.probes.jsonobjects import JsonObject, part, parts, table
+from clusterspec.jsonobjects import JsonObject, part, parts, table
 
 _INTEGER = re.compile(r"-?[0-9]+")
 _REQUIREMENT = re.compile(r"(?P<key>[\w./-]+)(?:(?P<operator>==?|!=)(?P<value>[\w./:-]*))?")

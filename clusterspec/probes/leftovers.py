@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.probes.jsonobjects import JsonObject, listed
+from clusterspec.jsonobjects import JsonObject, listed
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
 

@@ -9,8 +9,8 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.cluster import resources
-from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
 

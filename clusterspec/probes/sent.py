@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Mapping
 from http.cookies import CookieError, SimpleCookie
 from urllib.parse import parse_qsl, unquote
 
-from clusterspec.probes.jsonobjects import parsed
+from clusterspec.jsonobjects import parsed
 
 Listener = Callable[[str, str], None]
 """Receives a secret's name and value."""

@@ -14,7 +14,7 @@ from typing import Any
 from clusterspec.applications.application import Administration, Application
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.inventory import Inventory, LeftOut, RelyingParty
-from clusterspec.probes.jsonobjects import ANY, Shape, shaped
+from clusterspec.jsonobjects import ANY, Shape, shaped
 from clusterspec.probes.oidc.relying_party import NOT_FOUND, Access
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from clusterspec.jsonobjects import parts
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.target import Target
 from clusterspec.resources.drills import Drill

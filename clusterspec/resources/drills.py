@@ -13,10 +13,10 @@ from typing import Any, cast
 
 from clusterspec.inventory import LeftOut
 from clusterspec.inventory.services import ASSUMED_BACKUPS
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import NotRestored, Snapshot
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import VaultClient

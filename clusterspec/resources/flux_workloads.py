@@ -6,10 +6,10 @@ import contextlib
 from collections.abc import Generator
 from datetime import UTC, datetime
 
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.flux import GROUP, OWNER, OWNER_SPACE
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.resources import objects
 

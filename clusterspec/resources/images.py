@@ -20,7 +20,7 @@ from urllib.parse import urlsplit
 from clusterspec.findings.finding import Finding, Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import listed, parsed
+from clusterspec.jsonobjects import listed, parsed
 from clusterspec.probes.oidc.relying_party import Access, basic
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage

@@ -7,9 +7,9 @@ import threading
 from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
 
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.rights import Right
-from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.resources import objects
 from clusterspec.resources.run import OLD, PREFIX, Run
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 
+from clusterspec.jsonobjects import part
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import part
 from clusterspec.resources import objects
 from clusterspec.resources.run import Run
 

@@ -13,8 +13,8 @@ from typing import Any, get_args
 import pytest
 
 from clusterspec.health.snapshots.live import Secrets
+from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
-from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.runner.verdicts import Unsupported

@@ -18,7 +18,7 @@ from clusterspec.health.fields import Pods, line
 from clusterspec.health.ingress.ingresses import CLASS_NOT_SERVED, NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS
 from clusterspec.health.logs import errors
 from clusterspec.health.references.index import References
-from clusterspec.probes.jsonobjects import table
+from clusterspec.jsonobjects import table
 from clusterspec.probes.oidc.pages import written
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.http import Response

@@ -11,7 +11,7 @@ from clusterspec.findings.path import AFFECTED, BROKEN, OK, UNKNOWN, WORKLOADS, 
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.references.missing import KEY_NOT_FOUND
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.tracing import failed_step
 from clusterspec.tracing.failed_step import Failure
 

@@ -21,7 +21,7 @@ from clusterspec.findings.path import AFFECTED, BROKEN, Link
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.causes.graph import routes
 from clusterspec.health.ingress.hosts import host_named, published_hosts
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused
 from clusterspec.tracing import answers, gateways, objects

@@ -11,7 +11,7 @@ from clusterspec.changes import Fingerprint
 from clusterspec.findings.ref import Ref
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.reports import store
 from clusterspec.reports.model import Run
 from clusterspec.verify.comparison import Comparison

@@ -9,9 +9,9 @@ from clusterspec.changes import revisions
 from clusterspec.changes.model import SHORT_COMMIT
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube import argocd, flux
 from clusterspec.kube.gitops import Stage, commit_of
-from clusterspec.probes.jsonobjects import JsonObject
 
 Wanted = Callable[[str], bool]
 """Whether a commit is the one that is verified, or has it among its ancestors."""

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from datetime import UTC, datetime
 
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.kube import argocd, flux, rollouts
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
-from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once
 

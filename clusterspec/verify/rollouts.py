@@ -9,10 +9,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import is_scratch, owner
 from clusterspec.health.nodes import absent_pods
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube import flux
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.rollouts import KINDS, RolloutStatus
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 from clusterspec.text import counted
 
 

@@ -6,9 +6,9 @@ from collections import defaultdict
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress import hosts
+from clusterspec.jsonobjects import parts
 from clusterspec.kube.fields import place
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import parts
 from clusterspec.probes.settings import holdings
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.web import routes

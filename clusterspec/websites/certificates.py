@@ -16,8 +16,8 @@ from clusterspec.health import Ref, Snapshot
 from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import moment
+from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube.routes import covers
-from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.tracing import requests

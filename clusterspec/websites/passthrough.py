@@ -18,7 +18,7 @@ from clusterspec.health import Ref, Snapshot
 from clusterspec.health.ingress.hosts import Path, PublishedHost
 from clusterspec.health.ingress.routes import entrances
 from clusterspec.health.network.services import Service
-from clusterspec.probes.jsonobjects import table
+from clusterspec.jsonobjects import table
 from clusterspec.probes.outcomes import NetworkFailure, TimedOut
 from clusterspec.probes.together import at_once
 from clusterspec.probes.web import exchange

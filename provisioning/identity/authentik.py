@@ -10,14 +10,14 @@ import json
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import parse_qsl, urlencode
 
-from clusterspec.probes.jsonobjects import shaped
+from clusterspec.jsonobjects import shaped
 from clusterspec.provisioning.identity.common import Server
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from pathlib import Path
 
-    from clusterspec.probes.jsonobjects import JsonObject
+    from clusterspec.jsonobjects import JsonObject
     from clusterspec.probes.vantage import Vantage
     from clusterspec.probes.web.http import Response
     from clusterspec.provisioning.identity.common import Person

@@ -9,14 +9,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import quote
 
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.provisioning.identity.keycloak_api import KeycloakApi
 from clusterspec.provisioning.secret import Secret
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from clusterspec.probes.jsonobjects import JsonObject
+    from clusterspec.jsonobjects import JsonObject
     from clusterspec.provisioning.identity.common import Person
 
 _MANY = "1000"

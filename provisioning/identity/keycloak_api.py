@@ -10,7 +10,7 @@ import time
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode
 
-from clusterspec.probes.jsonobjects import parsed
+from clusterspec.jsonobjects import parsed
 from clusterspec.provisioning.identity.common import Server
 from clusterspec.provisioning.secret import Secret
 

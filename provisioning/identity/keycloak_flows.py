@@ -9,12 +9,12 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import quote
 
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from clusterspec.probes.jsonobjects import JsonObject
+    from clusterspec.jsonobjects import JsonObject
     from clusterspec.provisioning.identity.keycloak import Keycloak
 
 BUILT_IN = "browser"

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 import yaml
 
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.probes.cluster.kubeapi import refusal
-from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.probes.outcomes import NetworkFailure
 
 if TYPE_CHECKING:

@@ -14,7 +14,7 @@ from typing import Any, cast
 
 from clusterspec import userfiles
 from clusterspec.inventory.problem import Problem
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.provisioning.rebuild import gate, valuables
 
 _LARGEST_BYTES = 256 * 2**20

@@ -15,10 +15,10 @@ from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.inventory.services import ASSUMED_BACKUPS
+from clusterspec.jsonobjects import part
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import backups, storage
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
-from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import cert_manager

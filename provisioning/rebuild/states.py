@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.inventory.rebuild import Rebuild, RebuildLayer
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.provisioning.secret import Secret
 
 _VERSION = 4

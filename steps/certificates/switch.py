@@ -11,7 +11,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, AcmeEnvironment, Planned
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.pki import accounts, tls
 from clusterspec.probes.vantage import Vantage

@@ -9,8 +9,8 @@ from pytest_bdd import parsers, scenarios, then, when
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
+from clusterspec.jsonobjects import part, parts
 from clusterspec.probes import kubernetes
-from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.kubernetes import Api
 from clusterspec.steps.vocabulary.images import PULLER
 from clusterspec.steps.vocabulary.record import Recorder, nothing_found

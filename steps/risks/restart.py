@@ -13,10 +13,10 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.inventory.needs import lacking
+from clusterspec.jsonobjects import part
 from clusterspec.kube.fields import values_of
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.recovery import changes, databases, images, renewal, unseal

@@ -7,7 +7,7 @@ from pytest_bdd import given, scenarios, then
 from clusterspec.applications.session import Login, Session
 from clusterspec.applications.vault import api
 from clusterspec.findings.blame import blaming
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.steps.secrets.rules import ADMINISTRATOR_CANNOT_READ, VAULT_LOGIN_FAILS, VAULT_WRITE_FAILS
 from clusterspec.steps.vocabulary import subjects, vault
 from clusterspec.steps.vocabulary.people import People, Person

@@ -26,7 +26,7 @@ from urllib.parse import parse_qsl, urljoin, urlsplit
 
 import yaml
 
-from clusterspec.probes import jsonobjects
+from clusterspec import jsonobjects
 from clusterspec.probes.oidc.relying_party import Access
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.web import http

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from bench.corpus.healthy import image
 from bench.corpus.healthy.catalogue import NAMESPACE_PREFIX, Program
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 
 VISITORS = Program(
     name="visitors",

@@ -6,7 +6,7 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from bench.corpus.recording import Recording
-from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, part
 
 _KEPT_WHOLE = frozenset({"/api/v1/nodes", "/apis/storage.k8s.io/v1/storageclasses"})
 

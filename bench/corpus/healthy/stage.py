@@ -13,7 +13,7 @@ from bench.corpus.healthy import image, manifests, selection
 from bench.corpus.healthy.catalogue import Program
 from clusterspec import inventory, paths
 from clusterspec.inventory.problem import Problem
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import machine, network
 from clusterspec.provisioning.lab.provider import LabPower, LabProvider

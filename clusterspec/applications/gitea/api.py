@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 from urllib.parse import quote, urlsplit
 
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.probes.oidc.pages import elements, written
 from clusterspec.probes.oidc.relying_party import (
     AUDIENCE,

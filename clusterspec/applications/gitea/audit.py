@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 
 from clusterspec.applications.application import Administration
 from clusterspec.findings.finding import Finding
-from clusterspec.probes.jsonobjects import ANY, JsonObject, Shape, parts
+from clusterspec.jsonobjects import ANY, JsonObject, Shape, parts
 from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SETUP_OPEN, SIGN_UP_OPEN, Visitor

@@ -10,8 +10,8 @@ from typing import Any
 from clusterspec.applications.application import Administration
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject, Shape
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.jsonobjects import JsonObject, Shape
 from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, cast
 from urllib.parse import parse_qs, quote, urlencode, urlsplit
 
 from clusterspec.applications.session import Login
-from clusterspec.probes.jsonobjects import parts
+from clusterspec.jsonobjects import parts
 from clusterspec.probes.oidc.pages import elements, written
 from clusterspec.probes.oidc.relying_party import (
     AUDIENCE,

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from clusterspec.applications.application import Administration
 from clusterspec.findings.finding import Finding
-from clusterspec.probes.jsonobjects import parsed, parts
+from clusterspec.jsonobjects import parsed, parts
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor
 

@@ -8,7 +8,7 @@ from urllib.parse import quote
 
 from clusterspec.applications.session import Session
 from clusterspec.findings.finding import Finding
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 
 _CLIENT = "/_matrix/client/v3"
 _LONG_POLL_MILLISECONDS = 5000

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
 from clusterspec.applications.session import Login
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.oidc.relying_party import (
     AUDIENCE,
     CODE,

@@ -10,10 +10,10 @@ import re
 from contextlib import suppress
 from typing import TYPE_CHECKING, cast
 
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
 from clusterspec.probes.browser.session import SECONDS, BrowserTimedOut, place
 from clusterspec.probes.browser.site import FORBIDDEN, OK, Held, Site, allowed, ask, halted
-from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
 if TYPE_CHECKING:

@@ -13,7 +13,7 @@ from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.applications.gitea import api as gitea
 from clusterspec.diagnosis.snapshot import QUICK, Collector, Context, Unavailable, tried
 from clusterspec.inventory import Identity
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.oidc import codes, discovery, tokens
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.relying_party import Start

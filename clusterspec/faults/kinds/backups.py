@@ -18,8 +18,8 @@ from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.kubernetes import CONFLICT, NOT_FOUND, get, send
 from clusterspec.faults.kinds.patches import merged, resolved
 from clusterspec.faults.words import filled
+from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.cluster import backups
-from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import machine
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import backup_store

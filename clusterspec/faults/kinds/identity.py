@@ -15,7 +15,7 @@ from clusterspec.faults import reach
 from clusterspec.faults.kinds.base import Change
 from clusterspec.faults.kinds.kubernetes import get
 from clusterspec.faults.kinds.patches import inverse, merged
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.provisioning.identity.administration import administration
 from clusterspec.provisioning.identity.keycloak import Keycloak
 from clusterspec.provisioning.identity.keycloak_flows import executions

@@ -15,11 +15,11 @@ from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.patches import EACH, Also, Json, holds, inverse, merged, resolved
 from clusterspec.faults.words import filled, filled_in
+from clusterspec.jsonobjects import part
 from clusterspec.kube.conditions import is_observed
 from clusterspec.kube.flux import GROUP, OWNER
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import refusal
-from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.target import Target

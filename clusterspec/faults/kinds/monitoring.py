@@ -15,7 +15,7 @@ from clusterspec.faults.kinds.kubernetes import NOT_FOUND, ObjectChanged, get, s
 from clusterspec.faults.words import filled
 from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
-from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.network import tcp
 from clusterspec.probes.observability import rules, servers
 from clusterspec.probes.observability.servers import Backend, Failed, Server

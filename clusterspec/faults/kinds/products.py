@@ -17,7 +17,7 @@ from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.faults.kinds.certificates import signed
 from clusterspec.faults.kinds.kubernetes import NOT_FOUND, get, send
 from clusterspec.faults.words import filled, filled_in
-from clusterspec.probes.jsonobjects import parsed
+from clusterspec.jsonobjects import parsed
 from clusterspec.probes.oidc.relying_party import Access, basic
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from clusterspec.faults.kinds.files import FileChanged
 from clusterspec.faults.kinds.kubernetes import get, send
-from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.jsonobjects import part, parts
 from clusterspec.provisioning.target import Target
 
 

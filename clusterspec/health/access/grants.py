@@ -9,8 +9,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster.roles import rule_text
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 ANONYMOUS_ACCESS = Rule(
     "AnonymousAccess",

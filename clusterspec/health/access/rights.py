@@ -8,7 +8,7 @@ from typing import Literal
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 FORBIDDEN = re.compile(r'User \\*"system:serviceaccount:([\w-]+):([\w.-]+)\\*" cannot .*')
 """How the API refuses a pod."""

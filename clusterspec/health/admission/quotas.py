@@ -10,8 +10,8 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND, QUOTA_EXCEEDED
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import part
 from clusterspec.kube.quantities import quantity
-from clusterspec.probes.jsonobjects import part
 
 
 def with_quota(snapshot: Snapshot, absent: Finding) -> Finding:

@@ -14,8 +14,8 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, part
 
 FAILED_CREATE = Rule(
     "FailedCreate",

@@ -10,8 +10,8 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, is_ready, labels, selects
 from clusterspec.health.references.index import WEBHOOKS
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import occupies_node
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 
 WEBHOOK_STOPS_PODS = Rule(

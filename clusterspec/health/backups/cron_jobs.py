@@ -13,7 +13,7 @@ from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.persistence import keeps_a_database
 from clusterspec.health.workloads import jobs
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:

@@ -24,7 +24,7 @@ from clusterspec.health.fields import labels
 from clusterspec.health.operators import overdue
 from clusterspec.health.scheduling.node_fit import volume_of
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, table
 
 _GROUP = "longhorn.io"
 _BACKUP, _TARGET = (_GROUP, "Backup"), (_GROUP, "BackupTarget")

@@ -12,7 +12,7 @@ from clusterspec import text
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import data, restores
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import table
+from clusterspec.jsonobjects import table
 from clusterspec.reports import ignoring
 from clusterspec.state.formats import Document, Format, Newer
 

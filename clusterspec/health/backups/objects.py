@@ -15,7 +15,7 @@ from clusterspec.health.operators import descriptions, overdue
 from clusterspec.health.operators.suspensions import is_suspended
 from clusterspec.health.scheduling.node_fit import claims_of
 from clusterspec.health.snapshot import Snapshot, moment
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 _REDACTED = "[redacted"
 

@@ -24,7 +24,7 @@ from clusterspec.health.backups.objects import (
 from clusterspec.health.fields import containers, labels, selects, template
 from clusterspec.health.operators.descriptions import values_at
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 CONTINUOUSLY = "continuously"
 """In place of a schedule: one run follows the other."""

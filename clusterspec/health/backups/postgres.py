@@ -21,8 +21,8 @@ from clusterspec.health.backups.objects import (
 from clusterspec.health.fields import labels
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 _GROUP = "postgresql.cnpg.io"
 CLUSTER = (_GROUP, "Cluster")

@@ -19,7 +19,7 @@ from clusterspec.health.operators.overdue import OVERDUE
 from clusterspec.health.references.index import References
 from clusterspec.health.scheduling.node_fit import claims_of
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import table
+from clusterspec.jsonobjects import table
 from clusterspec.text import duration, listed
 
 BACKUP_HANGS = Rule(

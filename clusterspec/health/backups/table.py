@@ -20,7 +20,7 @@ from clusterspec.health.operators.descriptions import values_at
 from clusterspec.health.scenarios.selection import of_scenario
 from clusterspec.health.scheduling.node_fit import homes, volume_of
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import table
+from clusterspec.jsonobjects import table
 from clusterspec.reports.backups import OBSERVATION
 from clusterspec.reports.model import Observation, Verdict
 from clusterspec.text import listed

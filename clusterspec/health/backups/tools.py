@@ -13,7 +13,7 @@ from typing import Any, cast
 
 from clusterspec import userfiles
 from clusterspec.health.operators.descriptions import Patterns
-from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, table
 
 SHIPPED = Path(__file__).with_name("tools.toml")
 VOLUME_LISTS = ("backup.velero.io/backup-volumes", "backup.velero.io/backup-volumes-excludes")

@@ -29,7 +29,7 @@ from clusterspec.health.backups.tools import VOLUME_LISTS
 from clusterspec.health.fields import labels, selects, template
 from clusterspec.health.scheduling.node_fit import volume_of
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 _GROUP = "velero.io"
 _BACKUP = (_GROUP, "Backup")

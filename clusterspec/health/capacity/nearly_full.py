@@ -12,10 +12,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.admission import quotas
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import part, table
 from clusterspec.kube.objects import without_ours
 from clusterspec.probes.capacity import counts
 from clusterspec.probes.capacity.levels import Level
-from clusterspec.probes.jsonobjects import part, table
 
 
 def analyze_further(snapshot: Snapshot, known: Sequence[Finding] = ()) -> Iterator[Finding]:

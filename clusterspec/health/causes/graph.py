@@ -18,9 +18,9 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.index import ROUTES, References
 from clusterspec.health.references.model import SUPPLIERS, Reference
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.objects import ref_of
 from clusterspec.kube.routes import certificates, covers, declared_listeners, hosts, published
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 __all__ = ["Edge", "Request", "backends", "edges", "endpoints", "entrances", "hosts", "routes"]
 _HOSTNAME_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"

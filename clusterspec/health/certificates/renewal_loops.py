@@ -18,7 +18,7 @@ from clusterspec.findings.rule import DESCRIBE, Rule
 from clusterspec.health.fields import created
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, table
 
 RENEWAL_LOOP = Rule(
     "RenewalLoop",

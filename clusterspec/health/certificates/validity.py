@@ -12,8 +12,8 @@ from clusterspec.health.references.index import References
 from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.health.references.model import Reference, Role
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.routes import covers
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 from clusterspec.text import listed
 
 CERTIFICATE_EXPIRED = Rule(

@@ -6,7 +6,7 @@ from contextlib import suppress
 
 from cryptography import x509
 
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 
 _KEY_ID_BYTES = 8
 

@@ -9,10 +9,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.causes.model import Change
 from clusterspec.health.fields import Pods, containers, created, template
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, tables
 from clusterspec.kube import argocd, flux
 from clusterspec.kube.gitops import AppliedObject
 from clusterspec.kube.objects import kind_of
-from clusterspec.probes.jsonobjects import JsonObject, part, tables
 from clusterspec.text import listed
 
 _JUST_BEFORE_SECONDS = 900

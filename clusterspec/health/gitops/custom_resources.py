@@ -13,12 +13,12 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.operators.reconciliation import NOT_RECONCILED
 from clusterspec.health.operators.status_conditions import CONDITION_FAILED
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.flux import GROUP
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.gitops import flux
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 if TYPE_CHECKING:
     from collections.abc import Collection

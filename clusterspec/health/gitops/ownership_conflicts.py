@@ -11,8 +11,8 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.gitops.appliers import inventory
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import table, tables
 from clusterspec.kube import flux
-from clusterspec.probes.jsonobjects import table, tables
 from clusterspec.text import listed
 
 WRITTEN_TWICE = Rule(

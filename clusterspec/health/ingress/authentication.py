@@ -12,7 +12,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import labels, selects
 from clusterspec.health.ingress.listeners import Listener
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 Middlewares = Mapping[Ref, JsonObject]
 """Traefik's middlewares with their specs, also those within a chain."""

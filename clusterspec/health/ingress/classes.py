@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube import routes
-from clusterspec.probes.jsonobjects import JsonObject, table
 
 _CERTIFICATES_ELSEWHERE = {
     # From AWS Certificate Manager, by an ARN or by the host.

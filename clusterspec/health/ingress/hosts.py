@@ -18,9 +18,9 @@ from clusterspec.health.ingress import authentication, listeners
 from clusterspec.health.ingress.authentication import Guard
 from clusterspec.health.ingress.listeners import Listener
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube import routes
 from clusterspec.kube.routes import Backend, Match, RouteRule
-from clusterspec.probes.jsonobjects import JsonObject, table
 
 ROUTE_KINDS = ("Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "IngressRoute")
 Protocol = Literal["http", "grpc", "tls"]

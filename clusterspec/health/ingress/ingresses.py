@@ -17,6 +17,7 @@ from clusterspec.health.network.service_names import service_named
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.routes import (
     CLASS_ANNOTATION,
     class_name,
@@ -25,7 +26,6 @@ from clusterspec.kube.routes import (
     issuer,
     published,
 )
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 
 NO_INGRESS_CLASS = Rule(

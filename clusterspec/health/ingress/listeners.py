@@ -12,9 +12,9 @@ from clusterspec.health.fields import containers, labels, selects
 from clusterspec.health.ingress.routes import entrances
 from clusterspec.health.network.services import Service
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube import routes
 from clusterspec.kube.routes import covers, includes, is_named_by, parents, published
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 HTTP_PORT, HTTPS_PORT = 80, 443
 _TRAEFIK = "traefik.ingress.kubernetes.io/router."

@@ -14,7 +14,7 @@ from clusterspec.health.network.services import Service
 from clusterspec.health.references.index import References
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 PREFIX_STRIPPED = Rule(
     "PrefixStripped",

@@ -10,7 +10,7 @@ from clusterspec.health.network.service_names import service_named
 from clusterspec.health.operators import descriptions
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, table
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,6 +10,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import labels
 from clusterspec.health.references.index import ROUTES
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.routes import (
     declared_class,
     declared_listeners,
@@ -19,7 +20,6 @@ from clusterspec.kube.routes import (
     parents,
     published,
 )
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 HOST_NOT_ROUTED = Rule(
     "NoRoute",

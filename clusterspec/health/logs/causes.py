@@ -24,7 +24,7 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.secrets import values
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 
 INIT_CONTAINER_HANGS = Rule(
     "InitContainerHangs",

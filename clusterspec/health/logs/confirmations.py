@@ -15,8 +15,8 @@ from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
 from clusterspec.health.secrets import values
 from clusterspec.health.snapshot import Log, Snapshot, last_seen
+from clusterspec.jsonobjects import table
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import table
 
 _FAILED_PROBES = 3
 _RECENT_SECONDS = 120

@@ -10,7 +10,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import Pods, line
 from clusterspec.health.logs import lines
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import table, tables
+from clusterspec.jsonobjects import table, tables
 
 _OBJECT_KEYS = (
     # "key"="shop/web"

@@ -17,7 +17,7 @@ from clusterspec.health.logs.quotes import log_quotes, of_log
 from clusterspec.health.logs.rules import ERROR_LOGGED, JOB_HANGS
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Log, Snapshot
-from clusterspec.probes.jsonobjects import table
+from clusterspec.jsonobjects import table
 
 JOB_HIDES_ERROR = Rule(
     "JobHidesError",

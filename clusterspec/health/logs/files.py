@@ -11,7 +11,7 @@ from clusterspec.health.logs.lines import Line
 from clusterspec.health.logs.sources import NotRead, Run, Why
 from clusterspec.health.logs.timestamps import own_time
 from clusterspec.health.snapshot import Snapshot, moment
-from clusterspec.probes.jsonobjects import tables
+from clusterspec.jsonobjects import tables
 from clusterspec.text import clean
 
 _KUBELET_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)")

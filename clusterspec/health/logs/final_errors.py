@@ -15,8 +15,8 @@ from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.jobs import is_overrun
+from clusterspec.jsonobjects import table, tables
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import table, tables
 
 _AFTER_ROLLOUT_SECONDS = 3600
 _AFTER_JOB_SECONDS = 60

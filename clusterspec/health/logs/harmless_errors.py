@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from clusterspec.health.fields import containers
 from clusterspec.health.logs import origins
 from clusterspec.health.logs.lines import Line
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 _PROBES = ("readinessProbe", "livenessProbe")
 _DEFAULT_PERIOD_SECONDS = 10

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Literal
 
-from clusterspec.probes.jsonobjects import parsed, table
+from clusterspec.jsonobjects import parsed, table
 
 LogLevel = Literal["error", "warning", "info", ""]
 """Everything graver counts as "error", everything lighter as "info". "": the line has none."""

@@ -14,8 +14,8 @@ from typing import NamedTuple
 
 from clusterspec.health.fields import containers
 from clusterspec.health.logs.sources import Run
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.objects import ref_of
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 _FIELD_END = re.compile(r"[/_\s]")
 """No name has these characters."""

@@ -13,8 +13,8 @@ from clusterspec.health.logs import lines
 from clusterspec.health.logs.levels import without_zero_counts
 from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.objects import ref_of
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 RELOAD_FAILED = Rule(
     "ReloadFailed",

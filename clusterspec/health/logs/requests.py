@@ -13,9 +13,9 @@ from urllib.parse import urlencode
 from clusterspec.findings.ref import Ref
 from clusterspec.health.logs.sources import NotRead, Run, Why
 from clusterspec.health.snapshot import Snapshot, UnreadLog
+from clusterspec.jsonobjects import table
 from clusterspec.kube.conditions import condition
 from clusterspec.probes.cluster.kubeapi import Api, refusal
-from clusterspec.probes.jsonobjects import table
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 from clusterspec.redaction import shapes
 

@@ -9,9 +9,9 @@ from clusterspec.health.fields import Pods, created, is_ready
 from clusterspec.health.logs import reloads
 from clusterspec.health.logs.sources import Run
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.objects import ref_of
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 MOST_FAILING = 40
 """Containers that are not ready or restart; likewise those whose configuration has changed."""

@@ -19,7 +19,7 @@ from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND, lacks_
 from clusterspec.health.references.model import Reference
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import table
+from clusterspec.jsonobjects import table
 
 
 def failed_calls(snapshot: Snapshot, pod: Ref, log: str) -> Iterator[tuple[Reference, list[str]]]:

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
 from clusterspec.findings.ref import Ref
-from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, part
 
 FIELD = "refusedServices"
 """Of a ConfigMap: the response code for each Service, by "namespace/name"."""

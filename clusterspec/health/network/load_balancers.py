@@ -12,9 +12,9 @@ from clusterspec.health.fields import created, is_ready, labels, line, of_condit
 from clusterspec.health.operators import descriptions
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import conditions
 from clusterspec.kube.routes import published
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 
 NO_ADDRESS = Rule(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.text import listed
 
 

@@ -15,7 +15,7 @@ from clusterspec.health.network.service_names import service_named
 from clusterspec.health.network.services import Service
 from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, READINESS_PROBE_FAILED, STARTUP_PROBE_FAILED
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.text import listed
 
 MEMBER_ABSENT = Rule(

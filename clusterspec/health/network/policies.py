@@ -11,7 +11,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, containers, labels, selects
 from clusterspec.health.network.services import Service
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 
 BLOCKS_TRAFFIC = Rule(

@@ -16,7 +16,7 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND, lacks_port
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 FIELD = "wrongPorts"
 """Of a Secret in a snapshot: for each key with such a port, the Service."""

@@ -15,7 +15,7 @@ from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.text import listed
 
 NAME_REFUSED = Rule(

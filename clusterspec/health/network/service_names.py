@@ -8,8 +8,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import part
 from clusterspec.kube.routes import published
-from clusterspec.probes.jsonobjects import part
 
 
 def service_named(snapshot: Snapshot, host: str, namespace: str) -> Ref | None:

@@ -17,7 +17,7 @@ from clusterspec.health.network.addresses import listening
 from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 
 TARGET_PORT_NOT_FOUND = Rule(

@@ -20,8 +20,8 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot, moment
 from clusterspec.health.workloads import idle
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 
 NO_READY_ENDPOINTS = Rule(

@@ -7,7 +7,7 @@ from clusterspec.health.fields import WORKLOADS, Pods, desired, is_ready, templa
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, part
 
 
 def is_excused(snapshot: Snapshot, ref: Ref) -> bool:

@@ -10,8 +10,8 @@ from clusterspec.health.fields import of_condition
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.conditions import conditions
-from clusterspec.probes.jsonobjects import JsonObject
 from clusterspec.text import listed
 
 NODE_CONDITION_RAISED = Rule(

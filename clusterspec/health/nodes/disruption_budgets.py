@@ -10,7 +10,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, is_alive, is_ready, labels, owner, selects
 from clusterspec.health.operators import descriptions
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import table
+from clusterspec.jsonobjects import table
 from clusterspec.probes.workloads.rollouts import budget_of
 
 BLOCKS_EVICTION = Rule(

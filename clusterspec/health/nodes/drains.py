@@ -15,7 +15,7 @@ from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 
 BUDGETS_OVERLAP = Rule(
     "BudgetsOverlap",

@@ -17,8 +17,8 @@ from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.nodes.roles import is_control_plane
 from clusterspec.health.scheduling.node_fit import claims_of, homes, node_of, volume_of
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.objects import Objects, without_ours
-from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.probes.recovery.scheduler import Cluster, Pod
 from clusterspec.text import listed
 

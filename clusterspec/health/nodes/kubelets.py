@@ -11,8 +11,8 @@ from clusterspec.health.fields import line
 from clusterspec.health.logs.sources import Why
 from clusterspec.health.nodes.optional_nodes import may_be_away
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import table
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import table
 
 KUBELET_REFUSES = Rule(
     "KubeletRefuses",

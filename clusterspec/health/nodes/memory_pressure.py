@@ -18,8 +18,8 @@ from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, STARTUP_PROBE_
 from clusterspec.health.references import messages
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.jsonobjects import part
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import part
 from clusterspec.text import counted
 
 NODE_STARVED = Rule(

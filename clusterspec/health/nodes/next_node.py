@@ -39,8 +39,8 @@ from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.scheduling.rescheduling import NEXT_POD_UNSCHEDULABLE, NO_SPARE_CAPACITY
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import redundancy
+from clusterspec.jsonobjects import table
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import table
 
 SYSTEM_POD_NOT_READY = Rule(
     "SystemPodNotReady",

@@ -9,8 +9,8 @@ from fnmatch import fnmatchcase
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import labels
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, parts
 
 _FORMS = 'a name such as "laptop-*", "label:KEY[=VALUE]" or "taint:KEY[=VALUE]"'
 # laptop-*, worker-[12].example.org

@@ -7,7 +7,7 @@ import re
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import Pods, labels
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 
 _ROLE = r"(?:control-?plane|master)"
 _DECLARED = re.compile(

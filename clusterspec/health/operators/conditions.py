@@ -23,7 +23,7 @@ from clusterspec.health.operators.rules import SUSPENDED
 from clusterspec.health.operators.status_parts import Status
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle
-from clusterspec.probes.jsonobjects import table
+from clusterspec.jsonobjects import table
 
 _JUDGED_ELSEWHERE = frozenset(
     {*WORKLOADS, "Pod", "Job", "CronJob", "Namespace", "PersistentVolume", "PodDisruptionBudget", "Secret"}

@@ -13,8 +13,8 @@ from clusterspec.health.references.index import References
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.health.storage.binding import claim_of
+from clusterspec.jsonobjects import part
 from clusterspec.kube.conditions import conditions
-from clusterspec.probes.jsonobjects import part
 from clusterspec.text import listed
 
 STUCK_TERMINATING = Rule(

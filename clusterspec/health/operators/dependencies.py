@@ -15,8 +15,8 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.references.model import SUPPLIERS
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import table
 from clusterspec.kube.conditions import conditions
-from clusterspec.probes.jsonobjects import table
 
 _BUILT_IN = frozenset({*WORKLOADS, "Pod", "Job", "CronJob", "PodDisruptionBudget", "Secret"})
 # health check failed after 5m0s: timeout waiting for: [Deployment/shop/web status: 'InProgress']

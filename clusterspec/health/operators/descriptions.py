@@ -15,7 +15,7 @@ from typing import Any, cast
 from clusterspec import durations, userfiles
 from clusterspec.health.fields import labels
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, table
 
 SHIPPED = Path(__file__).with_name("operators.toml")
 MEANINGS = ("problem", "warning", "idle", "transient")

@@ -12,9 +12,9 @@ from clusterspec.health.fields import WORKLOADS, line, of_event
 from clusterspec.health.operators import suspensions
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 EVENT_REPEATS = Rule(
     "EventRepeats",

@@ -13,7 +13,7 @@ from clusterspec.health.fields import Pods, created
 from clusterspec.health.operators import descriptions, reconciliation
 from clusterspec.health.snapshot import Snapshot, moment
 from clusterspec.health.workloads import schedules
-from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, table
 
 OVERDUE = Rule(
     "Overdue",

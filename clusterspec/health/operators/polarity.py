@@ -6,7 +6,7 @@ import re
 
 from clusterspec.health.operators.failure_words import names_failure
 from clusterspec.health.operators.status_parts import SUMMARIES, truth_of, type_of
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 
 # Types: Ready, DeploymentsAvailable, LastBackupSucceeded
 _GOOD = re.compile(

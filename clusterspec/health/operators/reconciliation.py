@@ -11,8 +11,8 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import WORKLOADS, Pods, created
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.conditions import conditions
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 from clusterspec.text import listed
 
 NOT_RECONCILED = Rule(

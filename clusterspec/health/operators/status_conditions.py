@@ -17,8 +17,8 @@ from clusterspec.health.operators.failure_words import names_failure
 from clusterspec.health.operators.status_parts import Part, Status, truth_of, type_of
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 CONDITION_FAILED = Rule(
     "ConditionFailed",

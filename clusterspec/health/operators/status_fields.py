@@ -13,7 +13,7 @@ from clusterspec.health.operators import descriptions
 from clusterspec.health.operators.failure_words import camel_case, names_failure, names_ill_state, words
 from clusterspec.health.operators.status_parts import Part, Status
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import table
+from clusterspec.jsonobjects import table
 
 STATUS_FAILED = Rule(
     "StatusFailed",

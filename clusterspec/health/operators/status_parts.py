@@ -11,7 +11,7 @@ from typing import Any, cast
 from clusterspec.health.operators import descriptions
 from clusterspec.health.operators.failure_words import camel_case
 from clusterspec.health.snapshot import Snapshot, moment
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 SUMMARIES = ("Ready", "Available", "Healthy")
 """The conditions that speak for a whole object, the most telling first."""

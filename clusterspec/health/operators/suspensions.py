@@ -11,7 +11,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.operators.rules import SUSPENDED
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.stalled_rollouts import PAUSED
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 # kubectl-patch, kubectl-rollout, flux; a dashboard passes on the name of the browser
 _MANAGER_OF_A_PERSON = re.compile(r"kubectl.*|flux|k9s|Mozilla")

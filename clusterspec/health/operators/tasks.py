@@ -12,9 +12,9 @@ from clusterspec.health.operators import overdue
 from clusterspec.health.operators.polarity import has_failed_reason
 from clusterspec.health.operators.status_parts import Part, Status
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube.conditions import condition, conditions
 from clusterspec.kube.flux import applier
-from clusterspec.probes.jsonobjects import JsonObject, table
 
 # Kinds: Backup, PipelineRun, CertificateRequest, VirtualMachineInstanceMigration, DataUpload
 _TASK_KIND = re.compile(

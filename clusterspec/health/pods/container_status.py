@@ -16,8 +16,8 @@ from clusterspec.health.pods.probes import (
     Probe,
 )
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 _LOOP_RESTARTS = 3
 _HOUR_SECONDS = 3600

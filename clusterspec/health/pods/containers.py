@@ -30,8 +30,8 @@ from clusterspec.health.pods.probes import (
 from clusterspec.health.references import messages
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import last_seen
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.text import counted
 
 CRASH_LOOP_BACK_OFF = Rule(

@@ -10,7 +10,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import of_event
 from clusterspec.health.pods import pull_errors
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.jsonobjects import part, parts
 
 IMAGE_PULL_BACK_OFF = Rule(
     "ImagePullBackOff",

@@ -8,7 +8,7 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, containers
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 
 OOM_KILLED_WITHIN_A_DAY = Rule(
     "OOMKilledWithinADay",

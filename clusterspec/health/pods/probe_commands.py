@@ -8,7 +8,7 @@ from itertools import dropwhile
 from typing import cast
 
 from clusterspec.health.fields import containers
-from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, table
 
 FIELD = "program"
 """Beside the `command` of a probe in a snapshot."""

@@ -12,7 +12,7 @@ from clusterspec.health.fields import line
 from clusterspec.health.pods import probe_commands
 from clusterspec.health.pods.restarts import SIGNALLED, lifetime, seconds_between
 from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 
 READINESS_FLAPS = Rule(
     "ReadinessFlaps",

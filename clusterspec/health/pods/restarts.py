@@ -10,8 +10,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import is_alive
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 SIGNALLED = (137, 143)
 """The exit codes of SIGKILL and SIGTERM."""

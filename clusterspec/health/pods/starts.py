@@ -24,8 +24,8 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.pods import of_pod
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition, conditions
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 CONTAINER_CREATING = Rule(
     "ContainerCreating",

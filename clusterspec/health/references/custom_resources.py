@@ -13,9 +13,9 @@ from clusterspec.health.network.service_names import called_in
 from clusterspec.health.references.model import Need, Reference, Role
 from clusterspec.health.references.pods import of_pod, of_present_pods
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.objects import kind_of
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 _KINDS_BY_FIELD = (
     # secretRef, passwordSecretKeyRef

@@ -15,8 +15,8 @@ from clusterspec.health.references.custom_resources import of_custom
 from clusterspec.health.references.model import Reference
 from clusterspec.health.references.pods import of_workload
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts, table
 from clusterspec.kube import routes
-from clusterspec.probes.jsonobjects import JsonObject, part, parts, table
 
 ROUTES = ("Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute", "IngressRoute")
 WEBHOOKS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")

@@ -13,7 +13,7 @@ from clusterspec.health.network.addresses import addresses
 from clusterspec.health.network.service_names import service_named
 from clusterspec.health.references.index import WEBHOOKS
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import part, parts, table
+from clusterspec.jsonobjects import part, parts, table
 
 NO_NAME = re.compile(rf"{signatures.UNRESOLVED.pattern}|\bnxdomain\b")
 # dial tcp 10.96.0.7:6379: i/o timeout

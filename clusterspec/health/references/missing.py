@@ -13,9 +13,9 @@ from clusterspec.health.fields import Pods, created, desired, is_ready, owner
 from clusterspec.health.references.index import References
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.routes import covers
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import counted, listed
 
 KEY_NOT_FOUND = Rule(

@@ -9,8 +9,8 @@ from clusterspec.health.fields import Pods, containers, desired, template
 from clusterspec.health.network.service_names import called_in
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, table, tables
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, part, table, tables
 from clusterspec.probes.recovery.templates import Reading, readings
 
 _NAMED_IN_THE_SPEC = {

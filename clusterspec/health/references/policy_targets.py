@@ -10,8 +10,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import created, labels, selects
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.objects import kind_of
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 from clusterspec.text import listed
 
 TARGET_NOT_FOUND = Rule(

@@ -16,7 +16,7 @@ from clusterspec.health.references.index import References
 from clusterspec.health.scenarios.definitions import Scenario, scenario_of
 from clusterspec.health.scenarios.selection import reports
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import table
+from clusterspec.jsonobjects import table
 from clusterspec.reports.model import NotJudged
 from clusterspec.text import counted, listed
 

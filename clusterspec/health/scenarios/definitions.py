@@ -10,7 +10,7 @@ from clusterspec.findings.rule import Check
 from clusterspec.health.backups.plans import declares_a_backup
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.redundancy import is_replicated_storage
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,9 +10,9 @@ from clusterspec.health.nodes.roles import (
     reserves,
 )
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.quantities import quantity
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.recovery.scheduler import objections
 
 STATE_TAINTS = (

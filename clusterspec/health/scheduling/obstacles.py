@@ -13,8 +13,8 @@ from clusterspec.health.fields import labels
 from clusterspec.health.nodes import roles
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 
 VOLUME_NODE_CONFLICT = Rule(

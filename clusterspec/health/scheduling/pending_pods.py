@@ -13,8 +13,8 @@ from clusterspec.health.scheduling.node_fit import homes
 from clusterspec.health.scheduling.obstacles import VOLUME_NODE_CONFLICT
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.claims import adrift
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 
 UNSCHEDULABLE = Rule(

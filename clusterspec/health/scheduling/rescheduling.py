@@ -14,9 +14,9 @@ from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.scheduling.pod_templates import pod_templates
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import occupies_node
 from clusterspec.kube.objects import without_ours
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.recovery import scheduler
 from clusterspec.probes.recovery.scheduler import Cluster, Pod
 from clusterspec.probes.recovery.templates import Template, claims_of

@@ -14,7 +14,7 @@ from clusterspec.health.logs.lines import REFUSED
 from clusterspec.health.network import port_variables
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import table, tables
+from clusterspec.jsonobjects import table, tables
 
 NOT_DECRYPTED = Rule(
     "NotDecrypted",

@@ -18,7 +18,7 @@ from clusterspec.health.operators.descriptions import Entry, values_at
 from clusterspec.health.settings import reasons
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.scrubbing import REDACTED
-from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.reports.model import NotJudged
 from clusterspec.text import listed, sentence
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, cast
 
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 
 
 class Siblings:

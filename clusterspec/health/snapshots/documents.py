@@ -15,7 +15,7 @@ import yaml
 from clusterspec.health.fields import WORKLOADS
 from clusterspec.health.snapshots.archives import Unreadable
 from clusterspec.health.snapshots.deduplication import Siblings
-from clusterspec.probes.jsonobjects import table
+from clusterspec.jsonobjects import table
 
 ALWAYS_WITH_STATUS = frozenset({*WORKLOADS, "Job", "Node", "PersistentVolumeClaim", "Pod"})
 ENDS_EARLY = "ends early"

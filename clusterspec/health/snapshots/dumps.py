@@ -16,7 +16,7 @@ from clusterspec.health.snapshots import archives, documents, stored_objects
 from clusterspec.health.snapshots.archives import HINT, Files, Unreadable
 from clusterspec.health.snapshots.documents import Parsed, of_json
 from clusterspec.health.snapshots.omissions import Omissions, Omitted
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 
 __all__ = ["Contents", "is_plain_json", "logs", "objects", "of_json", "parse", "read", "sort", "why_empty"]
 _START = "==== START logs"

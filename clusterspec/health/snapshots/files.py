@@ -22,9 +22,9 @@ from clusterspec.health.snapshots.archives import LARGEST, Unreadable
 from clusterspec.health.snapshots.documents import Partial
 from clusterspec.health.snapshots.omissions import LeftOut, Omissions, Omitted
 from clusterspec.health.snapshots.scrubbing import REDACTED, Scrubber
+from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube.conditions import conditions
 from clusterspec.kube.objects import EVERYWHERE, ref_of
-from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.redaction import shapes
 from clusterspec.state import formats
 

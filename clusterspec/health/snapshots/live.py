@@ -15,13 +15,13 @@ from clusterspec.health.logs.requests import ApiLogs, NoLogs
 from clusterspec.health.pods.restarts import NOT_EXECUTED
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.scrubbing import Scrubber
+from clusterspec.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.kube.fields import name_of
 from clusterspec.kube.objects import EVERYWHERE
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.api_discovery import asked_as, listable
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.resources import Served
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once
 

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 
 class Kind(NamedTuple):

@@ -29,8 +29,8 @@ from clusterspec.health.snapshots import free_text, tokens
 from clusterspec.health.snapshots.deduplication import Siblings
 from clusterspec.health.snapshots.masking import Mask
 from clusterspec.health.storage import data_paths
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.probes.capacity import counts
-from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.redaction.redactor import STRONG
 
 REDACTED = free_text.REDACTED

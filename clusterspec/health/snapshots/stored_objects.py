@@ -13,8 +13,8 @@ from clusterspec.health.snapshot import last_seen
 from clusterspec.health.snapshots import object_kinds
 from clusterspec.health.snapshots.documents import ALWAYS_WITH_STATUS, Partial
 from clusterspec.health.snapshots.omissions import Omissions, Omitted
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.objects import EVERYWHERE, kind_of, ref_of
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 RESOURCES = "cluster-resources/"
 """In a support bundle of troubleshoot.sh: a folder or a file for each kind, and a file for each namespace."""

@@ -8,8 +8,8 @@ from contextlib import suppress
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import labels, selects
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.quantities import quantity
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
 
 

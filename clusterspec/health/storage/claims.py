@@ -14,7 +14,7 @@ from clusterspec.health.references.index import References
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import binding
-from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.text import listed
 
 CLAIM_PENDING = Rule(

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
-from clusterspec.probes.jsonobjects import JsonObject, tables
+from clusterspec.jsonobjects import JsonObject, tables
 
 FIELD = "dataOnNoVolume"
 """Of a workload's container in a snapshot: these variables and options."""

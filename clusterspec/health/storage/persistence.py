@@ -13,7 +13,7 @@ from clusterspec.health.fields import Pods, containers, created, desired, templa
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import data_paths
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 DATA_NOT_PERSISTENT = Rule(
     "DataNotPersistent",

@@ -8,8 +8,8 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import of_condition
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, table, tables
 from clusterspec.text import listed
 
 AUTOSCALER_AT_MAXIMUM = Rule(

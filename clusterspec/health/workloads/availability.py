@@ -29,9 +29,9 @@ from clusterspec.health.scheduling.pending_pods import unscheduled
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle, pod_revisions, rollouts, shared_servers
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.conditions import condition, conditions
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.probes.jsonobjects import JsonObject, part
 
 UNAVAILABLE = Rule(
     "Unavailable",

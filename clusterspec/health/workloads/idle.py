@@ -10,9 +10,9 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import WORKLOADS, owner
 from clusterspec.health.operators import descriptions
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube.conditions import condition, conditions
 from clusterspec.kube.objects import kind_of
-from clusterspec.probes.jsonobjects import JsonObject, table
 
 # The phase Stopped, the types Paused and cnpg.io/hibernation, and nmstate's Ignored for a policy that matches no node
 _RESTING = re.compile(r"(?i)(?:.*/)?(?:paused|suspended|hibernat(?:ed|ion)|stopped|ignored)")

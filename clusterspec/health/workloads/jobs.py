@@ -22,9 +22,9 @@ from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.snapshot import Log, Snapshot
 from clusterspec.health.workloads import schedules
 from clusterspec.health.workloads.availability import of_pods
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube import argocd, flux
 from clusterspec.kube.conditions import condition
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 JOB_FAILED = Rule(
     "JobFailed",

@@ -13,8 +13,8 @@ from clusterspec.health.fields import containers
 from clusterspec.health.operators.descriptions import is_transient
 from clusterspec.health.scheduling.pod_templates import pod_templates
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import part, parts
 from clusterspec.kube.objects import ref_of, running_pods, without_ours
-from clusterspec.probes.jsonobjects import part, parts
 
 NO_CONTROLLER = Rule(
     "NoController",

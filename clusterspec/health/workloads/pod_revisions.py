@@ -5,8 +5,8 @@ from __future__ import annotations
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import Pods, containers, created, owner, template
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.probes.jsonobjects import JsonObject
 
 
 def outdated(snapshot: Snapshot, workload: Ref) -> set[Ref]:

@@ -12,11 +12,11 @@ from clusterspec.health.scenarios import facts
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.files import of_objects
 from clusterspec.health.snapshots.live import drop_termination_messages
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube import rollouts
 from clusterspec.kube.conditions import condition
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.workloads.availability import Availability, counted_pods, kind_of_trouble
 

@@ -12,9 +12,9 @@ from clusterspec.health.fields import Pods, is_alive, is_ready, template
 from clusterspec.health.nodes import absent_pods
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.text import counted, listed
 
 ROLLOUT_BLOCKED = Rule(

@@ -9,7 +9,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import containers
 from clusterspec.health.network.services import Service
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import parts
+from clusterspec.jsonobjects import parts
 
 _FRAMES = 8
 

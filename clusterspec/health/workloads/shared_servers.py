@@ -22,7 +22,7 @@ from clusterspec.health.pods.restarts import statuses
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import server_kinds
 from clusterspec.health.workloads.server_kinds import ServerKind
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 
 CLIENTS_REFUSED = Rule(
     "ClientsRefused",

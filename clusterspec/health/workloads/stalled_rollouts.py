@@ -12,7 +12,7 @@ from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION, is_lift
 from clusterspec.health.nodes.optional_nodes import is_away
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.idle import zero_is_meant
-from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.workloads.rollouts import Rollout, budget_of, rollout_of
 from clusterspec.text import counted
 

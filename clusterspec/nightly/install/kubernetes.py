@@ -11,10 +11,10 @@ from typing import Any
 
 from clusterspec import text
 from clusterspec.inventory.problem import Problem
+from clusterspec.jsonobjects import part, parts
 from clusterspec.nightly.install.cronjob import NAMESPACE, SECRET, CronJob, Object, wide_rights
 from clusterspec.nightly.install.plan import NoHeartbeat
 from clusterspec.probes.cluster.kubeapi import Api, parsed, refusal
-from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 

@@ -15,8 +15,8 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Cookie, Page
 
+    from clusterspec.jsonobjects import JsonObject
     from clusterspec.probes.browser.outcomes import Greeted, Refused
-    from clusterspec.probes.jsonobjects import JsonObject
 
 OK, UNAUTHORIZED, FORBIDDEN = 200, 401, 403
 _FETCH = """async ([url, method, headers, body]) => {

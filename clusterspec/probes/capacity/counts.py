@@ -15,12 +15,12 @@ from clusterspec.findings.rules import (
     QUOTA_NEARLY_FULL,
     TOO_MANY_PODS,
 )
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import name_of
 from clusterspec.kube.objects import Objects, ref_of, running_pods
 from clusterspec.kube.quantities import quantity
 from clusterspec.probes.capacity.levels import BYTES, Level
 from clusterspec.probes.cluster.etcd import Status
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.network.metallb import AddressPool
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 

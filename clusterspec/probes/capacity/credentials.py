@@ -14,12 +14,12 @@ from cryptography import x509
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.kube.fields import name_of, namespace_of, values_of
 from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.secret_stores.vault_reader import Reader
 
 TOKEN_INVALID = Rule(

@@ -11,12 +11,12 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import namespace_of
 from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.kube.quantities import quantity
 from clusterspec.probes.capacity.levels import BYTES, Level
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import WORKLOADS, claims_of, templates
 from clusterspec.probes.vantage import Vantage

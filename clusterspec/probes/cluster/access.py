@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
+from clusterspec.jsonobjects import parsed, part
 from clusterspec.probes.cluster.kubeapi import refusal
-from clusterspec.probes.jsonobjects import parsed, part
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:

@@ -8,10 +8,10 @@ from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 
+from clusterspec.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api, refusal
 from clusterspec.probes.cluster.resources import Served
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.together import at_once
 

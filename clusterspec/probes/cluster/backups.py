@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from cronsim import CronSim, CronSimError
 
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:

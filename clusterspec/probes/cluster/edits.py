@@ -8,18 +8,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import PAGE
-from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from clusterspec.jsonobjects import JsonObject
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.cluster.objects import Kind
-    from clusterspec.probes.jsonobjects import JsonObject
 
 _BY_THEMSELVES = frozenset(
     {"CertificateSigningRequest", "CiliumIdentity", "IPAddress", "PersistentVolume", "VolumeAttachment"}

@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http
 

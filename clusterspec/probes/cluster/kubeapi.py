@@ -16,11 +16,11 @@ from urllib.parse import urlencode, urlsplit
 
 import urllib3
 
+from clusterspec.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes import sent
 from clusterspec.probes.cluster import kubeauth, kubeclient, labs, rights
 from clusterspec.probes.cluster import kubeconfig as kubeconfigs
 from clusterspec.probes.cluster.kubefiles import Unusable
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.network import pools
 from clusterspec.probes.network.pools import Bounded, Burst
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Reset, TimedOut, Truncated, classify

@@ -27,8 +27,8 @@ import kubernetes.client
 import kubernetes.config
 
 from clusterspec import userfiles
+from clusterspec.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes import memory, sent
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeconfig import Kubeconfig

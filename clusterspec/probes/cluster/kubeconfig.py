@@ -16,10 +16,10 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
 
+from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.probes import memory
 from clusterspec.probes.cluster import kubefiles
 from clusterspec.probes.cluster.kubefiles import Unusable
-from clusterspec.probes.jsonobjects import JsonObject, parts
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

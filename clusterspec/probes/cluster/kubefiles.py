@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 import yaml
 
 from clusterspec import userfiles
-from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, part
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

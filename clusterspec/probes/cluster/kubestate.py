@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 import kubernetes.utils
 
-from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:

@@ -11,9 +11,9 @@ import threading
 from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping
 
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube import selectors
 from clusterspec.kube.fields import namespace_of
-from clusterspec.probes.jsonobjects import JsonObject
 from clusterspec.probes.outcomes import CannotObserve
 
 COLLECTION = re.compile(

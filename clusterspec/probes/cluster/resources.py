@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
+from clusterspec.jsonobjects import JsonObject, part, parts, tables
 from clusterspec.kube.objects import kind_of
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeobjects import Condition
-from clusterspec.probes.jsonobjects import JsonObject, part, parts, tables
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once
 

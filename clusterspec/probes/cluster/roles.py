@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 
 
 def rule_text(rule: JsonObject) -> str:

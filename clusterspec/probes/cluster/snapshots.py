@@ -6,12 +6,12 @@ from collections.abc import Collection, Mapping
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any, cast
 
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.fields import is_ours
 from clusterspec.kube.objects import EVERYWHERE, Objects
 from clusterspec.probes.cluster import objects, rights
 from clusterspec.probes.cluster.api_discovery import listable
 from clusterspec.probes.cluster.resources import Served
-from clusterspec.probes.jsonobjects import JsonObject
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once
 

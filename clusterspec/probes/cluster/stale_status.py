@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import datetime
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster import leadership
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

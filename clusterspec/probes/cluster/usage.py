@@ -13,8 +13,8 @@ from clusterspec.probes.cluster.rights import Right, need
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from clusterspec.jsonobjects import JsonObject
     from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.jsonobjects import JsonObject
     from clusterspec.probes.vantage import Vantage
 
 

@@ -9,13 +9,13 @@ from http import HTTPStatus
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube import flux
 from clusterspec.kube.flux import GROUP
 from clusterspec.kube.gitops import Revision
 from clusterspec.probes.cluster import kubestate, objects
 from clusterspec.probes.cluster.kubeapi import NOT_OURS, refusal
 from clusterspec.probes.gitops.flux_troubles import trouble
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 
 if TYPE_CHECKING:

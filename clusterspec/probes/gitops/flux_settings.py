@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.gitops import flux
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

@@ -11,20 +11,20 @@ from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import part, parts
 from clusterspec.kube import flux
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.gitops.flux import object_key
-from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
+    from clusterspec.jsonobjects import JsonObject
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.cluster.objects import Kind
     from clusterspec.probes.gitops.flux import Kustomization
-    from clusterspec.probes.jsonobjects import JsonObject
 
 _TOOLS = re.compile(r"helm(\.exe)?|(kubectl|k9s|Lens|Mozilla|curl)\b.*")
 """The names that tools of persons give themselves as field managers.

@@ -10,8 +10,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.digests import digest
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.nameservers import zone
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.web import http

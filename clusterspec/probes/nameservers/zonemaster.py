@@ -7,7 +7,7 @@ import shlex
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, cast
 
-from clusterspec.probes.jsonobjects import JsonObject, listed
+from clusterspec.jsonobjects import JsonObject, listed
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:

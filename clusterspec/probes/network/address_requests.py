@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.jsonobjects import part, parts
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

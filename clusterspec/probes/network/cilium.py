@@ -14,8 +14,8 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes import kubernetes
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once
 

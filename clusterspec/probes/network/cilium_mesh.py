@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.network.cilium import API
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once

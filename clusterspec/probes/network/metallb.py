@@ -9,8 +9,8 @@ from datetime import datetime
 from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster.kubestate import events
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import part
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import rights
-from clusterspec.probes.jsonobjects import part
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.probes.jsonobjects import listed
+from clusterspec.jsonobjects import listed
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:

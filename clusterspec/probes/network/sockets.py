@@ -13,11 +13,11 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import in_order
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import labels_of, namespace_of
 from clusterspec.kube.objects import ref_of, running_pods
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 

@@ -19,9 +19,9 @@ from testinfra.backend.base import BaseBackend, CommandResult  # pyright: ignore
 from testinfra.backend.kubectl import KubectlBackend  # pyright: ignore[reportMissingTypeStubs]
 from testinfra.host import Host  # pyright: ignore[reportMissingTypeStubs]
 
+from clusterspec.jsonobjects import part
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.cluster.kubeapi import refusal
-from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.nodes import s6, talos
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure

@@ -14,8 +14,8 @@ from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from clusterspec import durations
+from clusterspec.jsonobjects import parsed, part
 from clusterspec.probes.cluster.etcd import EtcdRefused, Member, Status
-from clusterspec.probes.jsonobjects import parsed, part
 from clusterspec.probes.network import tcp
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure

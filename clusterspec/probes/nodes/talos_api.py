@@ -13,7 +13,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.jsonobjects import JsonObject, Shape, parts, shaped
+from clusterspec.jsonobjects import JsonObject, Shape, parts, shaped
 from clusterspec.probes.nodes.talos import API_PORT
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure, Truncated, classify
 

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Iterator
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability.logs import Question
 from clusterspec.probes.observability.servers import SCENARIOS, unix
 from clusterspec.probes.observability.shipping import NOT_COLLECTED, Pipeline, container_logs

@@ -16,7 +16,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import in_order
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability import alertmanager, prometheus, promql, relabelling, routing, rules
 from clusterspec.probes.observability.alertmanager import ALERT_NOT_ROUTED, INHIBITED, SILENCED
 from clusterspec.probes.observability.intervals import WEEK_MINUTES, Week

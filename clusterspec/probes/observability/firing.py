@@ -11,8 +11,8 @@ from urllib.parse import parse_qs, urlsplit
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import distinct, in_order
 from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject, Shape, part, parts, shaped
 from clusterspec.probes.cluster.forwarding import Forwarded
-from clusterspec.probes.jsonobjects import JsonObject, Shape, part, parts, shaped
 from clusterspec.probes.observability import rules
 from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, is_ready
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure

@@ -8,7 +8,7 @@ from functools import partial
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.probes.observability import prometheus, series
 from clusterspec.probes.observability.history import History, Past, Reading
 from clusterspec.probes.observability.logs import Store

@@ -12,7 +12,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.observability.servers import Server
 
 NO_DATA_SOURCE = Rule(

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, tzinfo
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
-from clusterspec.probes.jsonobjects import JsonObject, parts
+from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 WEEK_MINUTES = frozenset(range(7 * 24 * 60))

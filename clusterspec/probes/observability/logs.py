@@ -11,7 +11,7 @@ from datetime import UTC, datetime
 from typing import Protocol
 
 from clusterspec.durations import seconds
-from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.observability.servers import Server, loaded, total, unix
 from clusterspec.probes.outcomes import CannotObserve
 

@@ -8,7 +8,7 @@ from itertools import pairwise
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import parts
+from clusterspec.jsonobjects import parts
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.servers import Server, span
 

@@ -11,7 +11,7 @@ from clusterspec.durations import seconds
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability.servers import SCENARIOS, Sample, Server, custom, loaded, span
 
 if TYPE_CHECKING:

@@ -15,7 +15,7 @@ from clusterspec.durations import seconds
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.logs import Loki, Question, Store, VictoriaLogs
 from clusterspec.probes.observability.servers import Server, span, total

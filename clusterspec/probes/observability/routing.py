@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 _MATCHER = re.compile(r'"?([^"=!]+)"?(=~|!~|!=|=)"(.*)"', re.DOTALL)

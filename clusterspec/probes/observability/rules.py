@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.prometheus import NOT_LOADED
 from clusterspec.probes.observability.servers import SCENARIOS, Server, custom, span, unix

@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import JsonObject, parts
+from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.probes.observability import prometheus, promql, relabelling, rules
 from clusterspec.probes.observability.prometheus import Target
 from clusterspec.probes.observability.promql import Selector

@@ -19,8 +19,8 @@ from clusterspec.findings.order import distinct
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster.forwarding import Forwarded
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.rules import UNANSWERED

@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster.forwarding import Forwarded
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability import retention
 from clusterspec.probes.observability.logs import Line, Question, Store, VictoriaLogs
 from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, is_ready

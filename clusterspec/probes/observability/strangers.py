@@ -11,8 +11,8 @@ from urllib.parse import quote
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube import routes
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability.servers import Server, custom
 from clusterspec.probes.together import at_once
 from clusterspec.probes.web import http

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 

@@ -10,7 +10,7 @@ import re
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urljoin, urlsplit
 
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.oidc.pages import written
 from clusterspec.probes.oidc.signin import CREDENTIALS, DISABLED, FORBIDDEN, REDIRECT_URI, Denied
 from clusterspec.probes.oidc.walk import Page, Walker, host_of

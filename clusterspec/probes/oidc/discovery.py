@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, cast
 
-from clusterspec.probes.jsonobjects import JsonObject, parsed
+from clusterspec.jsonobjects import JsonObject, parsed
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response

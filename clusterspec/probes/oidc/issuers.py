@@ -15,7 +15,7 @@ from joserfc.errors import JoseError
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import JsonObject, parts
+from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.probes.oidc import discovery, keys, offers
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.entrances import is_of_a_cluster

@@ -11,7 +11,7 @@ from joserfc.errors import JoseError
 from joserfc.jwk import KeySet
 from joserfc.util import urlsafe_b64decode
 
-from clusterspec.probes.jsonobjects import JsonObject, parsed, parts
+from clusterspec.jsonobjects import JsonObject, parsed, parts
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response

@@ -9,14 +9,14 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Protocol, cast
 from urllib.parse import parse_qs, urlsplit
 
-from clusterspec.probes.jsonobjects import listed, part
+from clusterspec.jsonobjects import listed, part
 from clusterspec.probes.oidc.walk import Page, bare, host_of
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from clusterspec.probes.jsonobjects import JsonObject
+    from clusterspec.jsonobjects import JsonObject
     from clusterspec.probes.oidc.tokens import Revealed
     from clusterspec.probes.outcomes import NetworkFailure
     from clusterspec.probes.vantage import Vantage

@@ -9,8 +9,8 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Protocol
 from urllib.parse import quote_plus, urlencode
 
+from clusterspec.jsonobjects import JsonObject, parsed
 from clusterspec.probes.describe import describe
-from clusterspec.probes.jsonobjects import JsonObject, parsed
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response

@@ -10,8 +10,8 @@ from urllib.parse import urlencode, urlsplit
 
 from requests.cookies import RequestsCookieJar
 
+from clusterspec.jsonobjects import JsonObject, parsed
 from clusterspec.probes.describe import describe
-from clusterspec.probes.jsonobjects import JsonObject, parsed
 from clusterspec.probes.oidc.pages import written
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http, redirects

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.cluster.kubestate import events
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.pki import certificates
 from clusterspec.probes.pki.certificates import Certificate
 from clusterspec.probes.secret_stores import secrets

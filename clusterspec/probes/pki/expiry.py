@@ -8,8 +8,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from clusterspec.jsonobjects import part, parts
 from clusterspec.probes import memory
-from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import certificates, tls
 from clusterspec.probes.together import at_once

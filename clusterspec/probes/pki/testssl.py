@@ -6,7 +6,7 @@ import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.jsonobjects import listed
+from clusterspec.jsonobjects import listed
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import authorities
 

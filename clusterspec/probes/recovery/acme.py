@@ -14,7 +14,7 @@ from joserfc.errors import JoseError
 from joserfc.jwk import ECKey, RSAKey
 from joserfc.registry import HeaderParameter
 
-from clusterspec.probes.jsonobjects import parsed, part
+from clusterspec.jsonobjects import parsed, part
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http

@@ -9,10 +9,10 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import QUOTA_EXCEEDED
+from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.probes.cluster import rights, snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.workloads.rollouts import NextPod
 
 NEXT_POD_REFUSED = Rule(

@@ -16,12 +16,12 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import in_order
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import namespace_of, values_of
 from clusterspec.kube.objects import ref_of, running_pods
 from clusterspec.probes.cluster import rights, snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.digests import digest
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import Reading, Template, containers_of, readings
 from clusterspec.probes.vantage import Vantage

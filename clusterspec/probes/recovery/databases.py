@@ -13,12 +13,12 @@ from dataclasses import dataclass, field
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import name_of, namespace_of, values_of
 from clusterspec.kube.objects import Objects, ref_of, running_pods
 from clusterspec.probes import refusals
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import readings
 from clusterspec.probes.vantage import Vantage

@@ -20,11 +20,11 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import distinct, in_order
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import parsed, part, parts
 from clusterspec.kube.fields import name_of, values_of
 from clusterspec.kube.objects import Objects
 from clusterspec.probes.cluster import rights, snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import parsed, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.recovery import scheduler
 from clusterspec.probes.recovery.templates import Template, containers_of

@@ -23,9 +23,9 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import distinct, in_order
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import labels_of, namespace_of, values_of
 from clusterspec.kube.objects import Objects, ref_of
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.nameservers import dns as names
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure

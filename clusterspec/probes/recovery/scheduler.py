@@ -12,11 +12,11 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import labels_of, name_of, namespace_of
 from clusterspec.kube.objects import Objects, ref_of, running_pods
 from clusterspec.kube.quantities import quantity
 from clusterspec.kube.selectors import meets, selects
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.recovery.templates import claims_of
 
 _REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"

@@ -7,10 +7,10 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject, part, parts, table, tables
 from clusterspec.kube.fields import labels_of, name_of, namespace_of
 from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.kube.selectors import selects
-from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
 
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob")
 """The kinds that have a template."""

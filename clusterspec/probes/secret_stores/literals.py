@@ -13,8 +13,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster import objects
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores.forms import IN_URL, INNOCENT, captured, holds_secret
 

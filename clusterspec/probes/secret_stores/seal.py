@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import parsed
 from clusterspec.probes.cluster.kubeapi import refusal
-from clusterspec.probes.jsonobjects import parsed
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.secret_stores.vault import PORT, VaultRefused
 

@@ -18,9 +18,9 @@ from cryptography.hazmat.primitives.asymmetric import padding
 from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey, RSAPublicKey
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster import kubeobjects
 from clusterspec.probes.digests import digest
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import certificates
 from clusterspec.probes.pki.certificates import Certificate

@@ -8,8 +8,8 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.digests import digest
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.recovery.templates import secrets_of
 
 if TYPE_CHECKING:

@@ -18,8 +18,8 @@ import hvac
 import hvac.exceptions
 import requests
 
+from clusterspec.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.digests import digest
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.network.pools import Bounded
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
 from clusterspec.probes.web import http

@@ -8,7 +8,7 @@ from http import HTTPStatus
 
 import requests
 
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part
+from clusterspec.jsonobjects import JsonObject, parsed, part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores.vault import VaultClient
 from clusterspec.probes.web import http

@@ -7,11 +7,11 @@ from collections.abc import Mapping
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.objects import ref_of
 from clusterspec.kube.routes import ingress_paths
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import claims_of
 from clusterspec.probes.settings.recorded import Settings, flat

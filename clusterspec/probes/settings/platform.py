@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections import defaultdict
 
+from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.roles import rule_text
-from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.nameservers import powerdns
 from clusterspec.probes.secret_stores.vault_reader import Reader
 from clusterspec.probes.settings.recorded import DECLARED, Settings, flat

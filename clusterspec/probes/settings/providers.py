@@ -8,9 +8,9 @@ from typing import Any
 from urllib.parse import quote
 
 from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject, part, parts, shaped
 from clusterspec.kube.fields import SCRATCH
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.jsonobjects import JsonObject, part, parts, shaped
 from clusterspec.probes.settings.recorded import Settings, flat
 
 Ask = Callable[[str, str], Any]

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.probes.secret_stores.vault_reader import Reader
 
 BOUND_TO_EVERY_ACCOUNT = Rule(

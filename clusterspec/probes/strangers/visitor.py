@@ -18,8 +18,8 @@ from requests.cookies import RequestsCookieJar
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import ANY, Shape, shaped
 from clusterspec.probes import refusals
-from clusterspec.probes.jsonobjects import ANY, Shape, shaped
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http, redirects

@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part
+from clusterspec.jsonobjects import JsonObject, parsed, part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, Vantage
 

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
-from clusterspec.probes.jsonobjects import JsonObject, listed
+from clusterspec.jsonobjects import JsonObject, listed
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Unreachable
 from clusterspec.probes.pki import tls
 from clusterspec.probes.vantage import Vantage

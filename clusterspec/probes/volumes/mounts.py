@@ -11,11 +11,11 @@ from dataclasses import dataclass
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import JsonObject, part, parts, table
 from clusterspec.kube.fields import namespace_of
 from clusterspec.kube.objects import Objects, ref_of, running_pods
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.jsonobjects import JsonObject, part, parts, table
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 

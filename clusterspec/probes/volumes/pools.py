@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.probes.capacity.levels import BYTES, Level
-from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.jsonobjects import parsed, part
+from clusterspec.jsonobjects import parsed, part
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
 

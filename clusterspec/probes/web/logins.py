@@ -12,8 +12,8 @@ from urllib.parse import parse_qsl
 
 import requests
 
+from clusterspec.jsonobjects import parsed
 from clusterspec.probes import refusals
-from clusterspec.probes.jsonobjects import parsed
 from clusterspec.probes.refusals import NOT_SENT_AGAIN, Credential, Refusal
 
 _HEADERS = re.compile(r"(?i)authorization|private-token|x-(?!csrf|xsrf)[\w-]*(token|key)")

@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Literal
 
+from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.probes.jsonobjects import JsonObject, part
 
 Kind = Literal["crash", "image", "configuration", "scheduling", "other"]
 Key = tuple[str, str, str]

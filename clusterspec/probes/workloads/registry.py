@@ -6,7 +6,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 from urllib.parse import quote, urlsplit
 
-from clusterspec.probes.jsonobjects import listed, parsed
+from clusterspec.jsonobjects import listed, parsed
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http
 

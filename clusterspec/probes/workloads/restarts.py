@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Literal
 
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster.kubestate import events
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:

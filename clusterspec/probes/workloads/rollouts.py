@@ -6,9 +6,9 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import refusal
-from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:

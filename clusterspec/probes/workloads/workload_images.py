@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.jsonobjects import parts
+from clusterspec.jsonobjects import parts
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:

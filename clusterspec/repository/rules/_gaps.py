@@ -15,8 +15,8 @@ from clusterspec.health.references.index import References
 from clusterspec.health.references.missing import KEY_NOT_FOUND, SERVICE_PORT_NOT_FOUND
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import parts
 from clusterspec.kube.objects import kind_of
-from clusterspec.probes.jsonobjects import parts
 from clusterspec.repository.reading import argo
 from clusterspec.repository.reading.clusters import ENCRYPTED
 from clusterspec.repository.reading.helm import HelmRelease

@@ -9,7 +9,7 @@ import shutil
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.provisioning.lab import machine, network
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider, repository, vault_api
 

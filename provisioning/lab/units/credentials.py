@@ -11,8 +11,8 @@ import secrets
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
+from clusterspec.jsonobjects import part
 from clusterspec.probes.cluster.kubeapi import refusal
-from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.provisioning.secret import Secret
 

@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 
 import yaml
 
+from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube import flux
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.lab import REPOSITORY

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, part, parts
 
 
 def why_not(item: JsonObject | None) -> str:

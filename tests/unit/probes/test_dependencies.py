@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import Any
 
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.jsonobjects import JsonObject
 from clusterspec.probes.workloads import dependencies
 from clusterspec.probes.workloads.dependencies import Needs
 

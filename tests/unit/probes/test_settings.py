@@ -10,7 +10,7 @@ import pytest
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.inventory.problem import Problem
-from clusterspec.probes.jsonobjects import shaped
+from clusterspec.jsonobjects import shaped
 from clusterspec.probes.oidc.relying_party import Access
 from clusterspec.probes.settings import holdings, platform, providers
 from clusterspec.probes.settings.recorded import differences, flat, of_the_platform

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import kustomization, rollout, settings

@@ -10,7 +10,7 @@ import hashlib
 import json
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import outputs

@@ -5,7 +5,7 @@ from __future__ import annotations
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.jsonobjects import parsed
+from clusterspec.jsonobjects import parsed
 from clusterspec.probes.web.http import Response
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit

@@ -7,7 +7,7 @@ import gzip
 import json
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.jsonobjects import part
+from clusterspec.jsonobjects import part
 from clusterspec.probes.outcomes import TimedOut
 from clusterspec.probes.web import http
 from clusterspec.provisioning.gates import Gate
