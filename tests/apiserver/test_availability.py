@@ -48,8 +48,10 @@ def test_each_workload_has_the_reasons_of_its_own_pods(space, kind):
     space.workload("image", waiting("ImagePullBackOff"), kind=kind)
     space.workload("key", waiting("CreateContainerConfigError", NO_KEY), kind=kind)
     space.workload("large", unschedulable("0/1 nodes are available: 1 Insufficient cpu."), kind=kind)
-    assert reasons(space) == {
-        f"{kind} web-api": [("crash", "CrashLoopBackOff", "web-api-1")],
+    found = reasons(space)
+    # The two pods are made within the same second or not, which decides which one stands for both.
+    assert found.pop(f"{kind} web-api") in [[("crash", "CrashLoopBackOff", f"web-api-{n}")] for n in (1, 2)]
+    assert found == {
         f"{kind} image": [("image", "ImagePullBackOff", "image-0")],
         f"{kind} key": [("configuration", "CreateContainerConfigError", "key-0")],
         f"{kind} large": [("scheduling", "Unschedulable", "large-0")],

@@ -22,7 +22,7 @@ def test_the_diagrams_are_current() -> None:
 def test_the_table_of_packages_has_every_package() -> None:
     text = diagrams.PAGE.read_text(encoding="utf-8")
     assert sorted(re.findall(r"^\| `(?:clusterspec/)?(\w+)/` \|", text, re.MULTILINE)) == sorted(
-        [*PACKAGES, "features"]
+        [*PACKAGES, "compat", "features"]
     )
 
 

@@ -143,7 +143,7 @@ def test_no_call_leaves_the_system_to_its_default_which_is_the_host() -> None:
         for function in module.nodes(ast.FunctionDef)
         if "systems.HOST" in map(ast.unparse, function.args.defaults)
     }
-    assert "libraries.of" in places
+    assert "debian.versions" in places
     forgetful = [
         module.place(call)
         for module in modules()

@@ -101,7 +101,10 @@ def test_a_conftest_is_executed_once(suite: Suite) -> None:
     assert suite.run_alone("-n", "2").ret == 0
 
 
-def test_a_first_worker_that_cannot_start_holds_up_nothing(suite: Suite) -> None:
+def test_a_first_worker_that_cannot_start_holds_up_nothing(
+    suite: Suite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.delenv("PYTEST_XDIST_WORKER", raising=False)  # this test may itself run in gw0
     add(suite, ("@conformance", "a", "a comes"))
     suite.write(
         "steps/conftest.py",

@@ -57,6 +57,17 @@ _PATHS = {
     "StorageClass": "/apis/storage.k8s.io/v1/storageclasses",
     "ValidatingWebhookConfiguration": f"{_ADMISSION}/validatingwebhookconfigurations",
 }
+_CUSTOM = frozenset(
+    {
+        "Certificate",
+        "CiliumNode",
+        "ClusterIssuer",
+        "ClusterSecretStore",
+        "IPAddressPool",
+        "Issuer",
+        "SecretStore",
+    }
+)
 _SELECTORS = {"Secret": {"fieldSelector": "type!=helm.sh/release.v1"}}
 """Helm's records are large, and nothing refers to them."""
 
@@ -64,7 +75,7 @@ _SELECTORS = {"Secret": {"fieldSelector": "type!=helm.sh/release.v1"}}
 def take(api: Api, *kinds: str) -> Objects:
     """Return the objects of these kinds, without those of scenarios, by one list of each and no other request.
 
-    A kind that the cluster lacks has no objects. Raises CannotObserve.
+    A custom kind that the cluster lacks has no objects. Raises CannotObserve.
     """
     items = [item for kind in kinds for item in _listed(api, kind) if not is_ours(item)]
     return Objects(items, datetime.now(UTC), dict.fromkeys(kinds, (EVERYWHERE,)))
@@ -74,7 +85,8 @@ def _listed(api: Api, kind: str) -> list[JsonObject]:
     try:
         found = api.list(f"every {kind}", _PATHS[kind], **cast("Any", _SELECTORS.get(kind, {})))
     except CannotObserve as error:
-        if not error.because.startswith("not found"):
+        # Every API server has its own kinds, so a 404 for one of them is the answer of something else.
+        if kind not in _CUSTOM or not error.because.startswith("not found"):
             raise
         return []
     return [{**item, "kind": kind, "apiVersion": api_version(kind)} for item in found]

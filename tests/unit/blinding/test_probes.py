@@ -62,6 +62,14 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
     ),
     "probes.oidc.keycloak.asks": ("reads a page that was requested before", "test_oidc.py"),
     "probes.pools.dial_from": ("changes a client that has sent nothing", "test_http.py"),
+    "probes.recovery.admission.refusals": (
+        "lists by `snapshots.take`, and only after a refusal",
+        "test_recovery.py",
+    ),
+    "probes.recovery.images.unpullable": (
+        "lists by `snapshots.take`, and only what a template needs",
+        "test_recovery.py",
+    ),
     "probes.secret_stores.vault_reader.reading": ("returns a client that has sent nothing", "test_vault.py"),
     "probes.sessions.session": ("returns a connection, on which nothing was sent", "test_sessions.py"),
 }

@@ -18,6 +18,7 @@ import dns.message
 from clusterspec import applications, probes
 from clusterspec.compat import table as former
 from clusterspec.inventory import RelyingParty
+from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.access import Identity
 from clusterspec.probes.cluster.backups import Snapshot
 from clusterspec.probes.cluster.etcd import Certificates
@@ -176,6 +177,8 @@ ONLY_LISTEN = (talos_api.stranger,)
 
 def call(function: Callable[..., object], place: Place) -> object:
     """Call a function that looks from this place, with arguments that fit its signature."""
+    if function is snapshots.take:  # without a kind it sends nothing
+        return function(place.api, "Pod")
     return function(**dict(_arguments(function, place)))
 
 
