@@ -237,7 +237,7 @@ class _Wait:
         self.looks = 0
         self.held = 0.0
         self.end = timeouts.within  # or the end of the current hold
-        self.reported: Seen | None = None
+        self.reported = 0  # the length of the history at the last report
         self.reported_at = 0.0
 
     def run(
@@ -283,12 +283,15 @@ class _Wait:
         self.looks += 1
         if not self.history or self.history[-1].value != value:
             self.history.append(Seen(at, value))
+        else:
+            # Equal values may differ in their words, as findings do; a report needs the latest.
+            self.history[-1] = Seen(self.history[-1].at, value)
         self._progress()
 
     def _progress(self) -> None:
         elapsed, last = self._elapsed(), self.history[-1]
-        if elapsed >= QUIET and (last is not self.reported or elapsed - self.reported_at >= REPEAT):
-            self.reported, self.reported_at = last, elapsed
+        if elapsed >= QUIET and (len(self.history) > self.reported or elapsed - self.reported_at >= REPEAT):
+            self.reported, self.reported_at = len(self.history), elapsed
             self.progress(self.expected, last.value, elapsed, max(self.end, self.timeouts.within))
 
     def _pause(self, until: float) -> None:

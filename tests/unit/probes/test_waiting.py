@@ -8,6 +8,9 @@ from typing import Any, cast
 
 import pytest
 
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_READY
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import (
     SYSTEM,
@@ -234,6 +237,14 @@ def test_progress_is_silent_for_two_seconds(clock: FakeClock) -> None:
     observe = timeline(clock, lambda t: "up" if t >= 1.5 else "down")
     eventually(observe, is_up, expected="up", timeouts=Timeouts(30), clock=clock, progress=progress)
     assert calls == []
+
+
+def test_a_wait_fails_with_the_latest_message_of_a_finding(clock: FakeClock) -> None:
+    node = Ref("Node", "", "worker0")
+    observe = sequence([Finding.of(NOT_READY, node, message)] for message in ("it boots", "its disk is full"))
+    with pytest.raises(NeverHappened, match="its disk is full") as failure:
+        eventually(observe, lambda found: not found, expected="no finding", timeouts=Timeouts(3), clock=clock)
+    assert [seen.at for seen in failure.value.history] == [0]
 
 
 def test_progress_is_reported_on_change_and_every_five_seconds(clock: FakeClock) -> None:
