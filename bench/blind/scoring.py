@@ -46,7 +46,7 @@ def score(incident: Incident, planted: Sequence[Incident], results: Sequence[Doc
         said += [(_mark(cause, incident), _line(cause)) for cause in own]
         # A scenario that lists several applications has causes for the others, too.
         if not own and not any(each.app in failure for each in others):
-            said += [("unrelated", _line(cause)) for cause in causes if not cause.get("suspect")]
+            said += [("unrelated", _line(cause)) for cause in causes if _is_confirmed(cause)]
     marks = {mark for mark, _ in said}
     wrong = "unrelated" in marks or ("other object" in marks and not marks & {"right", "object only"})
     return Score(
@@ -64,9 +64,14 @@ def strays(planted: Sequence[Incident], results: Sequence[Document]) -> list[str
         {
             _line(cause)
             for cause in causes
-            if not cause.get("suspect") and not any(_concerns(cause, each, ()) for each in planted)
+            if _is_confirmed(cause) and not any(_concerns(cause, each, ()) for each in planted)
         }
     )
+
+
+def _is_confirmed(cause: Document) -> bool:
+    """What a step only blames is where it failed, and no claim about why."""
+    return not (cause.get("suspect") or cause.get("blamed"))
 
 
 def _mark(cause: Document, incident: Incident) -> str:
@@ -77,7 +82,7 @@ def _mark(cause: Document, incident: Incident) -> str:
         mark = "right" if explains else "object only"
     else:
         mark = "reason only" if explains and not cause["object"] else "other object"
-    return f"suspect, {mark}" if cause.get("suspect") else mark
+    return mark if _is_confirmed(cause) else f"suspect, {mark}"
 
 
 def _accepted(cause: Document, incident: Incident) -> bool:

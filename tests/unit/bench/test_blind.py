@@ -46,6 +46,8 @@ CRASH = cause("Pod zilo/zilo", "exit code 3 on worker0")
         ([run({**SYMPTOM, "message": "no key could decrypt"})], True, "wrong"),
         ([run({**SYMPTOM, "suspect": True})], True, "none"),
         ([run({**RIGHT, "suspect": True})], True, "none"),
+        ([run({**SYMPTOM, "blamed": True})], True, "none"),
+        ([run(cause("Host vps", "no answer", blamed=True), reason="kavu answers 503")], True, "none"),
         ([run({**RIGHT, "evidence": [], "remediation": "no key could decrypt"})], True, "none"),
         ([run(cause("", "the VPS lacks the host"), reason="kavu answers 503")], True, "wrong"),
         ([run(reason="kavu answers 503")], True, "none"),
@@ -76,7 +78,8 @@ def test_a_shared_component_is_known_without_the_name_of_an_application():
 
 
 def test_a_cause_that_concerns_nothing_planted_is_listed_apart():
-    results = [run(RIGHT, CRASH, cause("Service gitea/gitea", "no endpoint"))]
+    blamed = cause("Host vps", "no answer", blamed=True)
+    results = [run(RIGHT, CRASH, cause("Service gitea/gitea", "no endpoint")), run(blamed)]
     assert scoring.strays(PLANTED, results) == ["Service gitea/gitea: Broken: no endpoint"]
 
 
