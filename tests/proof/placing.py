@@ -175,8 +175,8 @@ class Placing:
     def _users(self, place: Place) -> set[Place]:
         users = self.uses.users[place] - {place}
         if place.name == "COLLECTORS":
-            # They fill the fields of the chapter's snapshot.
-            return users | {Place(place.path, "Snapshot")}
+            # They fill the fields of the chapter's observations.
+            return users | {Place(place.path, "Observations")}
         if command := _COMMAND.fullmatch(f"{place.path}:{place.name}"):
             return users | self._callers(command[1] or command[2])
         return users

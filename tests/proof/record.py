@@ -74,7 +74,7 @@ def _kinds(cause: str) -> Iterator[type]:
     chapter = next(name for name, table in tables().items() if any(each.slug == cause for each in table))
     known = {module.Observations for module in snapshot.places().values()}
     for value in vars(importlib.import_module(f"{chapters.__name__}.{chapter}")).values():
-        kind = getattr(value, "Snapshot", None) if isinstance(value, ModuleType) else value
+        kind = getattr(value, "Observations", None) if isinstance(value, ModuleType) else value
         if isinstance(kind, type) and kind in known:
             yield kind
 

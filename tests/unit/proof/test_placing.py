@@ -125,6 +125,11 @@ def test_the_rule_of_a_step_selects_the_faults_of_its_scenarios(placing):
     assert "client_public" not in found.faults
 
 
+def test_a_collector_selects_the_faults_of_the_known_issues_that_read_it(placing):
+    found = _changed(placing, "clusterspec/diagnosis/chapters/storage.py", '"classes": ', '"other": ')
+    assert "second_default_class" in found.faults
+
+
 def test_a_known_issue_selects_the_faults_of_its_scenarios(placing):
     found = _changed(
         placing, "clusterspec/diagnosis/chapters/storage_issues.py", '"second-default-class"', '"other"'
