@@ -9,6 +9,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.observability import dispatch, firing, flows, notifications, prometheus, series
 from clusterspec.probes.observability.history import Past
 from clusterspec.probes.observability.servers import findings
@@ -281,7 +282,7 @@ def test_series_are_compared_with_those_of_earlier_runs(tmp_path, page, reasons)
 
 def test_a_receiver_that_refuses_is_noticed_while_another_accepts(tmp_path):
     def failing():
-        return notifications.failing(metrics, "Service alerts", time.time())
+        return notifications.failing(metrics, Ref("Service", "", "alerts"), time.time())
 
     with ExitStack() as stack:
         port = stack.enter_context(a_server({}, received := set()))

@@ -26,7 +26,7 @@ def test_alerts_end_with_their_cause(order, tmp_path, monkeypatch):
             lambda: watch.alerts("lab"),
             lambda now: now == set(names),
             expected=f"only {names}",
-            patience=NOTICED,
+            timeouts=NOTICED,
         )
 
     address, folder = f"127.0.0.1:{free_port()}", tmp_path / "watch"

@@ -11,6 +11,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 import yaml
 
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.observability import (
     alertmanager,
     deliveries,
@@ -52,7 +53,7 @@ def becomes(look, *expected):
 @contextmanager
 def started(folder, name, port, ready, *argv):
     folder.mkdir(exist_ok=True)
-    server = Server(f"Service {name}", HERE, f"http://127.0.0.1:{port}", created=time.time())
+    server = Server(Ref("Service", "", name), HERE, f"http://127.0.0.1:{port}", created=time.time())
     with running(folder, *argv, environment=os.environ):
         becomes(lambda: server.text(ready) and ())
         yield server
@@ -112,10 +113,11 @@ def test_targets_monitors_and_rules_are_named(tmp_path):
         becomes(
             lambda: prometheus.down(server), f"Target podMonitor/shop/db/0/127.0.0.1:{closed}: TargetDown"
         )
+        declared = [
+            *map(Ref.parse, ("ServiceMonitor shop/wiki", "PodMonitor shop/db", "PodMonitor shop/new"))
+        ]
         becomes(
-            lambda: prometheus.idle(
-                server, ["ServiceMonitor shop/wiki", "PodMonitor shop/db", "PodMonitor shop/new"]
-            ),
+            lambda: prometheus.idle(server, declared),
             "ServiceMonitor shop/wiki: SelectsNothing",
             "PodMonitor shop/new: NotLoaded",
         )

@@ -194,7 +194,7 @@ def booted(debian: Path, scratch: Path, root: Path, shared: Mapping[str, Path]) 
                 lambda: port.connect_ex(str(scratch / "agent")),
                 lambda error: error == 0,
                 expected="qemu listens",
-                patience=Timeouts(within=60.0, every=0.2),
+                timeouts=Timeouts(within=60.0, every=0.2),
             )
             port.settimeout(3600)
             guest = Guest(port, scratch / "console")

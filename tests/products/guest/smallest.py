@@ -68,8 +68,8 @@ def _pods(lab: Lab, until: Callable[[dict[str, Any]], bool], expected: str) -> d
     def observe() -> dict[str, Any]:
         return {pod.name: pod for pod in kubernetes.pods(lab.api(), "default")}
 
-    found = eventually(observe, until, expected=expected, patience=SLOW)
-    limit = eventually(lambda: _served(lab), bool, expected="the modest pod answers", patience=SLOW)
+    found = eventually(observe, until, expected=expected, timeouts=SLOW)
+    limit = eventually(lambda: _served(lab), bool, expected="the modest pod answers", timeouts=SLOW)
     return {"limit": limit, "greedy": found["greedy"].reason, "restarts": found["modest"].restarts}
 
 
