@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Generic, Protocol, TypeVar
 
-from clusterspec.findings.catalogue import rule_of
+from clusterspec.findings.catalogue import former_reasons
 from clusterspec.reports.judged import Result
 from clusterspec.reports.model import Cause, Verdict
 
@@ -64,6 +64,17 @@ def identity(finding: Named) -> tuple[str, str]:
     return _OF_ONE_RUN.sub("clusterspec-*", str(finding.object)), finding.reason
 
 
+def identities(finding: Named) -> set[tuple[str, str]]:
+    """Return those by which an earlier run may have it: in that release, its rule may have had another reason."""
+    subject, reason = identity(finding)
+    return {(subject, name) for name in (reason, *former_reasons(reason))}
+
+
+def is_among(finding: Named, earlier: Iterable[Named]) -> bool:
+    """Whether an earlier run with these findings had this one."""
+    return not identities(finding).isdisjoint(map(identity, earlier))
+
+
 def compare_findings(before: Iterable[T], after: Iterable[T]) -> Compared[T]:
     """Sort the findings of two looks at the same objects by object and reason."""
     old, new = ({identity(finding): finding for finding in side} for side in (before, after))
@@ -75,12 +86,9 @@ def compare_findings(before: Iterable[T], after: Iterable[T]) -> Compared[T]:
     )
 
 
-def _renamed(old: tuple[str, str], new: Collection[tuple[str, str]]) -> tuple[str, str]:
-    """The earlier look may be that of a release in which the rule had another reason."""
+def _renamed(old: tuple[str, str], new: Mapping[tuple[str, str], Named]) -> tuple[str, str]:
     namesakes = () if old in new else (key for key in new if key[0] == old[0])
-    return next(
-        (key for key in namesakes if (rule := rule_of(key[1])) and old[1] in rule.former_reasons), old
-    )
+    return next((key for key in namesakes if old in identities(new[key])), old)
 
 
 def of_results(results: Iterable[Result]) -> tuple[Seen, ...]:

@@ -7,6 +7,7 @@ from typing import Any
 
 from clusterspec import text
 from clusterspec.reports import changes, chapters, trends
+from clusterspec.reports.findings import is_among
 from clusterspec.reports.model import RED, Incident, Verdict
 from clusterspec.reports.past import Past
 
@@ -160,11 +161,13 @@ def _last_red(scenario: str, results: Mapping[str, Any], incidents: Mapping[str,
 def _findings(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
     """Since when each finding of its latest run has been there, if it has several."""
     seen = [run for run in runs if run.verdicts.get(scenario) in {Verdict.PASS, Verdict.FAIL}]
-    own = [[str(finding) for finding in run.findings if scenario in finding.scenarios] for run in seen]
+    own = [[finding for finding in run.findings if scenario in finding.scenarios] for run in seen]
     if own and len(own[0]) > 1:
         yield "Findings"
         for finding in own[0]:
-            count = next((number for number, found in enumerate(own) if finding not in found), len(own))
+            count = next(
+                (number for number, found in enumerate(own) if not is_among(finding, found)), len(own)
+            )
             yield f"  {finding}: {text.counted(count, 'run')}, since {text.shown_time(seen[count - 1].started)}"
 
 

@@ -94,10 +94,10 @@ class _Finder:
 
     def with_change(self, scenario: str, cause: Cause, starts: Sequence[Start]) -> Cause:
         """Return a cause with what has changed since it was last absent. That replaces a guess by time alone."""
-        key = findings.identity(cause)
+        keys = findings.identities(cause)
 
         def has_it(past: Past) -> bool:
-            return any(findings.identity(finding) == key for finding in past.findings)
+            return any(findings.identity(finding) in keys for finding in past.findings)
 
         def lacks_it(past: Past) -> bool:
             is_confirmed = not (cause.suspect or cause.blamed)

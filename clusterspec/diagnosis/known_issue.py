@@ -189,7 +189,8 @@ class KnownIssue:
 
     def can_be_behind(self, traced: ObjectFinding) -> bool:
         """Tell whether it can be the cause of what was traced."""
-        return not self.reasons or traced.reason in self.reasons
+        names = (traced.reason, *(traced.rule.former_reasons if traced.rule else ()))
+        return not self.reasons or any(name in self.reasons for name in names)
 
     def names(self, scenario: Name) -> bool:
         """Tell whether `about` has the scenario's id, and not only its feature or chapter."""

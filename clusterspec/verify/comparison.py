@@ -83,7 +83,7 @@ class Comparison:
         """Return what a finding of a scenario is."""
         if self.earlier is None:
             return "new"
-        if identity(cause) in self._old or (
+        if not findings.identities(cause).isdisjoint(self._old) or (
             scenario not in _OF_OBJECTS and self.earlier.had(scenario, cause)
         ):
             return "new" if self._has_spread(cause) else "still there"

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from clusterspec.changes import Fingerprint
 from clusterspec.reports import store
-from clusterspec.reports.findings import identity
+from clusterspec.reports.findings import is_among
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
 from clusterspec.websites import promises
 
@@ -49,7 +49,7 @@ class Earlier:
     def had(self, scenario: str, cause: Cause) -> bool:
         """Whether the last verdict on a scenario had this finding."""
         result = self.last_result(scenario, cause.affects)
-        return result is not None and identity(cause) in map(identity, _found_by(result))
+        return result is not None and is_among(cause, _found_by(result))
 
     def _load(self, folder: Path) -> Run | None:
         if folder not in self._loaded:

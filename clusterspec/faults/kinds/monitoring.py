@@ -13,6 +13,7 @@ from clusterspec.faults import reach
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.kubernetes import NOT_FOUND, ObjectChanged, get, send
 from clusterspec.faults.words import filled
+from clusterspec.findings.catalogue import former_reasons
 from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
 from clusterspec.jsonobjects import part, parts
@@ -108,7 +109,7 @@ def found(reason: str, look: Callable[[Target], Iterable[Finding]]) -> Gate[Targ
     return Gate(
         lambda target: servers.findings(lambda: look(target)),
         f"there is a finding {reason}",
-        lambda findings: any(one.reason == reason for one in findings),
+        lambda findings: any(reason in (one.reason, *former_reasons(one.reason)) for one in findings),
     )
 
 
