@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from dataclasses import fields, replace
+from dataclasses import dataclass, field, fields, replace
 from typing import Any
 
 from clusterspec.diagnosis import request_rules, website_rules
@@ -41,8 +41,18 @@ REMEDIES = {reason: rule.remediation for reason, rule in BY_REASON.items() if ru
 SHALLOW = frozenset(reason for reason, rule in BY_REASON.items() if rule.shallow)
 
 
-class Candidate(Finding):
+class _CountingFindings(type):
+    """What returned candidates returns findings."""
+
+    def __instancecheck__(cls, instance: object) -> bool:
+        return isinstance(instance, Finding)
+
+
+@dataclass(frozen=True, init=False, eq=False)
+class Candidate(Finding, metaclass=_CountingFindings):
     """A `Finding` with its arguments in another order, which remembers the cause that it was read from."""
+
+    recorded: Cause | None = field(default=None, kw_only=True, repr=False)
 
     def __init__(self, *given: Any, **named: Any) -> None:
         named.update(zip(_OF_A_CANDIDATE, given, strict=False))
@@ -51,11 +61,16 @@ class Candidate(Finding):
             named["object"] = named.pop("subject")
         super().__init__(**named)
 
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Finding) and written(self) == written(other)
+
+    __hash__ = Finding.__hash__
+
     @classmethod
     def read(cls, cause: Cause) -> Candidate:
         """Return the candidate that a record has."""
         finding = causes.finding_of(cause)
-        return cls(**{field.name: getattr(finding, field.name) for field in fields(finding)}, recorded=cause)
+        return cls(**{own.name: getattr(finding, own.name) for own in fields(finding)}, recorded=cause)
 
 
 def written(self: Finding) -> Cause:
@@ -64,8 +79,8 @@ def written(self: Finding) -> Cause:
     return replace(cause, accepted=read.accepted, commit=read.commit, revert=read.revert) if read else cause
 
 
-def _stored(field: str) -> property:
-    return property(lambda finding: getattr(causes.cause_of(finding), field))
+def _stored(key: str) -> property:
+    return property(lambda finding: getattr(causes.cause_of(finding), key))
 
 
 subject = property(lambda finding: finding.object)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -39,11 +39,13 @@ _NAMES = {_plural(kind): kind for kinds in cluster.KINDS.values() for kind in ki
 KINDS: Mapping[str, str] = {_plural(kind): group for group, kinds in cluster.KINDS.items() for kind in kinds}
 
 
+@dataclass(frozen=True, init=False)
 class Reading(cluster.Cluster):
     """objects, unread: by plural."""
 
-    objects: Mapping[str, tuple[JsonObject, ...]]
-    unread: Mapping[str, str]
+    snapshot: Objects = field(init=False, compare=False)
+    objects: Mapping[str, tuple[JsonObject, ...]] = field(kw_only=True)
+    unread: Mapping[str, str] = field(kw_only=True)
 
     def __init__(
         self,

@@ -52,6 +52,30 @@ def from_strings(initialise: Callable[..., None]) -> Callable[..., None]:
     return accept
 
 
+def about_text(of: Any) -> Any:
+    """Let the probes that took their object as text still do so. They hand it to `Finding.of`."""
+    make = of.__func__
+
+    @functools.wraps(make)
+    def accept(cls: Any, rule: Any, subject: str, *given: Any, **named: Any) -> Any:
+        ref = _module("ref").Ref
+        return make(cls, rule, subject if isinstance(subject, ref) else ref.read(subject), *given, **named)
+
+    return classmethod(accept)
+
+
+def by_all_words(equals: Callable[[Any, Any], Any]) -> Callable[[Any, Any], Any]:
+    """Let two findings of a user's step differ by any field, so that a set of them loses no message or problem."""
+
+    def compare(self: Any, other: Any) -> Any:
+        is_equal = equals(self, other)
+        if is_equal is not True or self.rule or other.rule or self.slug:
+            return is_equal
+        return all(getattr(self, name) == getattr(other, name) for name in _AFTER_REASON)
+
+    return compare
+
+
 class _LikeFinding(type):
     """Makes findings, counts them as its instances, and has the attributes of their class."""
 
@@ -64,7 +88,7 @@ class _LikeFinding(type):
         return isinstance(instance, _module("finding").Finding)
 
     def __getattr__(cls, name: str) -> Any:
-        if name.startswith("__"):
+        if name.startswith("__") and name != "__dataclass_fields__":
             raise AttributeError(name)
         return getattr(_module("finding").Finding, name)
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import importlib
 import runpy
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from functools import partial, reduce
 from importlib.machinery import ModuleSpec, PathFinder
 from importlib.util import find_spec
@@ -105,10 +105,6 @@ class _Gone:
 
     def exec_module(self, module: ModuleType) -> None:
         _amend(module)
-        short = module.__name__.removeprefix(PREFIX)
-        heirs = (importlib.import_module(current(name)) for name in SPLIT.get(short, ()))
-        names = {*(name for heir in heirs for name in vars(heir)), *NAMES.get(short, ())}
-        vars(module)["__all__"] = sorted(name for name in names if not name.startswith("_"))
 
 
 class _Amending:
@@ -129,6 +125,8 @@ class _Amending:
 def _amend(module: ModuleType) -> None:
     short = module.__name__.removeprefix(PREFIX)
     vars(module)["__getattr__"] = partial(_former, module, vars(module).get("__getattr__"))
+    if listed := vars(module).get("__all__"):
+        vars(module)["__all__"] = list(dict.fromkeys((*listed, *_public(NAMES.get(short, ())))))
     for path, names in KEYWORDS.get(short, {}).items():
         _decorate(module, path, keywords.formerly(**names))
     for path, wrapper in WRAPPERS.get(short, {}).items():
@@ -137,6 +135,10 @@ def _amend(module: ModuleType) -> None:
         if "." in path:
             kind, _, member = path.partition(".")
             setattr(getattr(module, kind), member, _Member(place))
+
+
+def _public(names: Iterable[str]) -> list[str]:
+    return sorted({name for name in names if not name.startswith("_") and "." not in name})
 
 
 def _decorate(module: ModuleType, path: str, decorator: Any) -> None:
@@ -167,6 +169,9 @@ def _former(module: ModuleType, own: Any, name: str) -> Any:
     short = module.__name__.removeprefix(PREFIX)
     if name in NAMES.get(short, ()):
         return _named(NAMES[short][name])
+    if name == "__all__":  # "from module import *"
+        heirs = (importlib.import_module(current(heir)) for heir in SPLIT.get(short, ()))
+        return _public([*(key for holder in (module, *heirs) for key in vars(holder)), *NAMES.get(short, ())])
     # "from package import module" asks here first, and must go on to import it.
     if not name.startswith("__") and not PathFinder.find_spec(name, vars(module).get("__path__", [])):
         for former in (f"{short}.{name}", f"{stored(module.__name__)}.{name}"):

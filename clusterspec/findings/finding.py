@@ -40,7 +40,7 @@ class Evidence(str):  # noqa: SLOT000 - dataclass makes them
 class Finding:
     """One object, and what is wrong with it. No field may contain a secret.
 
-    `Finding.of` makes one from a rule. Two are equal if object and reason are.
+    `Finding.of` makes one from a rule. Two of these are equal if object and reason are.
 
     Attributes:
         object: what is broken or missing; for a pod, its workload.

@@ -11,8 +11,17 @@ import pickle
 import pytest
 
 from clusterspec.compat import table
+from clusterspec.diagnosis.causes import discover
+from clusterspec.diagnosis.request_rules import TUNNEL_BROKEN
+from clusterspec.faults.kinds import monitoring
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.nightly import news
+from clusterspec.nightly.outcome import Night, Outcome
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Cause, Verdict
+from clusterspec.verify.comparison import Comparison
+from tests.unit.reports.made import run, scenario
 
 WIKI = Ref("Deployment", "wiki", "wiki")
 
@@ -55,10 +64,112 @@ def test_references_and_quotations_can_be_copied(duplicate):
     assert dataclasses.replace(WIKI, name="db") == "Deployment wiki/db"
 
 
-def test_a_split_module_gives_its_names_to_a_star():
+@pytest.mark.parametrize("other", [{"message": "stale"}, {"warning": True}, {"evidence": ("a line",)}])
+def test_a_set_keeps_the_findings_of_a_user_that_differ_in_any_field(other):
+    made = former("probes.findings").Finding(str(WIKI), "IndexStale", "old")
+    assert len({made, dataclasses.replace(made), dataclasses.replace(made, **other)}) == 2
+
+
+def test_a_probe_takes_its_object_as_text():
+    levels = former("probes.capacity.levels")
+    level = levels.Level("Node a", "space", 99, 100, "DiskFull", "See `kubectl describe`.")
+    (found,) = levels.running_out([level], {}, 0.0, 30)
+    assert (found.reason, found.remediation) == ("DiskFull", "See `kubectl describe node/a`.")
+
+
+def test_former_dataclasses_are_compared_and_replaced():
+    kind = former("diagnosis.candidate").Candidate
+    read = kind.read(Cause(str(WIKI), "IndexStale", "old", accepted="until May"))
+    assert dataclasses.replace(read, message="stale").written().accepted == "until May"
+    assert isinstance(Finding(WIKI, "IndexStale"), kind)
+    assert Finding(WIKI, "IndexStale", "old") == kind(WIKI, "IndexStale", "old") != kind(WIKI, "IndexStale")
+    reading = former("discovery.reading").Reading("", "v1", "", {"nodes": ({"metadata": {"name": "a"}},)})
+    assert dataclasses.replace(reading) == reading
+    assert dataclasses.replace(reading, objects={}).snapshot.all("Node") == []
+    assert "remediation" in [field.name for field in dataclasses.fields(former("health").Defect)]
+
+
+@pytest.mark.parametrize(
+    ("module", "wanted"),
+    [
+        ("health.rules.volumes", {"CLAIM_LOST"}),  # split
+        ("health.model", {"Defect", "Evidence", "Certainty"}),  # moved, and has lost names
+        ("health.workloads", {"analyze", "of_pods"}),  # a folder now
+        ("tracing.walk", {"apart", "Failure"}),  # lists its names
+        ("faults.kinds.base", {"Harm", "Change"}),
+    ],
+)
+def test_a_star_gives_the_former_names_with_the_present_ones(module, wanted):
     names = {}
-    exec("from clusterspec.health.rules.volumes import *", names)
-    assert names["CLAIM_LOST"].reason == "ClaimLost"
+    exec(f"from clusterspec.{module} import *", names)
+    assert wanted <= names.keys()
+
+
+def test_a_kind_of_fault_overrides_its_methods_by_their_former_names():
+    done = []
+
+    class Mine(former("faults.kinds.base").Harm):
+        def _look(self, _target, _at):
+            return "as it was"
+
+        def _harm(self, _target, _at, was):
+            done.append(f"no longer {was}")
+
+        def _undo(self, _target, _at, was):
+            done.append(was)
+
+        def _undone(self, _target, _at, was):
+            return done[-1] == was
+
+    kind = Mine()
+    memo = kind.before(None)
+    kind.break_(None, memo)
+    assert not kind.mended(None, memo)
+    kind.revert(None, memo)
+    assert (done, kind.reverted(None, memo)) == (["no longer as it was", "as it was"], True)
+
+
+def test_a_fault_and_a_known_issue_name_a_former_reason():
+    traced = Finding.of(TUNNEL_BROKEN, Ref("Tunnel", "", "vps"), "no answer")
+    issue = next(iter(discover().values()))
+    for reason, fits in {"NoRoute": True, "NoConnection": False}.items():
+        assert dataclasses.replace(issue, reasons=(reason,)).can_be_behind(traced) is fits
+        assert monitoring.found(reason, lambda _: ()).until([traced]) is fits
+
+
+def red(*causes, **more):
+    return run(scenario("a", Verdict.FAIL, diagnosis=causes), **more)
+
+
+@pytest.mark.parametrize(("reason", "age"), [("NoRoute", "still there"), ("NoConnection", "new")])
+def test_a_saved_run_has_a_finding_by_its_former_reason(reason, age):
+    then, cause = red(Cause("Tunnel vps", reason)), Cause("Tunnel vps", "TunnelBroken")
+    comparison = Comparison.of_repetition(then)
+    assert comparison.age(then.scenarios[0].id, cause) == age
+    assert comparison.earlier.had(then.scenarios[0].id, cause) is (age == "still there")
+
+
+BLAMED = Cause(str(WIKI), "IndexStale", blamed=True)
+
+
+def news_of(then, now):
+    found, verdicts = news.findings_of(judge(now)), {now.scenarios[0].id: Verdict.FAIL}
+    night = Night("core", "conformance", Outcome.RED, 0, 1, findings=found, verdicts=verdicts)
+    return news.since(news.findings_of(judge(then)), night)
+
+
+@pytest.mark.parametrize(
+    ("then", "now"),
+    [([], [BLAMED]), ([Cause("Tunnel vps", "NoRoute")], [Cause("Tunnel vps", "TunnelBroken")])],
+)
+def test_the_first_night_after_an_update_has_no_news_of_an_old_failure(then, now):
+    found = news_of(red(*then), red(*now))
+    assert (found.new, found.mended, len(found.still_there)) == ((), (), 1)
+
+
+def test_a_night_that_traces_a_failure_further_or_less_far_has_mended_nothing():
+    traced, blamed = red(Cause("Secret wiki/db", "NotFound")), red(BLAMED)
+    assert news_of(traced, blamed).mended == news_of(blamed, traced).mended == ()
 
 
 def test_a_module_that_has_become_a_folder_has_both_its_names_and_its_modules():
