@@ -107,6 +107,7 @@ def of_document(scenarios: Iterable[Mapping[str, Any]]) -> tuple[Seen, ...]:
                 str(cause["reason"]),
                 suspect=bool(cause.get("suspect")),
                 accepted=str(cause.get("accepted", "")),
+                blamed=bool(cause.get("blamed")),
             ),
         )
         for scenario in scenarios
@@ -118,7 +119,8 @@ def of_document(scenarios: Iterable[Mapping[str, Any]]) -> tuple[Seen, ...]:
 def _each_once(causes: Iterable[tuple[str, Cause]]) -> tuple[Seen, ...]:
     scenarios: dict[tuple[str, str], dict[str, None]] = {}
     for scenario, cause in causes:
-        if not (cause.suspect or cause.accepted):
+        # What a step only blames is none: a run that traces the same failure further, or less far, has mended nothing.
+        if not (cause.suspect or cause.blamed or cause.accepted):
             scenarios.setdefault(identity(cause), {})[scenario] = None
     return tuple(Seen(*key, tuple(ids)) for key, ids in scenarios.items())
 

@@ -16,12 +16,8 @@ _UNEXPLAINED = "fails without a known cause"
 
 
 def findings_of(judged: Judged) -> tuple[Seen, ...]:
-    """Return the findings of a run. A scenario that fails without one is itself a finding.
-
-    What a step only blames is none: a night that traces the same failure further, or less far, has mended nothing.
-    """
-    traced = (own for own in judged.results if not any(cause.blamed for cause in own.scenario.diagnosis))
-    found = findings.of_results(result for result in traced if result.red)
+    """Return the findings of a run. A scenario that fails without one is itself a finding."""
+    found = findings.of_results(result for result in judged.results if result.red)
     explained = {scenario for finding in found for scenario in finding.scenarios}
     failed = (
         result.scenario.id for result in judged.results if result.red and result.verdict is Verdict.FAIL

@@ -60,13 +60,8 @@ class Comparison:
         if self.repeated is None:
             return True
         verdicts = {result.scenario.id: result.verdict for result in self.repeated.results}
-        traced = (
-            result
-            for result in self.repeated.results
-            if not all(own.blamed for own in result.scenario.diagnosis)
-        )
         seen = findings.Seen(cause.object, cause.reason, scenarios)
-        return findings.would_have_shown(seen, findings.of_results(traced), verdicts)
+        return findings.would_have_shown(seen, findings.of_results(self.repeated.results), verdicts)
 
     @cached_property
     def differences(self) -> tuple[Difference, ...]:

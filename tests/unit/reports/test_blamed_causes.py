@@ -1,0 +1,26 @@
+"""What a step only blames is no finding by which two runs are compared."""
+
+from clusterspec.reports.findings import compare_runs, of_document
+from clusterspec.reports.model import Verdict
+
+TRACED = {"object": "Secret wiki/db", "reason": "KeyNotFound"}
+BLAMED = {"object": "Host wiki.example.org", "reason": "NoAnswer", "blamed": True}
+OTHER = {"object": "Deployment wiki/wiki", "reason": "OOMKilled"}
+RED = {"wiki-answers": Verdict.FAIL}
+
+
+def compared(before, after):
+    seen = (
+        of_document([{"id": "wiki-answers", "verdict": "fail", "diagnosis": [cause]}])
+        for cause in (before, after)
+    )
+    found = compare_runs(*seen, RED, RED)
+    return [[finding.reason for finding in side] for side in (found.new, found.mended, found.unknown)]
+
+
+def test_a_failure_that_is_traced_less_far_or_further_is_neither_mended_nor_new():
+    assert compared(TRACED, BLAMED) == compared(BLAMED, TRACED) == [[], [], ["KeyNotFound"]]
+
+
+def test_another_confirmed_cause_is_new_and_the_first_is_mended():
+    assert compared(TRACED, OTHER) == [["OOMKilled"], ["KeyNotFound"], []]
