@@ -32,7 +32,7 @@ ZONE_OUTDATED = Rule(
     "ZoneOutdated",
     summary="The VPS lacks a record that the primary name server has.",
     remediation="Find out why the zone is not transferred from the primary.",
-    failing="The VPS serves the zone of yesterday.",
+    failing="The VPS serves a zone that is a day old.",
     harmless="Both servers have the record.",
     shallow=True,
 )

@@ -20,7 +20,7 @@ CERTIFICATE_EXPIRED = Rule(
     "CertificateExpired",
     summary="A certificate that is in use has expired.",
     remediation="Replace the certificate.",
-    failing="An Ingress serves a Secret whose certificate ended yesterday.",
+    failing="An Ingress serves a Secret whose certificate ended a day ago.",
     harmless="An expired certificate lies in a Secret that nothing uses.",
     check="references",
     needs=("Secret",),

@@ -27,7 +27,7 @@ NODE_STARVED = Rule(
     summary="A node ran out of memory, and containers of three or more workloads ended within ten minutes of that.",
     remediation="See which of its pods use more memory than they request: `kubectl describe`",
     failing="A container without a limit was OOMKilled, and two others were killed for their probes.",
-    harmless="The three ended together yesterday, and have run since.",
+    harmless="The three ended together a day ago, and have run since.",
     check="workloads",
     needs=("Pod",),
 )

@@ -29,7 +29,7 @@ RENEWAL_OVERDUE = Rule(
     "RenewalOverdue",
     summary="The time at which a certificate was to be renewed has passed.",
     remediation="Check that its controller runs, and read its log.",
-    failing="The `renewalTime` of a Certificate was yesterday.",
+    failing="The `renewalTime` of a Certificate was a day ago.",
     harmless="Its `renewalTime` is tomorrow.",
     check="conditions",
     grace=90,

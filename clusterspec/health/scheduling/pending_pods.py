@@ -42,7 +42,7 @@ SCHEDULING_GATED = Rule(
     "SchedulingGated",
     summary="A scheduling gate has held back a pod of a workload for an hour.",
     remediation="Look at the controller that is to remove the gate.",
-    failing="The pod of a Deployment has been gated since yesterday.",
+    failing="The pod of a Deployment has been gated for a day.",
     harmless="The pod of a Job waits in a queue.",
     check="workloads",
     level="warning",

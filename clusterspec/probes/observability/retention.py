@@ -35,7 +35,7 @@ HISTORY_LOST = Rule(
     summary="A store lacks data that is younger than the promised retention and than its installation.",
     remediation="Check that its data is on a persistent volume, and that no size limit deletes it early.",
     failing="Prometheus is a month old, and writes to an emptyDir.",
-    harmless="Prometheus was installed yesterday.",
+    harmless="Prometheus was installed a day ago.",
 )
 STORE_FULL = Rule(
     "StoreFull",

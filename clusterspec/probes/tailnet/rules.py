@@ -20,7 +20,7 @@ CERTIFICATE_NOT_TRUSTED = Rule(
     "CertificateNotTrusted",
     summary="The certificate of the tailnet's control server is not trusted.",
     remediation="Renew its certificate: clients refuse its relay, without which they find no new path.",
-    failing="It ended yesterday.",
+    failing="It ended a day ago.",
     harmless="It is signed by an authority that the inventory names.",
 )
 CERTIFICATE_EXPIRES_SOON = Rule(
@@ -100,7 +100,7 @@ KEY_EXPIRED = Rule(
     "KeyExpired",
     summary="The key of a node, or the suite's key for the control server, has ended.",
     remediation="Log the node in again, or create another key.",
-    failing="The router's key ended yesterday.",
+    failing="The router's key ended a day ago.",
     harmless="A node that has joined by a pre-auth key has no end.",
 )
 KEY_EXPIRES_SOON = Rule(
