@@ -106,6 +106,9 @@ class Copy:
     """A restored backup: files, a dump among them, or a running server.
 
     taken: when the backup was made, in ISO 8601; "" if its store does not say. name: the store's own for it.
+    began: when its run began to read the original, or earlier; "" if only the table's runs can tell.
+    excluded: patterns for the files that the backup is told to leave out. One that begins with "/" begins at the root
+        of the claim, and any other fits at any depth.
     """
 
     origin: Origin
@@ -114,6 +117,8 @@ class Copy:
     files: Files | None = None
     dump: Dump | None = None
     server: Server | None = None
+    began: str = ""
+    excluded: tuple[str, ...] = ()
 
     def __str__(self) -> str:
         what = f"{self.name or 'the newest backup'} of {self.origin.backup.plan}"
