@@ -210,6 +210,7 @@ class _Build:
         self.over: dict[str, threading.Event] = {}
         self.waiting_to_start = set(self.units)
         self.failures: list[tuple[Unit[Any], BaseException]] = []
+        self.lost: set[str] = set()
 
     def run(self, parallel: int) -> None:
         names = sorter(self.units.values())
@@ -255,6 +256,9 @@ class _Build:
         unit, failure = self.ended.get()
         self.running.discard(unit.name)
         if failure is None:
+            done(unit.name)
+        elif unit.optional and isinstance(failure, Exception) and not isinstance(failure, _Abandoned):
+            self.lost.add(unit.name)
             done(unit.name)
         elif isinstance(failure, _Unsupplied) or not isinstance(failure, _Abandoned):
             self.failures.append((unit, failure))
@@ -313,6 +317,8 @@ class _Build:
 
     def _start(self, unit: Unit[Any]) -> str:
         """Run the unit's start; retry while a server that it needs does not answer."""
+        if lost := self.lost.intersection(unit.needs):
+            raise Problem(f"it needs {', '.join(sorted(lost))}", "correct that first")
         return eventually(
             lambda: self._asked(unit, lambda: unit.start(self.context) or ""),
             lambda _: True,

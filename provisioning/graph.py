@@ -50,6 +50,7 @@ class Unit(Generic[C]):
     it is retried after CannotObserve or ConnectionError.
     gate: the condition that shows that it is ready; without one it is ready when ``start`` returns.
     artifacts: names of those that must be built before it starts, besides what the units that it needs wait for.
+    optional: its failure is reported, and the bootstrap goes on without it and without the optional units that need it.
     """
 
     name: str
@@ -59,6 +60,7 @@ class Unit(Generic[C]):
     start: Callable[[C], str | None] = nothing
     gate: Gate[C] | None = None
     artifacts: tuple[str, ...] = ()
+    optional: bool = False
 
 
 class PlanError(Problem):
@@ -90,6 +92,8 @@ def plan(units: Iterable[Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
                 problems.append(f"{_called(unit)} needs '{need}', which does not exist")
             elif unit.layer < by_name[need].layer:
                 problems.append(f"{_called(unit)} needs '{need}' of the later layer {by_name[need].layer}")
+            elif by_name[need].optional and not unit.optional:
+                problems.append(f"{_called(unit)} needs '{need}', which is optional")
     if problems:
         raise PlanError(problems)
     return _batches(by_name)

@@ -33,6 +33,8 @@ from clusterspec.reports.pins import PLANNED
 
 NOTHING_PASSED = "No scenario passed."
 REQUIRES = "requires:"
+BUILT = "built"
+"""The tag that `cluster.built` gives a planned scenario."""
 PROFILES = ("bootstrap", "conformance", "disruptive", "decision", PLANNED)
 TIERS = ("smoke", "readonly", "next-node")
 """Tags that select a part of the profiles."""
@@ -108,7 +110,7 @@ def judge(run: Run, history: Sequence[Past] = ()) -> Judged:
         names = text.listed([f"“{each.scenario.name}”" for each in passing])
         what = "A planned scenario passes" if len(passing) == 1 else f"{len(passing)} planned scenarios pass"
         notes = [
-            f"{what}: {names}. Remove the tag @planned, or the entry of cluster.planned, to enforce it.",
+            f"{what}: {names}. To enforce it, add it to cluster.built, or remove it from cluster.planned.",
             *notes,
         ]
     verdict = _overall(counts, structural)
@@ -133,7 +135,8 @@ def judge(run: Run, history: Sequence[Past] = ()) -> Judged:
 
 def is_planned(tags: Iterable[str]) -> bool:
     """Whether the tags mark an item that is not built yet."""
-    return any(_bare(tag) == PLANNED for tag in tags)
+    bare = {_bare(tag) for tag in tags}
+    return PLANNED in bare and BUILT not in bare
 
 
 def is_accepted(scenario: Scenario) -> bool:

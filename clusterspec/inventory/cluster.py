@@ -78,6 +78,8 @@ class Cluster(Table):
     planned: tuple[kinds.Text, ...] = ()
     """what is not built on this cluster yet: scenarios by their id, feature (`"platform/backups"`) or chapter. They run
     in their profile, and are *planned* instead of red; the report says when one passes"""
+    built: tuple[kinds.Text, ...] = ()
+    """the reverse: scenarios with the tag `@planned` that must pass on this cluster. They keep their profile"""
     variants: tuple[kinds.Label, ...] = ()
     """only in the lab: its [variants](../docs/lab.md#variants), such as `"owner"`"""
     roadmap: kinds.Roadmap | None = None

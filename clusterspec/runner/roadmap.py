@@ -20,18 +20,22 @@ def recorded(config: pytest.Config) -> Roadmap | None:
     inventory = options.inventory(config)
     if inventory.cluster.roadmap is None:
         return None
-    found = resolved(_read(config), _named(config), inventory.cluster.planned)
+    found = resolved(_read(config), _named(config), inventory.cluster.planned, inventory.cluster.built)
     return replace(found, conventions=inventory.conventions)
 
 
 def resolved(
-    written: Roadmap, named: Mapping[Name, frozenset[str]], planned: tuple[str, ...] = ()
+    written: Roadmap,
+    named: Mapping[Name, frozenset[str]],
+    planned: tuple[str, ...] = (),
+    built: tuple[str, ...] = (),
 ) -> Roadmap:
     """Replace the words of each line by ids. A word that names no scenario stays, so that its line cannot hold.
 
-    named: the tags of every scenario. planned: the words of ``cluster.planned``.
+    named: the tags of every scenario. planned, built: the words of these keys of ``[cluster]``.
     """
     open_ones = {str(name) for name, tags in named.items() if is_planned(tags)}
+    open_ones -= {each for word in built for each in _ids(word, named)}
     open_ones |= {each for word in planned for each in _ids(word, named)}
 
     def ids(words: tuple[str, ...]) -> tuple[str, ...]:

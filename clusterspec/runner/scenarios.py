@@ -15,7 +15,7 @@ from pytest_bdd.utils import registry_get_safe
 
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.inventory import Inventory, needs
-from clusterspec.reports.judge import PLANNED, profiles
+from clusterspec.reports.judge import BUILT, PLANNED, profiles
 from clusterspec.runner import feature_files, layout, rows
 
 PHASES = ("decision", "bootstrap", "conformance", "disruptive")
@@ -30,6 +30,8 @@ FOOTPRINTS = frozenset({"etcd", "ingress", "powerdns", "registry", "services-poo
 PLANNED_HERE = pytest.StashKey[bool]()
 """Whether the inventory's ``cluster.planned`` names a scenario. It then has the tag ``planned``, but not the marker,
 so that it stays in its profile."""
+BUILT_HERE = pytest.StashKey[bool]()
+"""Whether ``cluster.built`` names it, and ``cluster.planned`` does not. It then has the tag ``built``."""
 
 
 def prepare(file: Path, inventory: Callable[[], Inventory]) -> None:
@@ -134,7 +136,8 @@ def tags(item: pytest.Item) -> frozenset[str]:
     of_table = {
         tag for table in found.examples if dict(row(item)) in table.as_contexts() for tag in _tags_of(table)
     }
-    of_inventory = {PLANNED} if item.stash.get(PLANNED_HERE, False) else set[str]()
+    here = {PLANNED: PLANNED_HERE, BUILT: BUILT_HERE}
+    of_inventory = {tag for tag, key in here.items() if item.stash.get(key, False)}
     return frozenset(found.tags | found.feature.tags | of_rule | of_table | of_inventory)
 
 
@@ -159,7 +162,8 @@ def footprint(phase: str, tags: Iterable[str]) -> frozenset[str] | None:
 
 def is_planned(item: pytest.Item) -> bool:
     """Whether it is an item of the roadmap that is not built yet, anywhere or on this cluster."""
-    return item.get_closest_marker(PLANNED) is not None or item.stash.get(PLANNED_HERE, False)
+    by_its_tag = item.get_closest_marker(PLANNED) is not None and not item.stash.get(BUILT_HERE, False)
+    return by_its_tag or item.stash.get(PLANNED_HERE, False)
 
 
 def file_of(item: pytest.Item) -> str:

@@ -13,7 +13,7 @@ from typing import Any
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
-from clusterspec.provisioning.lab.variants import having
+from clusterspec.provisioning.lab.variants import having, taken
 
 HERE = Path(__file__).parent
 PINS = HERE / "pins.toml"
@@ -305,6 +305,17 @@ def load(path: Path = PINS, modules: Path = MODULES, variants: Sequence[str] = (
     pins = _load(path, modules, None)
     for file in having(variants, PINS.name):
         pins = _load(file, file.with_name(MODULES.name), pins)
+    for variant, name in taken(variants):
+        pins = _with(pins, name, load(path, modules, [variant]))
+    return pins
+
+
+def _with(pins: Pins, name: str, of: Pins) -> Pins:
+    """Return these pins and the one of this name, if they lack it."""
+    for table in ("modules", "condas", "tools", "wheels", "pythons", "mavens", "unpacked"):
+        had = getattr(pins, table)
+        if all(one.name != name for one in had):
+            pins = replace(pins, **{table: (*had, *(one for one in getattr(of, table) if one.name == name))})
     return pins
 
 

@@ -18,7 +18,7 @@ from pathlib import Path, PurePosixPath
 from typing import Any
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.variants import having, standalone
+from clusterspec.provisioning.lab.variants import having, standalone, taken
 
 _HERE = Path(__file__).parent
 REGISTRY = "clusterspec.lab"
@@ -78,6 +78,9 @@ def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...
     """All images, each after its base, otherwise by name. Problem names an invalid file."""
     folders = (folder, *having(variants, _HERE.name))
     images = {path.stem: _read(path) for one in folders for path in sorted(one.glob("*.toml"))}
+    for variant, name in taken(variants):
+        files = (one / f"{name}.toml" for one in having([variant], _HERE.name))
+        images |= {file.stem: _read(file) for file in files if file.exists()}
     if other := standalone(variants):
         wanted = {*other.images, *(path.stem for path in (other.folder / _HERE.name).glob("*.toml"))}
         images = {name: image for name, image in images.items() if name in wanted}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib
 import pkgutil
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from clusterspec.provisioning.lab import units, variants
@@ -29,10 +30,26 @@ def discover(chosen: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
     anew = kustomization.units(more, _joined("TIMEOUTS", chosen), composition.repository(chosen))
     named = {unit.name: unit for unit in (*(one for one in found if one.name not in of_flux), *anew)}
     for variant in variants.load(chosen):
-        several = (unit for units in of_variants("UNITS", [variant.name]) for unit in units)
+        several = (unit for units in _of(variant, "UNITS") for unit in units)
         named = {name: unit for name, unit in named.items() if name not in variant.without_units}
-        named |= {unit.name: unit for unit in (*of_variants("UNIT", [variant.name]), *several)}
-    return tuple(named.values())
+        named |= {unit.name: unit for unit in (*_of(variant, "UNIT"), *several)}
+    optional = _of_items(chosen) - {unit.name for unit in found}
+    return tuple(replace(unit, optional=True) if name in optional else unit for name, unit in named.items())
+
+
+def _of_items(chosen: Sequence[str]) -> set[str]:
+    """Return the names of the units of items, with those for their Kustomizations."""
+    return {
+        unit.name
+        for item in variants.load(chosen)
+        if item.is_item
+        for units in (
+            _of(item, "UNIT"),
+            *_of(item, "UNITS"),
+            kustomization.units({}, {}, item.folder / "platform"),
+        )
+        for unit in units
+    }
 
 
 def declared(name: str) -> Iterator[Any]:
@@ -45,7 +62,11 @@ def declared(name: str) -> Iterator[Any]:
 def of_variants(name: str, chosen: Sequence[str]) -> Iterator[Any]:
     """Likewise, of the modules of these variants."""
     for variant in variants.load(chosen):
-        yield from _below(f"{variants.__name__}.{variant.name}", name)
+        yield from _of(variant, name)
+
+
+def _of(variant: variants.Variant, name: str) -> Iterator[Any]:
+    return _below(f"{variants.__name__}.{variant.name.replace('/', '.')}", name)
 
 
 def _joined(name: str, chosen: Sequence[str]) -> dict[str, Any]:

@@ -9,6 +9,9 @@ what has the same name:
     pins.toml, modules/  further programs
     images/              definitions of images
 
+A folder in it with a `variant.toml` of its own is an item, such as `backlog/website`. It is laid out like a variant,
+and comes with its variant. A bootstrap goes on without an item that does not become ready, so only its scenarios fail.
+
 A `standalone` variant is another platform. It takes nothing of the lab but the units that it lists and the images
 that it names, and has these too:
 
@@ -61,14 +64,23 @@ class Variant:
     """For each the product that it stands for, and the reason."""
     without_stand_ins: Iterable[str] = ()
     """Those of the lab that this variant replaces by the product."""
+    takes: Iterable[str] = ()
+    """Pins and images of other variants, such as "gateway/oauth2-proxy": whichever of the two has that name."""
+    built: Iterable[str] = ()
+    """Planned scenarios that must pass with it. They are added to `cluster.built`."""
     standalone: bool = False
     images: Iterable[str] = ()
     """Of a standalone variant: the lab's images that it needs besides its own."""
 
     @property
     def name(self) -> str:
-        """Its name in an inventory."""
-        return self.folder.name
+        """Its name in an inventory; for an item, "VARIANT/ITEM"."""
+        return self.folder.relative_to(HERE).as_posix()
+
+    @property
+    def is_item(self) -> bool:
+        """Whether it is a part of another variant."""
+        return self.folder.parent != HERE
 
 
 def names() -> list[str]:
@@ -77,8 +89,8 @@ def names() -> list[str]:
 
 
 def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
-    """Return these variants, each once; a later one overrules an earlier one. Raises Problem."""
-    loaded = tuple(map(_read, dict.fromkeys(chosen)))
+    """Return these variants, each once and before its items; a later one overrules an earlier one. Raises Problem."""
+    loaded = tuple(_read(folder) for name in dict.fromkeys(chosen) for folder in _folders(name))
     for variant in loaded:
         if variant.standalone and len(loaded) > 1:
             raise Problem(
@@ -98,10 +110,20 @@ def having(chosen: Iterable[str], name: str) -> list[Path]:
     return [one.folder / name for one in load(chosen) if (one.folder / name).exists()]
 
 
-def _read(name: str) -> Variant:
+def taken(chosen: Iterable[str]) -> list[tuple[str, str]]:
+    """Return what these variants take from others: the other variant, and the name of its pin or image."""
+    words = (word.partition("/") for one in load(chosen) for word in one.takes)
+    return list(dict.fromkeys((variant, name) for variant, _, name in words))
+
+
+def _folders(name: str) -> list[Path]:
     if name not in names():
         raise Problem(f"the lab has no variant {name!r}", f"use one of: {', '.join(names())}")
-    file = HERE / name / FILE
+    return [HERE / name, *sorted(file.parent for file in (HERE / name).glob(f"*/{FILE}"))]
+
+
+def _read(folder: Path) -> Variant:
+    file = folder / FILE
     try:
         data = tomllib.loads(file.read_text(encoding="utf-8"))
         data["edits"] = [Edit(**edit) for edit in data.get("edits", ())]

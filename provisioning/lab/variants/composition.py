@@ -32,6 +32,8 @@ def inventory(chosen: Sequence[str], file: Path = paths.LAB_INVENTORY) -> Path:
     document: dict[str, Any] = userfiles.toml(file)
     for variant in variants.load(name for name in chosen if name not in had):
         _merge(document, variant.inventory)
+        if variant.built:
+            document["cluster"]["built"] = [*document["cluster"].get("built", ()), *variant.built]
         for key in variant.without_keys:
             _drop(document, key.split("."))
     document["cluster"]["variants"] = list(dict.fromkeys((*had, *chosen)))

@@ -1,0 +1,1 @@
+"""The variant `backlog`. Each of its folders is an item of the roadmap."""

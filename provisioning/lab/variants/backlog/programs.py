@@ -1,0 +1,28 @@
+"""Where the pinned programs of items are, for units that run them outside of pods."""
+
+from __future__ import annotations
+
+from pathlib import Path, PurePosixPath
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.lab.artifacts import cache, pins, toolchain, trees
+from clusterspec.provisioning.lab.artifacts.places import Place
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+_MOUNTED = PurePosixPath("/opt/clusterspec/artifacts")
+
+
+def tree(lab: Lab, name: str) -> Path:
+    """Return the folder of an `[[unpacked]]` or `[[python]]` pin on this machine."""
+    pinned = pins.load(variants=lab.variants)
+    series = {pin.package: pin.series for pin in pinned.packages}
+    every = trees.of(pinned, toolchain.find(pinned.toolchain), series, lab.artifacts.system)
+    (found,) = (one for one in every if one.name == name)
+    return Place(cache.default_root()).store.entry(name, found.key)
+
+
+def on_machine(lab: Lab, path: Path) -> PurePosixPath:
+    """Return where the lab's machines see a path in `tree(…)` or in `lab.artifacts.bin`."""
+    return _MOUNTED / path.resolve().relative_to(lab.artifacts.bin.resolve().parents[1])

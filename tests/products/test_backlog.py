@@ -1,0 +1,35 @@
+"""The variant `backlog` of the lab: what its items have built passes, and each such scenario fails by a fault.
+
+The reports are in reports/out/proof/backlog.
+"""
+
+import pytest
+
+from clusterspec.inventory import load
+from clusterspec.provisioning.lab.variants import composition
+from clusterspec.suites import selects
+from tests.products.variant import VariantLab, red, unnamed
+from tests.unit.faults.test_catalogue import SCENARIOS
+
+LAB = VariantLab("backlog")
+WORDS = load(composition.inventory(["backlog"])).cluster.built
+BUILT = {str(name) for name in SCENARIOS if any(selects(word, name) for word in WORDS)}
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _built():
+    with LAB.built():
+        yield
+
+
+def test_all_that_is_built_passes():
+    outcome = LAB.specification("healthy", "-n3", only=("planned", *BUILT))
+    assert red(outcome) == {}
+    assert {name for name, verdict in outcome.verdicts.items() if verdict == "pass"} == BUILT
+
+
+@pytest.mark.parametrize("fault", LAB.faults, ids=lambda fault: fault.slug)
+def test_a_fault_is_named_with_its_object(fault):
+    outcome = LAB.specification(fault.slug, only=fault.must_fail, faults=[fault])
+    assert outcome.verdicts == dict.fromkeys(fault.must_fail, "fail")
+    assert unnamed(outcome, fault) == []

@@ -1,0 +1,30 @@
+"""The variant `backlog`: what its items promise is proven by faults, and counted with their stand-ins."""
+
+from clusterspec.inventory import load
+from clusterspec.provisioning.graph import plan
+from clusterspec.provisioning.lab.artifacts import pins
+from clusterspec.provisioning.lab.images import definitions
+from clusterspec.provisioning.lab.units import discovery
+from clusterspec.provisioning.lab.variants import composition
+from clusterspec.suites import selects
+from tests.unit.faults.test_catalogue import FAULTS, SCENARIOS
+from tests.unit.provisioning.test_variants import _cache
+
+__all__ = ["_cache"]
+
+
+def test_each_built_scenario_exists_and_has_a_fault():
+    faults = [fault for fault in FAULTS.values() if fault.variant in {"backlog", "monitoring"}]
+    for word in load(composition.inventory(["backlog"])).cluster.built:
+        named = [name for name in SCENARIOS if selects(word, name)]
+        assert named, word
+        assert [str(name) for name in named if not any(fault.turns(name) for fault in faults)] == []
+
+
+def test_it_can_be_combined():
+    chosen = ["tailnet", "monitoring", "backlog"]
+    assert load(composition.inventory(chosen)).tailnet
+    assert plan(discovery.discover(chosen))
+    programs = [one.name for one in pins.load(variants=chosen).modules]
+    assert len(programs) == len({*programs})
+    assert definitions.load(variants=chosen)
