@@ -1,0 +1,1 @@
+"""Holds the rows of `clusterspec backups` against real restores. bench/README.md describes it."""

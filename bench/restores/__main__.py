@@ -1,0 +1,120 @@
+"""``python -m bench.restores``: real tools back up and restore in the running variant `backups`.
+
+Whether each marker returns is held against the rows of `clusterspec backups`. It ends with 1 if an aim is missed.
+"""
+
+from __future__ import annotations
+
+import argparse
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import TypeVar
+
+from bench.restores import judge, k8up, kubectl, postgres, results, site, velero
+from bench.restores.kubectl import Failed
+from bench.restores.results import Result
+from bench.restores.story import Story, Tale
+from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.provider import lab_name
+
+Made = TypeVar("Made")
+_STORIES = {"CloudNativePG": postgres.STORIES, "Velero": velero.STORIES, "K8up": k8up.STORIES}
+
+
+def _at_once(what: str, stories: Sequence[Story], step: Callable[[Story], Made]) -> list[Made]:
+    began = time.monotonic()
+
+    def reporting(story: Story) -> Made:
+        try:
+            made = step(story)
+        except Failed as error:
+            print(f"{story.name}: {error}", file=sys.stderr, flush=True)
+            raise
+        print(f"{what} after {time.monotonic() - began:.0f} s: {story.name}", flush=True)
+        return made
+
+    with ThreadPoolExecutor(len(stories)) as pool:
+        return list(pool.map(reporting, stories))
+
+
+def _play(lab: site.Site, seed: int) -> list[Story]:
+    tales: dict[Story, Tale] = {
+        Story(lab, tool, tale.__name__, seed): tale for tool, own in _STORIES.items() for tale in own
+    }
+
+    def tell(story: Story) -> None:
+        lab.namespace(story.namespace, story.name)
+        tales[story](story)
+
+    velero.add_location(lab)
+    _at_once("backed up", [*tales], tell)
+    return [*tales]
+
+
+def _take_snapshot(workstation: Path, file: Path) -> None:
+    file.unlink(missing_ok=True)
+    argv = [workstation, sys.executable, "-m", "clusterspec", "snapshot", file]
+    done = subprocess.run(argv, capture_output=True, text=True, check=False)
+    if done.returncode:
+        raise Failed(f"`clusterspec snapshot` has failed: {done.stdout}{done.stderr}")
+
+
+def _judged(story: Story) -> list[Result]:
+    cases = [*story.cases.values()]
+    verdicts = judge.JUDGES[story.tool](story.site, story.name, cases)
+    return [
+        Result(case.tool, case.state, case.namespace, case.name, verdict.returned, verdict.how)
+        for case in cases
+        for verdict in [verdicts[case.name]]
+    ]
+
+
+def _measure(given: argparse.Namespace) -> None:
+    workstation = HOME / lab_name() / "workstation"
+    if not workstation.exists():
+        raise Failed("it needs a lab: `clusterspec lab up --variant=backups`")
+    given.out.mkdir(parents=True, exist_ok=True)
+    (given.out / results.VERDICTS).unlink(missing_ok=True)
+    with kubectl.connected(workstation) as cluster:
+        site.clear(cluster)
+        try:
+            stories = _play(site.prepare(cluster), given.seed)
+            # The table must not learn from the restores.
+            _take_snapshot(workstation, given.out / results.SNAPSHOT)
+            judged = _at_once("restored", stories, _judged)
+            results.save(given.out, (result for own in judged for result in own))
+        finally:
+            if not given.keep:
+                site.clear(cluster)
+
+
+def main() -> int:
+    """Return the exit status."""
+    parser = argparse.ArgumentParser(prog="python -m bench.restores", description=__doc__)
+    parser.add_argument("--seed", type=int, default=1, help="of names, markers, and the claims of each pod")
+    parser.add_argument("--out", type=Path, default=results.OUT, help="the folder for snapshot and verdicts")
+    parser.add_argument("--score", action="store_true", help="only score that folder again; needs no lab")
+    parser.add_argument("--record", action="store_true", help="renew the recording that the quick tests read")
+    parser.add_argument("--keep", action="store_true", help="leave the originals, until the next run")
+    given = parser.parse_args()
+    try:
+        if not given.score:
+            _measure(given)
+        elif not (given.out / results.VERDICTS).exists():
+            parser.error(f"{given.out} has no finished run")
+        score = results.score(given.out)
+        print(*score.lines(), sep="\n")
+        if given.record:
+            results.record(given.out)
+    except Failed as error:
+        print(error, file=sys.stderr)
+        return 2
+    return 0 if score.meets_the_aims else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,197 @@
+"""Whether each marker returns when the tool itself restores into an empty namespace. Nothing here uses clusterspec.
+
+The judge is an owner who has the tool's objects and today's Secrets, and tries every copy that these name.
+A marker is read from a new volume, and never from its original.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+
+from bench.restores import k8up, postgres
+from bench.restores.kubectl import Object, at, is_true, name_of, wait
+from bench.restores.site import KEYS, LABEL, VELERO, Site, claim, labelled
+from bench.restores.story import FILES, Case
+
+_ATTEMPTS = 2
+"""A Job that has failed so often will not succeed, and Kubernetes would try for ten minutes."""
+_ON_NEW_VOLUMES = {
+    "version": "v1",
+    "resourceModifierRules": [
+        {
+            "conditions": {"groupResource": "persistentvolumeclaims"},
+            "mergePatches": [{"patchData": json.dumps({"spec": {"volumeName": None}})}],
+        }
+    ],
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Verdict:
+    """how: what the tool has said, for a reader."""
+
+    returned: bool
+    how: str
+
+
+def _read(site: Site, namespace: str, cases: Sequence[Case]) -> set[str]:
+    """Return the names of those whose claim in this namespace has all files with the marker."""
+    claims = site.kubectl.list("persistentvolumeclaims", namespace)
+    bound = {name_of(each) for each in claims if at(each, "status.phase") == "Bound"}
+    names = [case.name for case in cases if case.name in bound]
+    script = "grep -rs '' /claims || true"
+    lines = site.run(namespace, names, script).splitlines() if names else []
+    return {
+        case.name
+        for case in cases
+        if all(f"/claims/{case.name}/{file}:{case.marker}" in lines for file in FILES)
+    }
+
+
+def of_velero(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]:
+    """Restore the newest Backup, and earlier ones while a marker is missing."""
+    verdicts = {case.name: Verdict(returned=False, how="there is no Backup") for case in cases}
+    source = cases[0].namespace
+    for number, backup in enumerate(
+        reversed(site.kubectl.list("backups.velero", VELERO, f"{LABEL}={story}"))
+    ):
+        if missing := [case for case in cases if not verdicts[case.name].returned]:
+            target = f"{source}-copy-{number}"
+            phase = _restore_by_velero(site, story, name_of(backup), source, target)
+            returned = _read(site, target, missing)
+            verdicts |= {case.name: Verdict(case.name in returned, f"Restore {phase}") for case in missing}
+            site.kubectl.delete("namespaces", "", target)
+    return verdicts
+
+
+def _restore_by_velero(site: Site, story: str, backup: str, source: str, target: str) -> str:
+    """Velero would bind a claim without files to its retained volume, which is the original."""
+    site.namespace(target, story)
+    metadata, rules = labelled(target, story), {"rules.yaml": json.dumps(_ON_NEW_VOLUMES)}
+    site.kubectl.create("configmaps", VELERO, {"kind": "ConfigMap", "metadata": metadata, "data": rules})
+    spec = {
+        "backupName": backup,
+        "includedNamespaces": [source],
+        "namespaceMapping": {source: target},
+        "includedResources": ["pods", "persistentvolumeclaims"],
+        "resourceModifier": {"kind": "configmap", "name": target},
+    }
+    # It restores one after the other, and would wait for four hours.
+    metadata["annotations"] = {"velero.io/pod-volume-timeout": "15m"}
+    site.kubectl.create("restores.velero", VELERO, {"kind": "Restore", "metadata": metadata, "spec": spec})
+
+    def end() -> str | None:
+        phase = at(site.kubectl.get("restores.velero", VELERO, target), "status.phase")
+        return phase if phase in {"Completed", "PartiallyFailed", "Failed", "FailedValidation"} else None
+
+    return wait(f"the Restore {target} has ended", end)
+
+
+def _with_secrets(site: Site, story: str, source: str, *names: str) -> str:
+    """Return an empty namespace that has these Secrets of the source."""
+    target = f"{source}-copy"
+    site.namespace(target, story)
+    for name in names:
+        encoded: dict[str, str] = at(site.kubectl.get("secrets", source, name), "data")
+        site.secret(target, name, {key: base64.b64decode(value).decode() for key, value in encoded.items()})
+    return target
+
+
+def of_k8up(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]:
+    """Restore the newest Snapshot of each claim."""
+    source = cases[0].namespace
+    snapshots = sorted(site.kubectl.list("snapshots", source), key=lambda item: at(item, "spec.date"))
+    newest = {
+        path.removeprefix("/data/"): item["spec"] for item in snapshots for path in item["spec"]["paths"]
+    }
+    copied = [case for case in cases if case.name in newest]
+    verdicts = {case.name: Verdict(returned=False, how="there is no Snapshot") for case in cases}
+    if not copied:
+        return verdicts
+    target = _with_secrets(site, story, source, KEYS, k8up.PASSWORD)
+    for case in copied:
+        site.kubectl.create("persistentvolumeclaims", target, claim(case.name))
+    for case in copied:
+        spec = {
+            "snapshot": newest[case.name]["id"],
+            "backend": _backend_of(newest[case.name]["repository"]),
+            "restoreMethod": {"folder": {"claimName": case.name}},
+            "podSecurityContext": {"runAsUser": 0},
+            "successfulJobsHistoryLimit": len(copied),
+        }
+        item = {"kind": "Restore", "metadata": {"name": case.name}, "spec": spec}
+        site.kubectl.create("restores.k8up", target, item)
+    ends = {case.name: _end_of_job(site, target, f"restore-{case.name}") for case in copied}
+    returned = _read(site, target, copied)
+    site.kubectl.delete("namespaces", "", target)
+    return verdicts | {name: Verdict(name in returned, f"Restore {end}") for name, end in ends.items()}
+
+
+def _backend_of(repository: str) -> Object:
+    if in_store := re.fullmatch(r"s3:(https?://[^/]+)/(.+)", repository):
+        return k8up.backend(in_store[1], in_store[2])
+    password = {"name": k8up.PASSWORD, "key": "password"}
+    return {"repoPasswordSecretRef": password, "local": {"mountPath": repository}}
+
+
+def _end_of_job(site: Site, namespace: str, name: str) -> str:
+    def end() -> str | None:
+        job = site.kubectl.get("jobs", namespace, name)
+        pods = site.kubectl.list("pods", namespace, f"job-name={name}")
+        return "succeeded" if at(job, "status.succeeded") else "failed" if _have_failed(pods) else None
+
+    return wait(f"the Job {namespace}/{name} has ended", end, every=5)
+
+
+def _have_failed(pods: Sequence[Object]) -> bool:
+    """Whether these pods of a Job have used up their attempts, be it by restarts."""
+    statuses: list[Object] = [each for pod in pods for each in at(pod, "status.containerStatuses") or ()]
+    failed = sum(at(pod, "status.phase") == "Failed" for pod in pods)
+    restarts = sum(
+        each["restartCount"] + bool(at(each, "state.waiting") and each["lastState"]) for each in statuses
+    )
+    return failed + restarts >= _ATTEMPTS
+
+
+def of_postgres(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]:
+    """Recover a new Cluster from the store, whatever the Backups say."""
+    (case,) = cases
+    target = _with_secrets(site, story, case.namespace, KEYS)
+    store = at(site.kubectl.get("objectstores", case.namespace, postgres.STORE), "spec")
+    site.kubectl.create(
+        "objectstores", target, {"kind": "ObjectStore", "metadata": {"name": postgres.STORE}, "spec": store}
+    )
+    plugin = {
+        "name": postgres.PLUGIN,
+        "parameters": {"barmanObjectName": postgres.STORE, "serverName": case.name},
+    }
+    recovery = {
+        "bootstrap": {"recovery": {"source": "source"}},
+        "externalClusters": [{"name": "source", "plugin": plugin}],
+    }
+    site.kubectl.create("clusters", target, postgres.cluster(site, case.name, **recovery))
+
+    def end() -> Verdict | None:
+        if is_true(site.kubectl.get("clusters", target, case.name), "Ready"):
+            tables = postgres.sql(site.kubectl, target, case.name, "select tablename from pg_tables").split()
+            said = (
+                "marker" in tables and postgres.sql(site.kubectl, target, case.name, "table marker").strip()
+            )
+            return Verdict(said == case.marker, "recovery succeeded")
+        has_failed = _have_failed(site.kubectl.list("pods", target, "cnpg.io/jobRole"))
+        return Verdict(returned=False, how="recovery failed") if has_failed else None
+
+    verdict = wait(f"the recovery in {target} has ended", end, every=5)
+    site.kubectl.delete("namespaces", "", target)
+    return {case.name: verdict}
+
+
+JUDGES: Mapping[str, Callable[[Site, str, Sequence[Case]], dict[str, Verdict]]] = {
+    "Velero": of_velero,
+    "K8up": of_k8up,
+    "CloudNativePG": of_postgres,
+}

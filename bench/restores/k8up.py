@@ -1,0 +1,163 @@
+"""The stories of K8up. Each has one Job in a run: two would race to create the repository."""
+
+from __future__ import annotations
+
+from uuid import uuid4
+
+from bench.restores.kubectl import Object, is_true, name_of, wait
+from bench.restores.site import HOST_PATH, KEYS
+from bench.restores.story import Story, Tale, nightly
+
+PASSWORD = "repository"  # noqa: S105
+"""The name of the Secret with the key `password`."""
+_WISH, _ARGUMENTS = "k8up.io/backup", "k8up.io/backup-restic-args"
+_SCHEDULE = "nightly"
+_USER_OF_ITS_IMAGE = 65532
+
+
+def backend(url: str, bucket: str) -> Object:
+    """Return that of a repository in the store."""
+    keys = {
+        "accessKeyIDSecretRef": {"name": KEYS, "key": "id"},
+        "secretAccessKeySecretRef": {"name": KEYS, "key": "key"},
+    }
+    return {
+        "repoPasswordSecretRef": {"name": PASSWORD, "key": "password"},
+        "s3": {"endpoint": url, "bucket": bucket, **keys},
+    }
+
+
+def _runs(story: Story) -> list[Object]:
+    return story.kubectl.list("backups.k8up", story.namespace)
+
+
+def _change(story: Story, **spec: object) -> None:
+    story.kubectl.patch("schedules.k8up", story.namespace, _SCHEDULE, {"spec": spec})
+
+
+def _back_up(story: Story, store: Object | None = None, **backup: object) -> None:
+    """Let a Schedule start one run."""
+    story.start()
+    story.site.secret(story.namespace, KEYS, story.site.keys)
+    story.site.secret(story.namespace, PASSWORD, {"password": uuid4().hex})
+    spec = {
+        "backend": store or backend(story.site.url, story.site.path(story.name)),
+        "podSecurityContext": {"runAsUser": _USER_OF_ITS_IMAGE},
+        "backup": {"schedule": "@every 30s", **backup},
+    }
+    item = {"kind": "Schedule", "metadata": {"name": _SCHEDULE}, "spec": spec}
+    story.kubectl.create("schedules.k8up", story.namespace, item)
+    wait(f"{story.namespace} has started a run", lambda: _runs(story), every=1)
+    _change(story, backup={"schedule": nightly()})
+    wait(
+        f"the run of {story.namespace} has ended",
+        lambda: all(is_true(run, "Completed") for run in _runs(story)),
+    )
+
+
+def _annotate(story: Story, claim: str, wish: str) -> None:
+    change = {"metadata": {"annotations": {_WISH: wish}}}
+    story.kubectl.patch("persistentvolumeclaims", story.namespace, claim, change)
+
+
+def plain(story: Story) -> None:
+    """All claims of a namespace."""
+    for claims in story.ordinary(8):
+        story.application(claims)
+    story.claim("excluded by its annotation", annotations={_WISH: "false"})
+    story.claim("annotated with a word that Go does not take for true", annotations={_WISH: "yes"})
+    story.claim("with arguments that are no JSON", annotations={_ARGUMENTS: "--exclude cache"})
+    story.claim("with files that only root can read", then="chmod -R go= documents")
+    _back_up(story)
+
+
+def workloads(story: Story) -> None:
+    """K8up mounts a claim itself, whatever its application does."""
+    story.stateful_set()
+    story.claim("that no pod has")
+    story.application([story.claim("on a hostPath volume", storage_class=HOST_PATH)])
+    stopped = story.application([story.claim("stopped before the run")])
+    pod = story.site.pod([story.claim("of a Pending pod")]) | {"nodeSelector": {"gpu": "yes"}}
+    pending = story.application([], pod=pod)
+    story.start(stopped=[stopped], pending=[pending])
+    _back_up(story)
+
+
+def changes(story: Story) -> None:
+    """Claims that change after the run."""
+    story.claim("annotated before the run", annotations={_WISH: "true"})
+    late = story.claim("annotated after the run", annotations={_WISH: "false"})
+    dropped = story.claim("excluded after the run")
+    renewed = story.claim("made anew after the run")
+    application = story.application([renewed])
+    _back_up(story)
+    _annotate(story, late, "true")
+    _annotate(story, dropped, "false")
+    story.make_anew(renewed, application, with_new_data=True)
+    story.claim("added after the run")
+    story.start()
+
+
+def selector(story: Story) -> None:
+    """Only the claims with a label; afterwards the Jobs are tidied away."""
+    chosen = {"backup": "yes"}
+    story.claim("selected, and its Job deleted", labels=chosen)
+    story.claim("not selected")
+    late = story.claim("labelled after the run, whose Job was deleted")
+    _back_up(story, labelSelectors=[{"matchLabels": chosen}])
+    story.kubectl.patch("persistentvolumeclaims", story.namespace, late, {"metadata": {"labels": chosen}})
+    for job in story.kubectl.list("jobs", story.namespace):
+        story.site.remove("jobs", story.namespace, name_of(job))
+
+
+def no_history(story: Story) -> None:
+    """K8up keeps no Backup that has succeeded."""
+    story.claim("of a schedule that keeps no history")
+    _back_up(story, successfulJobsHistoryLimit=0)
+    wait(f"the run of {story.namespace} is tidied away", lambda: not _runs(story))
+
+
+def subfolder(story: Story) -> None:
+    """One of two folders is left out."""
+    story.claim("of which only a subfolder is copied", annotations={_ARGUMENTS: '["--exclude", "documents"]'})
+    _back_up(story)
+
+
+def no_temporary(story: Story) -> None:
+    """A filter leaves out nothing of worth."""
+    story.claim("without its temporary files", annotations={_ARGUMENTS: '["--exclude", "*.tmp"]'})
+    _back_up(story)
+
+
+def in_its_pod(story: Story) -> None:
+    """The repository is a folder on which nothing is mounted."""
+    story.claim("copied to a folder of the backup's own pod")
+    password = {"name": PASSWORD, "key": "password"}
+    _back_up(story, {"repoPasswordSecretRef": password, "local": {"mountPath": "/tmp/repository"}})  # noqa: S108
+
+
+def no_store(story: Story) -> None:
+    """The run fails."""
+    story.claim("whose store does not answer")
+    closed_port = f"{story.site.url.rpartition(':')[0]}:9"
+    _back_up(story, backend(closed_port, story.site.path(story.name)), activeDeadlineSeconds=20)
+
+
+def new_password(story: Story) -> None:
+    """A chart generates the Secret again."""
+    story.claim("whose repository's password was replaced after the run")
+    _back_up(story)
+    story.kubectl.patch("secrets", story.namespace, PASSWORD, {"stringData": {"password": uuid4().hex}})
+
+
+def new_store(story: Story) -> None:
+    """The former repository stays."""
+    story.claim("of a schedule that got another store after the run")
+    _back_up(story)
+    _change(story, backend={"s3": {"bucket": story.site.path(f"{story.name}-2")}})
+
+
+STORIES: tuple[Tale, ...] = (
+    *(plain, workloads, changes, selector, no_history, subfolder, no_temporary, in_its_pod, no_store),
+    *(new_password, new_store),
+)

@@ -1,0 +1,163 @@
+"""The cluster, by kubectl alone. Requests pass its proxy: a process for each would cost more than the backups."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import socket
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from http import HTTPStatus
+from pathlib import Path
+from typing import Any, TypeVar
+from urllib.parse import urlencode
+
+Object = dict[str, Any]
+Seen = TypeVar("Seen")
+
+PATIENCE_SECONDS = 1500
+"""For one step, which may wait behind those of all other stories."""
+_VERSIONS = {
+    "v1": "configmaps namespaces persistentvolumeclaims persistentvolumes pods secrets serviceaccounts",
+    "apps/v1": "deployments statefulsets",
+    "batch/v1": "jobs",
+    "storage.k8s.io/v1": "storageclasses",
+    "velero.io/v1": "backuprepositories backups.velero backupstoragelocations restores.velero schedules.velero",
+    "k8up.io/v1": "backups.k8up restores.k8up schedules.k8up snapshots",
+    "postgresql.cnpg.io/v1": "backups.cnpg clusters scheduledbackups",
+    "barmancloud.cnpg.io/v1": "objectstores",
+}
+_VERSION_OF = {
+    resource: version for version, resources in _VERSIONS.items() for resource in resources.split()
+}
+
+
+class Failed(Exception):
+    """The measurement could not be made. That is no verdict on a backup."""
+
+
+def wait(what: str, observe: Callable[[], Seen | None], every: float = 3) -> Seen:
+    """Return the first observation that is true."""
+    deadline = time.monotonic() + PATIENCE_SECONDS
+    while not (seen := observe()):
+        if time.monotonic() > deadline:
+            raise Failed(f"after {PATIENCE_SECONDS} s it is not so that {what}")
+        time.sleep(every)
+    return seen
+
+
+def at(item: Object | None, path: str) -> Any:
+    """Return the value at "status.phase"; None if there is none."""
+    value: Any = item
+    for key in path.split("."):
+        value = value.get(key) if value else None
+    return value
+
+
+def name_of(item: Object) -> str:
+    """Return its name."""
+    return item["metadata"]["name"]
+
+
+def is_true(item: Object | None, condition: str) -> bool:
+    """Whether it has this condition."""
+    conditions: list[Object] = at(item, "status.conditions") or []
+    return any((each["type"], each["status"]) == (condition, "True") for each in conditions)
+
+
+class Kubectl:
+    """A resource is a plural of `_VERSIONS`; the namespace "" means none, or all."""
+
+    def __init__(self, workstation: Path, proxy: Path) -> None:
+        self.workstation, self._proxy = workstation, proxy
+
+    def get(self, resource: str, namespace: str, name: str) -> Object | None:
+        """Return an object; None if there is none."""
+        answer = self._request("GET", _path(resource, namespace, name))
+        return json.loads(answer) if answer else None
+
+    def list(self, resource: str, namespace: str, selector: str = "") -> list[Object]:
+        """Return the objects with these labels, the oldest first."""
+        answer = self._request(
+            "GET", f"{_path(resource, namespace)}?{urlencode({'labelSelector': selector})}"
+        )
+        if not answer:
+            raise Failed(f"the cluster has no {resource}: it is not the variant backups")
+        return sorted(json.loads(answer)["items"], key=lambda item: item["metadata"]["creationTimestamp"])
+
+    def create(self, resource: str, namespace: str, item: Object) -> None:
+        """Create an object, which needs no apiVersion."""
+        if not self._request(
+            "POST", _path(resource, namespace), {"apiVersion": _VERSION_OF[resource], **item}
+        ):
+            raise Failed(f"there is no place for {resource} in {namespace}")
+
+    def patch(self, resource: str, namespace: str, name: str, change: Object) -> None:
+        """Merge a change into an object."""
+        self._request("PATCH", _path(resource, namespace, name), change)
+
+    def delete(self, resource: str, namespace: str, name: str) -> None:
+        """Delete an object, and what it owns; do not wait."""
+        self._request("DELETE", f"{_path(resource, namespace, name)}?propagationPolicy=Background")
+
+    def log(self, namespace: str, pod: str, container: str) -> str:
+        """Return all that a container has printed."""
+        return self._request("GET", f"{_path('pods', namespace, pod)}/log?container={container}")
+
+    def execute(self, namespace: str, pod: str, container: str, *command: str) -> str:
+        """Return what a command prints in a container."""
+        words = ("kubectl", "exec", f"--namespace={namespace}", pod, f"--container={container}", "--")
+        done = subprocess.run(
+            [self.workstation, *words, *command], capture_output=True, text=True, check=False
+        )
+        if done.returncode:
+            raise Failed(f"{command[0]} has failed in {namespace}/{pod}: {done.stderr.strip()}")
+        return done.stdout
+
+    def _request(self, method: str, path: str, body: Object | None = None) -> str:
+        """Return "" for what does not exist."""
+        kind = "merge-patch+json" if method == "PATCH" else "json"
+        connection = http.client.HTTPConnection("localhost")
+        with socket.socket(socket.AF_UNIX) as connection.sock:
+            connection.sock.settimeout(PATIENCE_SECONDS)
+            connection.sock.connect(str(self._proxy))
+            connection.request(
+                method, path, body and json.dumps(body), {"Content-Type": f"application/{kind}"}
+            )
+            with connection.getresponse() as response:
+                status, text = response.status, response.read().decode()
+        if status == HTTPStatus.NOT_FOUND:
+            return ""
+        if status >= HTTPStatus.BAD_REQUEST:
+            raise Failed(f"{method} {path}: {status} {text[:600]}")
+        return text
+
+
+def _path(resource: str, namespace: str, name: str = "") -> str:
+    version = _VERSION_OF[resource]
+    parts = (
+        "/api" if version == "v1" else "/apis",
+        version,
+        namespace and f"namespaces/{namespace}",
+        resource.partition(".")[0],
+        name,
+    )
+    return "/".join(filter(None, parts))
+
+
+@contextmanager
+def connected(workstation: Path) -> Iterator[Kubectl]:
+    """workstation: the lab's script that runs a command with its kubeconfig."""
+    with tempfile.TemporaryDirectory() as folder:
+        proxy = Path(folder, "proxy")
+        argv = [workstation, "kubectl", "proxy", f"--unix-socket={proxy}"]
+        with subprocess.Popen(argv, stdout=subprocess.PIPE, text=True) as process:
+            try:
+                if not (process.stdout and process.stdout.readline()):
+                    raise Failed("kubectl has no connection to the lab")
+                yield Kubectl(workstation, proxy)
+            finally:
+                process.terminate()

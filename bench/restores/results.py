@@ -1,0 +1,122 @@
+"""The files of a run, and the two figures. These need no lab."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass
+from pathlib import Path
+
+from bench.restores.kubectl import Failed, Object, at
+from bench.restores.site import PREFIX, VELERO
+from clusterspec import health, paths
+from clusterspec.health.snapshots import files
+
+SNAPSHOT, VERDICTS = "snapshot.json.gz", "verdicts.json"
+RECORDED = Path(__file__).parents[2] / "tests/unit/health/backups/recorded"
+OUT = paths.runs() / "restores"
+LEAST_RECALL = 0.9
+_GREEN = "backed up"
+
+
+@dataclass(frozen=True, slots=True)
+class Result:
+    """A `story.Case` with its `judge.Verdict`."""
+
+    tool: str
+    state: str
+    namespace: str
+    name: str
+    returned: bool
+    how: str
+
+
+@dataclass(frozen=True, slots=True)
+class Score:
+    """Each result with the state of its row."""
+
+    pairs: Sequence[tuple[Result, str]]
+
+    @property
+    def false(self) -> list[Result]:
+        """Backed up, and the marker does not return."""
+        return [result for result, row in self.pairs if row == _GREEN and not result.returned]
+
+    @property
+    def recall(self) -> float:
+        """Of the markers that return, the share whose row is backed up."""
+        rows = [row for result, row in self.pairs if result.returned]
+        return rows.count(_GREEN) / len(rows) if rows else 0
+
+    @property
+    def meets_the_aims(self) -> bool:
+        """Whether both figures do."""
+        return not self.false and self.recall >= LEAST_RECALL
+
+    def lines(self) -> Iterator[str]:
+        """Yield each disagreement, then the figures."""
+        for result, row in self.pairs:
+            if result.returned != (row == _GREEN):
+                word = "missed" if result.returned else "FALSE "
+                yield f"{word} {result.tool}, {result.state}: {result.name} is {row!r}; {result.how}"
+        returned = [(result, row) for result, row in self.pairs if result.returned]
+        states = {(result.tool, result.state) for result, _ in returned}
+        missed = {(result.tool, result.state) for result, row in returned if row != _GREEN}
+        every = {(result.tool, result.state) for result, _ in self.pairs}
+        yield f"{len(self.pairs)} claims and databases in {len(every)} states"
+        yield f"backed up, and the marker does not return: {len(self.false)}"
+        yield (
+            f"the marker returns, and the row is backed up: {round(self.recall * len(returned))} of "
+            f"{len(returned)}, {self.recall:.1%}; in {len(states - missed)} of {len(states)} states"
+        )
+
+
+def save(folder: Path, results: Iterable[Result]) -> None:
+    """Write the verdicts, one a line."""
+    lines = ",\n".join(json.dumps(asdict(result)) for result in results)
+    (folder / VERDICTS).write_text(f"[\n{lines}\n]\n")
+
+
+def load(folder: Path) -> list[Result]:
+    """Read them."""
+    return [Result(**each) for each in json.loads((folder / VERDICTS).read_text())]
+
+
+def held_against(results: Iterable[Result], states: Mapping[tuple[str, str], str]) -> Score:
+    """states: of the rows, by namespace and name."""
+    return Score([(result, states.get((result.namespace, result.name), "no row")) for result in results])
+
+
+def score(folder: Path) -> Score:
+    """Hold the verdicts against what the command says of the snapshot beside them."""
+    words = ("backups", "--output=json", f"--snapshot={folder / SNAPSHOT}")
+    done = subprocess.run(
+        [sys.executable, "-m", "clusterspec", *words], capture_output=True, text=True, check=False
+    )
+    rows: list[Object] | None = json.loads(done.stdout or "{}").get("data")
+    if rows is None:
+        raise Failed(f"`clusterspec backups` has printed no table: {done.stdout}{done.stderr}")
+    return held_against(load(folder), {(row["namespace"], row["name"]): row["state"] for row in rows})
+
+
+def record(folder: Path) -> None:
+    """Keep a run for the quick tests, without what else the lab has."""
+    document = files.to_json(health.load(folder / SNAPSHOT))
+    document["items"] = [*filter(_is_of_a_story, document["items"])]
+    document["logs"] = [log for log in document["logs"] if log["pod"].startswith(f"Pod {PREFIX}-")]
+    document.pop("unreadLogs", None)
+    RECORDED.mkdir(exist_ok=True)
+    health.save(files.from_json(document), RECORDED / SNAPSHOT)
+    save(RECORDED, load(folder))
+    if score(RECORDED) != score(folder):
+        raise Failed("the recording has other rows than the run")
+
+
+def _is_of_a_story(item: Object) -> bool:
+    namespace, name = at(item, "metadata.namespace") or "", at(item, "metadata.name")
+    if item["kind"] == "PersistentVolume":
+        namespace = at(item, "spec.claimRef.namespace") or ""
+    is_shared = item["kind"] == "Node" or (item["kind"], namespace) == ("Secret", VELERO)
+    return item["kind"] != "Event" and (is_shared or namespace.startswith(PREFIX) or name.startswith(PREFIX))

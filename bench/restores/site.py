@@ -1,0 +1,172 @@
+"""What all stories share: the images, the store, classes of volumes, and the removal of all that a run has made."""
+
+from __future__ import annotations
+
+import base64
+import shlex
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from uuid import uuid4
+
+from bench.restores.kubectl import Failed, Kubectl, Object, at, name_of, wait
+
+PREFIX = "judged"
+"""Of the name of each namespace, and of each object outside them."""
+LABEL = "bench.clusterspec/restores"
+"""On these objects too. Its value is the name of the story."""
+VELERO = "velero"
+LOCAL, RETAINED, HOST_PATH = (f"{PREFIX}-{name}" for name in ("local", "retained", "host-path"))
+KEYS = "store"
+"""The Secret with the keys `id` and `key` of the store, and the `password` of a repository."""
+
+
+@dataclass(frozen=True)
+class Site:
+    """location: the spec of the lab's own BackupStorageLocation. folder: of this run, in that bucket."""
+
+    kubectl: Kubectl
+    busybox: str
+    postgres: str
+    location: Object
+    keys: dict[str, str] = field(repr=False)
+    folder: str = field(default_factory=lambda: f"{PREFIX}-{uuid4().hex[:8]}")
+
+    @property
+    def url(self) -> str:
+        """Of the store."""
+        return at(self.location, "config.s3Url")
+
+    def path(self, name: str) -> str:
+        """Return the bucket and a folder in it."""
+        return f"{at(self.location, 'objectStorage.bucket')}/{self.folder}/{name}"
+
+    def namespace(self, name: str, story: str) -> None:
+        """Create one in which a pod can start."""
+        self.kubectl.create("namespaces", "", {"kind": "Namespace", "metadata": labelled(name, story)})
+        wait(f"{name} has its account", lambda: self.kubectl.get("serviceaccounts", name, "default"), every=1)
+
+    def secret(self, namespace: str, name: str, values: dict[str, str]) -> None:
+        """Create one."""
+        self.kubectl.create(
+            "secrets", namespace, {"kind": "Secret", "metadata": {"name": name}, "stringData": values}
+        )
+
+    def pod(self, claims: Sequence[str], script: str = "exec sleep 999999") -> Object:
+        """Return the spec of a pod that has each claim in /claims, as the volume `volume_name`."""
+        volumes = [
+            {"name": volume_name(claim), "persistentVolumeClaim": {"claimName": claim}} for claim in claims
+        ]
+        mounts = [{"name": volume_name(claim), "mountPath": f"/claims/{claim}"} for claim in claims]
+        container = {"name": "main", "image": self.busybox, "command": ["sh", "-ec", script]}
+        return {
+            "automountServiceAccountToken": False,
+            "terminationGracePeriodSeconds": 0,
+            "containers": [{**container, "imagePullPolicy": "IfNotPresent", "volumeMounts": mounts}],
+            "volumes": volumes,
+        }
+
+    def run(self, namespace: str, claims: list[str], script: str) -> str:
+        """Return what a script prints in a pod with these claims, which is gone afterwards."""
+        name, spec = f"script-{uuid4().hex[:6]}", {**self.pod(claims, script), "restartPolicy": "Never"}
+        self.kubectl.create("pods", namespace, {"kind": "Pod", "metadata": {"name": name}, "spec": spec})
+
+        def end() -> str | None:
+            phase = at(self.kubectl.get("pods", namespace, name), "status.phase")
+            return phase if phase in {"Succeeded", "Failed"} else None
+
+        phase, printed = wait(f"{namespace}/{name} has ended", end), self.kubectl.log(namespace, name, "main")
+        if phase == "Failed":
+            raise Failed(f"{shlex.quote(script)} has failed in {namespace}: {printed}")
+        self.remove("pods", namespace, name)
+        return printed
+
+    def remove(self, resource: str, namespace: str, name: str) -> None:
+        """Delete an object, and wait until it is gone."""
+        self.kubectl.delete(resource, namespace, name)
+        wait(f"{namespace}/{name} is gone", lambda: not self.kubectl.get(resource, namespace, name), every=1)
+
+
+def volume_name(claim: str) -> str:
+    """It differs from the name of the claim, as it does in most charts."""
+    return f"v-{claim}"
+
+
+def labelled(name: str, story: str) -> Object:
+    """Return the metadata by which `clear` finds an object."""
+    return {"name": name, "labels": {LABEL: story}}
+
+
+def claim(name: str, storage_class: str = LOCAL, metadata: Object | None = None) -> Object:
+    """Return a PersistentVolumeClaim."""
+    spec = {
+        "accessModes": ["ReadWriteOnce"],
+        "storageClassName": storage_class,
+        "resources": {"requests": {"storage": "64Mi"}},
+    }
+    return {"kind": "PersistentVolumeClaim", "metadata": {"name": name, **(metadata or {})}, "spec": spec}
+
+
+def prepare(kubectl: Kubectl) -> Site:
+    """Create the classes, and read the rest from what the variant has."""
+    for name, volume_type, policy in (
+        (LOCAL, "local", "Delete"),
+        (RETAINED, "local", "Retain"),
+        (HOST_PATH, "hostPath", "Delete"),
+    ):
+        item = {
+            "kind": "StorageClass",
+            "metadata": {**labelled(name, "all"), "annotations": {"defaultVolumeType": volume_type}},
+            "provisioner": "rancher.io/local-path",
+            "volumeBindingMode": "WaitForFirstConsumer",
+            "reclaimPolicy": policy,
+        }
+        kubectl.create("storageclasses", "", item)
+    (provisioner,) = at(
+        kubectl.get("deployments", "volumes", "local-path-provisioner"), "spec.template.spec.containers"
+    )
+    (busybox,) = (
+        word.partition("=")[2] for word in provisioner["args"] if word.startswith("--helper-image=")
+    )
+    encoded: dict[str, str] = at(kubectl.get("secrets", "shop", "object-store"), "data")
+    return Site(
+        kubectl,
+        busybox,
+        at(kubectl.get("clusters", "shop", "orders"), "spec.imageName"),
+        at(kubectl.get("backupstoragelocations", VELERO, "default"), "spec"),
+        {key: base64.b64decode(encoded[key]).decode() for key in ("id", "key")},
+    )
+
+
+def clear(kubectl: Kubectl) -> None:
+    """Remove what this run or a killed one has made. Its folder stays in the store, and goes with the lab."""
+
+    def delete(resource: str, namespace: str) -> list[Object]:
+        found = kubectl.list(resource, namespace, LABEL)
+        for item in found:
+            if not at(item, "metadata.deletionTimestamp"):
+                kubectl.delete(resource, namespace, name_of(item))
+        return found
+
+    def volumes() -> list[Object]:
+        every = kubectl.list("persistentvolumes", "")
+        return [
+            volume for volume in every if at(volume, "spec.storageClassName") in {LOCAL, RETAINED, HOST_PATH}
+        ]
+
+    # A Restore needs its location to be deleted, and a Backup comes back from there.
+    wait("the Restores are gone", lambda: not delete("restores.velero", VELERO))
+    for resource in ("schedules.velero", "backupstoragelocations", "backups.velero", "configmaps"):
+        delete(resource, VELERO)
+    for repository in kubectl.list("backuprepositories", VELERO):
+        if name_of(repository).startswith(PREFIX):
+            kubectl.delete("backuprepositories", VELERO, name_of(repository))
+    for volume in volumes():
+        if at(volume, "spec.storageClassName") == RETAINED:
+            kubectl.patch(
+                "persistentvolumes",
+                "",
+                name_of(volume),
+                {"spec": {"persistentVolumeReclaimPolicy": "Delete"}},
+            )
+    wait("the namespaces and volumes are gone", lambda: not (delete("namespaces", "") or volumes()), every=5)
+    delete("storageclasses", "")

@@ -1,0 +1,172 @@
+"""A story makes claims or a database in a namespace of its own, has a tool back them up, and changes them.
+
+It does not say what should come of that: only the judge does.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime, timedelta
+
+from bench.restores import site as sites
+from bench.restores.kubectl import Object, at, name_of, wait
+from bench.restores.site import LOCAL, PREFIX, Site
+
+FILES = ("documents/marker", "settings/marker")
+"""Each has the marker of its claim, which has returned only if both have."""
+_WORDS = ("albums", "books", "films", "letters", "maps", "music", "notes", "photos", "recipes", "scans")
+_MOST_CLAIMS_OF_A_POD = 4
+
+
+@dataclass(frozen=True, slots=True)
+class Case:
+    """A claim or a database. state: what its owner has done, in words."""
+
+    tool: str
+    state: str
+    namespace: str
+    name: str
+    marker: str
+
+
+class Story:
+    """Its names and markers depend only on the seed and on its own name."""
+
+    def __init__(self, site: Site, tool: str, name: str, seed: int) -> None:
+        self.site, self.kubectl, self.tool = site, site.kubectl, tool
+        self.name = f"{tool.lower()}-{name.replace('_', '-')}"
+        self.namespace = f"{PREFIX}-{self.name}"
+        self.random = random.Random(f"{seed} {self.name}")  # noqa: S311
+        self.cases: dict[str, Case] = {}
+        self._claims: dict[str, Object] = {}
+        self._unwritten: dict[str, str] = {}
+        self._applications: list[tuple[str, Object]] = []
+
+    def new_name(self) -> str:
+        """Return one for a claim, a database or an application."""
+        return f"{self.random.choice(_WORDS)}-{self.random.getrandbits(16):04x}"
+
+    def case(self, state: str, name: str = "") -> Case:
+        """Enter one, with a marker of its own."""
+        name = name or self.new_name()
+        self.cases[name] = Case(self.tool, state, self.namespace, name, self._marker())
+        return self.cases[name]
+
+    def _marker(self) -> str:
+        return f"{self.random.getrandbits(64):016x}"
+
+    def claim(
+        self, state: str, *, name: str = "", storage_class: str = LOCAL, then: str = "", **metadata: Object
+    ) -> str:
+        """Return the name of a claim that `start` will make. then: a command for its folder, after the marker."""
+        name = self.case(state, name).name
+        self._claims[name], self._unwritten[name] = sites.claim(name, storage_class, metadata), then
+        return name
+
+    def ordinary(self, count: int) -> Iterator[list[str]]:
+        """Yield the claims of one application after the other."""
+        while count:
+            own = self.random.randint(min(2, count), min(_MOST_CLAIMS_OF_A_POD, count))
+            count -= own
+            yield [self.claim("ordinary") for _ in range(own)]
+
+    def application(
+        self, claims: Sequence[str], metadata: Object | None = None, pod: Object | None = None, **own: Object
+    ) -> str:
+        """Return the name of a Deployment that `start` will make. metadata, pod: of its pod. own: its own metadata."""
+        name = self.new_name()
+        spec = _of_workload(name, metadata or {}, pod or self.site.pod(claims))
+        item = {"kind": "Deployment", "metadata": {"name": name, **own}, "spec": spec}
+        spec["strategy"] = {"type": "Recreate"}
+        self._applications.append(("deployments", item))
+        return name
+
+    def stateful_set(self, metadata: Object | None = None) -> None:
+        """Declare one with two pods, each with the volume `data`."""
+        name, pod = self.new_name(), self.site.pod([])
+        pod["containers"][0]["volumeMounts"] = [{"name": "data", "mountPath": "/data"}]
+        for ordinal in range(2):
+            self.claim("of a StatefulSet", name=f"data-{name}-{ordinal}")
+        spec = _of_workload(name, metadata or {}, pod) | {
+            "replicas": 2,
+            "podManagementPolicy": "Parallel",
+            "volumeClaimTemplates": [sites.claim("data")],
+        }
+        item = {"kind": "StatefulSet", "metadata": {"name": name}, "spec": spec}
+        self._applications.append(("statefulsets", item))
+
+    def start(self, *, stopped: Sequence[str] = (), pending: Sequence[str] = ()) -> None:
+        """Make what was declared since. No application writes a marker: it would do so again after a restore."""
+        self._write_markers()
+        applications, self._applications = self._applications, []
+        for resource, item in applications:
+            if name_of(item) in stopped:
+                item["spec"]["replicas"] = 0
+            self.kubectl.create(resource, self.namespace, item)
+        for resource, item in applications:
+            if name_of(item) in pending:
+                wait(f"{name_of(item)} has a pod", lambda item=item: self.pods(name_of(item)))
+            else:
+                self.settle(name_of(item), resource)
+
+    def _write_markers(self) -> None:
+        unwritten, self._unwritten = self._unwritten, {}
+        lines: list[str] = []
+        for name, then in unwritten.items():
+            self.kubectl.create("persistentvolumeclaims", self.namespace, self._claims[name])
+            lines += (f"cd /claims/{name}", "mkdir documents settings")
+            lines += (*(f"echo {self.cases[name].marker} >{file}" for file in FILES), then)
+        if unwritten:
+            self.site.run(self.namespace, [*unwritten], "\n".join(lines))
+
+    def pods(self, application: str) -> list[Object]:
+        """Return those of an application."""
+        return self.kubectl.list("pods", self.namespace, f"app={application}")
+
+    def settle(self, application: str, resource: str = "deployments") -> None:
+        """Wait until it has the pods that it asks for, and no others."""
+
+        def is_settled() -> bool:
+            item = self.kubectl.get(resource, self.namespace, application)
+            counts = {
+                at(item, f"status.{key}") or 0 for key in ("replicas", "updatedReplicas", "readyReplicas")
+            }
+            is_seen = at(item, "status.observedGeneration") == at(item, "metadata.generation")
+            return is_seen and counts == {at(item, "spec.replicas")} == {len(self.pods(application))}
+
+        wait(f"{self.namespace}/{application} has settled", is_settled)
+
+    def change(self, application: str, **spec: object) -> None:
+        """Change a Deployment, and wait for its pods."""
+        self.kubectl.patch("deployments", self.namespace, application, {"spec": spec})
+        self.settle(application)
+
+    def make_anew(self, claim: str, application: str, *, with_new_data: bool) -> None:
+        """Delete a claim and apply it again. Without new data, its marker is the one on its former volume."""
+        self.change(application, replicas=0)
+        # An ended pod of a backup holds the claim too.
+        for pod in self.kubectl.list("pods", self.namespace, "k8upjob"):
+            self.kubectl.delete("pods", self.namespace, name_of(pod))
+        self.site.remove("persistentvolumeclaims", self.namespace, claim)
+        if with_new_data:
+            self.cases[claim], self._unwritten[claim] = replace(self.cases[claim], marker=self._marker()), ""
+            self._write_markers()
+        else:
+            self.kubectl.create("persistentvolumeclaims", self.namespace, self._claims[claim])
+        self.change(application, replicas=1)
+
+
+Tale = Callable[[Story], None]
+
+
+def _of_workload(name: str, metadata: Object, pod: Object) -> Object:
+    labels = {"app": name, **metadata.get("labels", {})}
+    template = {"metadata": {**metadata, "labels": labels}, "spec": pod}
+    return {"replicas": 1, "selector": {"matchLabels": {"app": name}}, "template": template}
+
+
+def nightly() -> str:
+    """Return a daily schedule that does not come due during a run."""
+    return f"0 {(datetime.now(UTC) + timedelta(hours=12)).hour} * * *"

@@ -1,0 +1,238 @@
+"""The stories of Velero, which copies files by its node agent."""
+
+from __future__ import annotations
+
+import json
+import time
+
+from bench.restores.kubectl import Object, at, wait
+from bench.restores.site import HOST_PATH, LABEL, PREFIX, RETAINED, VELERO, Site, labelled, volume_name
+from bench.restores.story import Story, Tale, nightly
+
+_OPT_IN, _OPT_OUT = "backup.velero.io/backup-volumes", "backup.velero.io/backup-volumes-excludes"
+_EXCLUDED = {"velero.io/exclude-from-backup": "true"}
+_ENDS = {"Completed", "PartiallyFailed", "Failed", "FailedValidation"}
+
+
+def add_location(site: Site, name: str = PREFIX) -> None:
+    """Create a BackupStorageLocation with a folder of its own."""
+    bucket, _, prefix = site.path(name).partition("/")
+    spec = {**site.location, "default": False, "objectStorage": {"bucket": bucket, "prefix": prefix}}
+    item = {"kind": "BackupStorageLocation", "metadata": labelled(name, "all"), "spec": spec}
+    site.kubectl.create("backupstoragelocations", VELERO, item)
+    wait(
+        f"the location {name} is available",
+        lambda: at(site.kubectl.get("backupstoragelocations", VELERO, name), "status.phase") == "Available",
+    )
+
+
+def _naming(*claims: str, key: str = _OPT_IN, separator: str = ",") -> Object:
+    return {"annotations": {key: separator.join(map(volume_name, claims))}}
+
+
+def _annotated(story: Story, state: str) -> str:
+    """Return an application with one claim, which its pod names."""
+    claim = story.claim(state)
+    return story.application([claim], _naming(claim))
+
+
+def _schedule(story: Story, *, paused: bool = False, **template: object) -> None:
+    template = {"includedNamespaces": [story.namespace], "storageLocation": PREFIX, "ttl": "720h", **template}
+    spec = {"schedule": nightly(), "paused": paused, "template": template}
+    item = {"kind": "Schedule", "metadata": labelled(story.namespace, story.name), "spec": spec}
+    story.kubectl.create("schedules.velero", VELERO, item)
+
+
+def _change(story: Story, **spec: object) -> None:
+    story.kubectl.patch("schedules.velero", VELERO, story.namespace, {"spec": spec})
+
+
+def _runs(story: Story) -> list[Object]:
+    return story.kubectl.list("backups.velero", VELERO, f"{LABEL}={story.name}")
+
+
+def _run(story: Story) -> None:
+    """Let the Schedule itself start a run. Velero looks whether one is due when the spec changes."""
+    before = len(_runs(story))
+    time.sleep(2)
+    _change(story, schedule="@every 1s")
+    wait(f"{story.namespace} has started a run", lambda: len(_runs(story)) > before, every=0.5)
+    _change(story, schedule=nightly())
+    wait(
+        f"the run of {story.namespace} has ended",
+        lambda: all(at(run, "status.phase") in _ENDS for run in _runs(story)),
+    )
+
+
+def _back_up(story: Story, **template: object) -> None:
+    story.start()
+    _schedule(story, paused=False, **template)
+    _run(story)
+
+
+def opt_in(story: Story) -> None:
+    """Pods name the volumes to copy."""
+    for claims in story.ordinary(8):
+        story.application(claims, _naming(*claims))
+    story.stateful_set({"annotations": {_OPT_IN: "data"}})
+    named = [
+        story.claim("of which the pod mounts a subfolder"),
+        story.claim("mounted read-only"),
+        story.claim("with files that only root can read", then="chmod -R go= documents"),
+        story.claim("on a retained volume", storage_class=RETAINED),
+        story.claim("on a hostPath volume", storage_class=HOST_PATH),
+        story.claim("that no container mounts"),
+    ]
+    pod = story.site.pod([*named, story.claim("not annotated, beside others that are")])
+    mounts = pod["containers"][0]["volumeMounts"]
+    mounts[0]["subPath"], mounts[1]["readOnly"] = "settings", True
+    del mounts[len(named) - 1]
+    story.application([], _naming(*named), pod)
+    shared = story.claim("of two pods, of which one is annotated")
+    story.application([shared])
+    story.application([shared], _naming(shared))
+    pair = [story.claim("annotated before a comma and a blank"), story.claim("annotated after a blank")]
+    misnamed = story.claim("annotated by the name of the claim, not of the volume")
+    listed = _naming(*pair, separator=", ")["annotations"][_OPT_IN]
+    outside = story.claim("annotated on its Deployment, not on its pod")
+    story.application(
+        [*pair, misnamed, outside], {"annotations": {_OPT_IN: f"{listed},{misnamed}"}}, **_naming(outside)
+    )
+    _back_up(story)
+
+
+def changes(story: Story) -> None:
+    """Applications that do not run during the backup, or change after it."""
+    stopped = _annotated(story, "stopped before the run")
+    claim = story.claim("of a Pending pod")
+    pending = story.application(
+        [], _naming(claim), story.site.pod([claim]) | {"nodeSelector": {"gpu": "yes"}}
+    )
+    claim = story.claim("of a pod that was Pending during the run")
+    late = story.application([], _naming(claim), story.site.pod([claim]) | {"nodeSelector": {"gpu": "yes"}})
+    forgotten = story.claim("annotated after the run")
+    forgetful = story.application([forgotten])
+    paused, restarted = (
+        _annotated(story, "stopped after the run"),
+        _annotated(story, "restarted after the run"),
+    )
+    renewed = story.claim("made anew after the run")
+    renewing = story.application([renewed], _naming(renewed))
+    lost = story.claim("made anew and empty, its former volume Released", storage_class=RETAINED)
+    losing = story.application([lost], _naming(lost))
+    story.start(stopped=[stopped], pending=[pending, late])
+    story.make_anew(lost, losing, with_new_data=False)
+    _back_up(story)
+    story.change(late, template={"spec": {"nodeSelector": None}})
+    story.change(forgetful, template={"metadata": _naming(forgotten)})
+    story.change(paused, replicas=0)
+    story.change(restarted, template={"metadata": {"labels": {"restarted": "yes"}}})
+    story.make_anew(renewed, renewing, with_new_data=True)
+    _annotated(story, "added after the run")
+    story.start()
+
+
+def opt_out(story: Story) -> None:
+    """All volumes of the pods with a label are copied, unless something excludes them."""
+    chosen = {"backup": "yes"}
+    for claims in story.ordinary(8):
+        story.application(claims, {"labels": chosen})
+    out = story.claim("excluded by the annotation of its pod")
+    beside = story.claim("beside one that is excluded")
+    story.application([out, beside], {"labels": chosen, **_naming(out, key=_OPT_OUT)})
+    story.application([story.claim("excluded by its label", labels=_EXCLUDED)], {"labels": chosen})
+    story.application([story.claim("of an excluded pod", labels=chosen)], {"labels": chosen | _EXCLUDED})
+    story.application([story.claim("selected, while its pod is not", labels=chosen)])
+    story.claim("that no pod has", labels=chosen)
+    _back_up(story, defaultVolumesToFsBackup=True, labelSelector={"matchLabels": chosen})
+
+
+def policy(story: Story) -> None:
+    """A ConfigMap says which volumes are copied."""
+    rules = [
+        {"conditions": {"pvcLabels": {"files": action}}, "action": {"type": action}}
+        for action in ("skip", "fs-backup")
+    ]
+    data = {"policy.yaml": json.dumps({"version": "v1", "volumePolicies": rules})}
+    item = {"kind": "ConfigMap", "metadata": labelled(story.namespace, story.name), "data": data}
+    story.kubectl.create("configmaps", VELERO, item)
+    skipped = story.claim("annotated, and skipped by a policy", labels={"files": "skip"})
+    story.application(
+        [skipped, story.claim("chosen by a policy", labels={"files": "fs-backup"})], _naming(skipped)
+    )
+    _back_up(story, resourcePolicy={"kind": "configmap", "name": story.namespace})
+
+
+def two_runs(story: Story) -> None:
+    """Changes between one night and the next."""
+    stopped = _annotated(story, "stopped between two runs")
+    first, second = story.claim("in both of two runs"), story.claim("annotated between two runs")
+    application = story.application([first, second], _naming(first))
+    _back_up(story)
+    story.change(stopped, replicas=0)
+    story.change(application, template={"metadata": _naming(first, second)})
+    _annotated(story, "added between two runs")
+    story.start()
+    _run(story)
+
+
+def namespace_added(story: Story) -> None:
+    """The Schedule has run for another namespace."""
+    _annotated(story, "in a namespace that was added to the schedule after the run")
+    _back_up(story, includedNamespaces=["kube-public"])
+    _change(story, template={"includedNamespaces": ["kube-public", story.namespace]})
+
+
+def paused_after(story: Story) -> None:
+    """The Schedule has run once."""
+    _annotated(story, "of a schedule that was paused after its run")
+    _back_up(story)
+    _change(story, paused=True)
+
+
+def paused(story: Story) -> None:
+    """The Schedule has never run."""
+    _annotated(story, "of a schedule that was always paused")
+    story.start()
+    _schedule(story, paused=True)
+
+
+def expired(story: Story) -> None:
+    """Velero deletes the only copy."""
+    _annotated(story, "whose only copy has expired")
+    _back_up(story, ttl="1m")
+    wait(f"the run of {story.namespace} has expired", lambda: not _runs(story), every=5)
+
+
+def failing_hook(story: Story) -> None:
+    """The run ends as PartiallyFailed."""
+    _annotated(story, "in a run in which the hook of another pod fails")
+    story.application([], {"annotations": {"pre.hook.backup.velero.io/command": "/bin/false"}})
+    _back_up(story)
+
+
+def only_pods(story: Story) -> None:
+    """The files are copied, and the objects of the claims are not."""
+    _annotated(story, "in a run without the resource persistentvolumeclaims")
+    _back_up(story, includedResources=["pods", "deployments"])
+
+
+def no_volumes(story: Story) -> None:
+    """The files are copied, and the objects of the volumes are not."""
+    _annotated(story, "in a run without the resources of the cluster")
+    _back_up(story, includeClusterResources=False)
+
+
+def location_gone(story: Story) -> None:
+    """The Schedule moves to another store, and the former is given up."""
+    _annotated(story, "whose location was deleted after the run")
+    add_location(story.site, story.namespace)
+    _back_up(story, storageLocation=story.namespace)
+    _change(story, template={"storageLocation": PREFIX})
+    story.site.remove("backupstoragelocations", VELERO, story.namespace)
+
+
+STORIES: tuple[Tale, ...] = (
+    *(opt_in, changes, opt_out, policy, two_runs, namespace_added, paused_after, paused, expired),
+    *(failing_hook, only_pods, no_volumes, location_gone),
+)
