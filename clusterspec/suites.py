@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Protocol
 
 from clusterspec import paths
+from clusterspec.compat.scenarios import successors
 
 FEATURES, STEPS = "features", "steps"
 INVENTORY = "inventory.toml"
@@ -101,7 +102,7 @@ def found(given: Path | None, inventory: Path | None) -> tuple[Suite, ...]:
 def selects(word: str, name: Name) -> bool:
     """Whether a word of the command line means a scenario: by its id, with a row or not, its feature or chapter."""
     place = word.strip("/")
-    return name.matches(word) or f"{name.feature}/".startswith(f"{place}/")
+    return any(map(name.matches, (word, *successors(word)))) or f"{name.feature}/".startswith(f"{place}/")
 
 
 def names() -> list[str]:
@@ -115,12 +116,12 @@ def names() -> list[str]:
 
 def features_of(word: str, suite: Suite) -> list[Path]:
     """The features with the scenarios that a word of the command line means, without reading them as Gherkin."""
-    place, name = word.strip("/"), word.partition("[")[0]
+    place, ids = word.strip("/"), {each.partition("[")[0] for each in (word, *successors(word))}
     return [
         file
         for file in sorted(suite.features.rglob("*.feature"))
         if f"{file.relative_to(suite.features).with_suffix('').as_posix()}/".startswith(f"{place}/")
-        or name in ID.findall(_text(file))
+        or ids.intersection(ID.findall(_text(file)))
     ]
 
 

@@ -8,6 +8,7 @@ from dataclasses import replace
 import pytest
 
 from clusterspec import suites
+from clusterspec.compat.scenarios import successors
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.inventory import roadmap
 from clusterspec.reports.judge import is_planned
@@ -65,7 +66,7 @@ def unknown(config: pytest.Config) -> Iterator[tuple[RoadmapLine, str]]:
         return
     named = _named(config)
     for line in _read(config).lines:
-        yield from ((line, word) for word in line.scenarios if not _ids(word, named))
+        yield from ((line, word) for word in line.scenarios if not (_ids(word, named) or successors(word)))
 
 
 def _read(config: pytest.Config) -> Roadmap:

@@ -17,10 +17,3 @@ Feature: New host names resolve at once
   @needs:cluster.domain @needs:vantages.vps.address @needs:vips.dns
   Scenario: The VPS asks for changes every few minutes
     Then the SOA at the VPS has a refresh of 5 to 10 minutes
-
-  @id:planned-technitium
-  @needs:cluster.domain @needs:vantages.vps.address @needs:vips.dns
-  Scenario: Technitium is the primary
-    Given the ready pods of Technitium
-    Then one of them is behind the DNS VIP
-    And the VPS has the primary's serial

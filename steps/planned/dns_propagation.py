@@ -7,18 +7,16 @@ from pytest_bdd import parsers, scenarios, then
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
-from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.nameservers import dns, powerdns
+from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.powerdns import API_PORT
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.workloads.products import Running
 from clusterspec.steps.planned.rules import NOT_YET_BUILT
 from clusterspec.steps.vocabulary.names import Names, given_only
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER, ZONE_NOT_TRANSFERRED
+from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
 from clusterspec.steps.wiring import At
 
 scenarios("planned/dns_propagation.feature")
@@ -49,20 +47,6 @@ def refresh_is_short(names: Names, record: Recorder, least: int, most: int) -> N
     found = record("the SOA at the VPS", names.soa(names.at_vps), names.internet)
     with blaming(NOT_YET_BUILT, names.zone):
         assert least * 60 <= found.refresh <= most * 60, str(found)
-
-
-@then("one of them is behind the DNS VIP")
-def is_the_primary(api: Api, names: Names, record: Recorder, running: tuple[Running, ...]) -> None:
-    pod = record("the pod behind the DNS VIP", powerdns.pod(api, running[0].namespace, names.primary))
-    with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
-        assert pod.name in {pod.name for pod in running}, str(pod)
-
-
-@then("the VPS has the primary's serial")
-def serials_agree(names: Names, record: Recorder) -> None:
-    found = record("the serials", [names.soa(names.at_primary).serial, names.soa(names.at_vps).serial])
-    with blaming(ZONE_NOT_TRANSFERRED, names.zone):
-        assert found[0] == found[1]
 
 
 def _parent(inventory: Planned) -> str:

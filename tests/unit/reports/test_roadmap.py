@@ -217,7 +217,7 @@ def test_the_shipped_one_names_the_parts_that_stand_ins_replace():
 def test_the_shipped_one_names_known_scenarios_and_every_planned_one(named):
     lines = resolved(roadmap.read(roadmap.SHIPPED), named).lines
     used = {each for line in lines for each in line.scenarios}
-    assert [line.text for line in lines if not line.scenarios] == []
+    assert [line.text for line in lines if not line.scenarios and not line.note] == []
     assert used - set(map(str, named)) == set()
     assert {str(name) for name, tags in named.items() if is_planned(tags)} - used == set()
 

@@ -1,0 +1,48 @@
+"""The former ids of scenarios keep their meaning in pins and in words."""
+
+import pytest
+
+from clusterspec import suites
+from clusterspec.compat import scenarios
+from clusterspec.diagnosis.scenario import Name
+from tests.unit.faults.test_catalogue import SCENARIOS
+
+TABLE = {"old": "new", "gone": "", "service[Radarr, *]": "films[Radarr]"}
+
+
+@pytest.fixture
+def _made(monkeypatch):
+    monkeypatch.setattr(scenarios, "table", lambda: TABLE)
+
+
+@pytest.mark.usefixtures("_made")
+def test_pins_follow_their_scenarios():
+    pins = {
+        "old[a]": 1,
+        "gone": 2,
+        "service[Radarr, films]": 3,
+        "service[Sonarr, series]": 4,
+        "old[b]": 5,
+        "new[b]": 6,
+    }
+    assert scenarios.renamed(pins) == {
+        "new[a]": 1,
+        "films[Radarr]": 3,
+        "service[Sonarr, series]": 4,
+        "new[b]": 6,
+    }
+
+
+@pytest.mark.usefixtures("_made")
+@pytest.mark.parametrize(
+    ("word", "selected"),
+    [("service", True), ("service[Radarr, *]", True), ("service[Sonarr, *]", False), ("gone", False)],
+)
+def test_a_word_selects_the_successor(word, selected):
+    assert suites.selects(word, Name("planned/services", "films", "Radarr")) is selected
+
+
+def test_the_table_leads_from_ids_that_are_gone_to_present_ones():
+    for old, new in scenarios.table().items():
+        assert not any(name.matches(old) for name in SCENARIOS), old
+        assert not new or any(name.matches(new) for name in SCENARIOS), new
