@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from contextlib import suppress
 from html.parser import HTMLParser
 from urllib.parse import urljoin, urlsplit
@@ -15,6 +16,12 @@ def of_page(page: Page) -> list[str]:
     # The parser of Python 3.11 raises an error at a marked section that it does not know.
     reader.feed(page.response.text.replace("<![", "<! ["))
     return list(dict.fromkeys(reader.paths))
+
+
+def named_below(prefix: str, page: Page) -> list[str]:
+    """Return the paths at or below a prefix that stand in quotes in a page or a script."""
+    quoted = rf"""["'`]({re.escape(prefix.rstrip("/"))}(?:/[\w./-]{{0,200}})?)["'`?]"""
+    return list(dict.fromkeys(re.findall(quoted, page.response.text, re.ASCII)))
 
 
 class _Reader(HTMLParser):

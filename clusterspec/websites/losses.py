@@ -180,7 +180,8 @@ class _Host:
         rule, url = self._host.path_for(was.path), self._endpoint.url(was.path)
         route = rule.route if rule else self._host.routes[0]
         if was.part == "page":
-            return self._of_page(was, now, route)
+            missed = self._still_used(was)
+            return Finding.of(NO_LONGER_SERVED, route, missed) if missed else self._of_page(was, now, route)
         if now.state != "missing" or was.state not in _WORSE:
             return None
         if was.part == "login":
@@ -216,6 +217,37 @@ class _Host:
             message += f". Its Service is now at {new[0].path}, which gives {new[0].seen}"
             return Finding.of(NO_LONGER_SERVED, route, message)
         return Finding.of(UNPUBLISHED, Ref("Host", "", was.host), f"no route names {was.path} any more")
+
+    def _still_used(self, was: Served) -> str:
+        """Say how a path without a route is missed: its Service is left behind, and the front page still asks there."""
+        if (
+            was.path in {"/", *self._declared}
+            or was.state in {"refused", "fails"}
+            or not self._is_left_behind(was.services)
+        ):
+            return ""
+        front = self._survey.page(self._endpoint, self._front or "/")
+        if not (isinstance(front, Page) and front.served):
+            return ""
+        scripts = (self._survey.page(self._endpoint, path) for path in files.of_page(front)[:_MOST_FILES])
+        for source in (one for one in (front, *scripts) if isinstance(one, Page) and one.served):
+            for path in files.named_below(was.path, source)[:1]:
+                answer = self._survey.page(self._endpoint, path)
+                # A single-page application answers every path with its front page, which is no answer of an API.
+                is_front = isinstance(answer, Page) and answer.response.body == front.response.body
+                if served.state_of(answer) in {"missing", "fails"} or (is_front and not was.title):
+                    return (
+                        f"no route leads from {was.path} to {was.services} any more, but {bare(source.url)} "
+                        f"asks for {path}, which gives {'the front page' if is_front else described(answer)}"
+                    )
+        return ""
+
+    def _is_left_behind(self, services: str) -> bool:
+        """Whether that is one Service that exists, and that no route names."""
+        paths = (path for host in self._survey.hosts.values() for path in host.served)
+        routed = {str(backend.service) for path in paths for backend in path.backends}
+        unrouted = {str(service) for service in self._survey.snapshot.of("Service")} - routed
+        return services in unrouted
 
     def _is_laid_open(self, was: Served, now: Served) -> bool:
         """Whether a wider rule now leads to the same Service, which has a page of its own at the path."""

@@ -19,17 +19,22 @@ PARTS = ("=/", "/login", "/assets")
 
 @pytest.fixture
 def ask(world):
-    """``ask(shop, earlier)``: the records by id."""
+    """``ask(shop, earlier)``: the records by id. api: /api has a Service of its own."""
     served = [Shop()]
     world.proxy(lambda request: served[0](request))  # noqa: PLW0108 - each run replaces it
     place = world.workstation
     for name in (WIKI, AUTH):
         place.names[name], place.ports[name, 443] = [PUBLIC], place.ports[PUBLIC, 443]
 
-    def run(shop, earlier=None, starts=None):
+    def run(shop, earlier=None, starts=None, *, api=False):
         served[0] = shop
         rules = [
-            rule(path.lstrip("="), how="Exact" if path[0] == "=" else "PathPrefix") for path in shop.paths
+            rule(
+                path.lstrip("="),
+                "api" if api and path == "/api" else "wiki",
+                how="Exact" if path[0] == "=" else "PathPrefix",
+            )
+            for path in shop.paths
         ]
         objects = snapshot(
             gateway(),
@@ -37,6 +42,7 @@ def ask(world):
             route("auth", rule(service="auth"), hosts=(AUTH,)),
             *backend(),
             *backend("auth"),
+            *(backend("api") if api else ()),
         )
         before = earlier and earlier[promises.STILL_SERVED]
         found = checking.of_visitors(Survey(objects, world.visitor()), (), starts or {}, before)
@@ -107,6 +113,32 @@ def test_a_login_without_an_earlier_run(shop, findings, ask):
 )
 def test_what_was_served_before(before, after, findings, ask):
     assert said(ask(after, ask(before))) == findings
+
+
+FRONT = (200, {}, b'<title>Wiki</title><script src="/assets/1.js"></script>')
+NOTHING = (404, {}, b"no")
+
+
+@pytest.mark.parametrize(
+    ("script", "items", "service_stays", "findings"),
+    [
+        ('fetch("/api/items")', NOTHING, True, [f"{ROUTE}: NoLongerServed"]),
+        ("fetch(`/api/items?page=${n}`)", FRONT, True, [f"{ROUTE}: NoLongerServed"]),
+        ('fetch("/api/items")', (200, {}, b"[]"), True, []),
+        ('fetch("/api/items")', NOTHING, False, []),
+        ('fetch("https://elsewhere.example.org/api/items")', NOTHING, True, []),
+        ('fetch("/apiary")', NOTHING, True, []),
+    ],
+)
+def test_a_path_without_a_route_is_missed_by_a_script(script, items, service_stays, findings, ask):
+    answers = (
+        ("/", FRONT),
+        ("/assets/1.js", (200, {}, script.encode())),
+        ("/api", NOTHING),
+        ("/api/items", items),
+    )
+    before = ask(Shop(("/", "/api"), has_login=False, answers=answers), api=True)
+    assert said(ask(Shop(has_login=False, answers=answers), before, api=service_stays)) == findings
 
 
 def test_a_loss_is_a_problem_once_and_then_a_warning_until_it_is_mended(ask):
