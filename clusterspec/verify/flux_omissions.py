@@ -70,7 +70,7 @@ class _Objects:
 
     def __init__(self, inputs: Inputs, applier: Ref, files: frozenset[str], reading: Reading) -> None:
         self._snapshot, self._change, self._reading = inputs.snapshot, inputs.change, reading
-        self._item = inputs.snapshot.get(applier)
+        self._item, self._files = inputs.snapshot.get(applier), files
         self._live = appliers.applied(inputs.snapshot, applier, self._item)
         self._before = self._manifests(self._change.since, files | reading.dropped)
         self._now = self._manifests(self._change.commit, files - reading.dropped)
@@ -92,10 +92,28 @@ class _Objects:
             before = [*map(_without_marks, self._before.get((kind, name), ()))]
             for manifest in (one for one in manifests if _without_marks(one) not in before):
                 live = self._named(self._live, kind, name, table(manifest, "metadata").get("namespace"))
-                marks = (flux.exemption(self._snapshot.get(ref), "apply") for ref in live)
-                own = flux.exemption(manifest, "update" if before else "apply")
-                if mark := own or next(filter(None, marks), ""):
+                marked = (manifest, *self._common_metadata(kind, name), *map(self._snapshot.get, live))
+                marks = (flux.exemption(one, "update" if before else "apply") for one in marked)
+                if mark := next(filter(None, marks), ""):
                     yield f"{kind} {name} ({mark})"
+
+    def _common_metadata(self, kind: str, name: str) -> Iterator[JsonObject]:
+        """Yield what the Kustomization, and each kustomization above the object's file, adds to all its objects.
+
+        Flux does not write such a mark to an object that exists, so the cluster need not show it.
+        """
+        yield {"metadata": table(self._item, "spec", "commonMetadata")}
+        commit = self._change.commit
+        own = [file for file in self._files if (kind, name) in self._change.declared(commit, file)]
+        root = posixpath.normpath(str(table(self._item, "spec").get("path") or ".")).strip("./")
+        for file in self._reading.files - self._reading.dropped:
+            folder, base = posixpath.split(file)
+            if base in KUSTOMIZATIONS and (
+                folder == root or any(one.startswith(f"{folder}/") for one in own)
+            ):
+                for one in self._change.manifests(commit, file):
+                    labels, annotations = table(one, "commonLabels"), table(one, "commonAnnotations")
+                    yield {"metadata": {"labels": labels, "annotations": annotations}}
 
     def _manifests(self, commit: str, files: Iterable[str]) -> dict[tuple[str, str], list[JsonObject]]:
         found: dict[tuple[str, str], list[JsonObject]] = {}

@@ -398,10 +398,21 @@ def marked(name, says="1", **marks):
     return config(name, says, {f"kustomize.toolkit.fluxcd.io/{key}": value for key, value in marks.items()})
 
 
+ONCE = {"kustomize.toolkit.fluxcd.io/ssa": "IfNotPresent"}
 MARKS = Story(
     "marks",
     {
-        "cluster/web.yaml": applying("web") + applying("keeps", prune=False),
+        "cluster/web.yaml": applying("web")
+        + applying("keeps", prune=False)
+        + applying("seeds")
+        + applying("late"),
+        "seeds/kustomization.yaml": listing(
+            "patched.yaml", "free.yaml", patches=[{"patch": manifest("v1", "ConfigMap", "patched", ONCE)}]
+        ),
+        "seeds/patched.yaml": config("patched"),
+        "seeds/free.yaml": config("free"),
+        "late/kustomization.yaml": listing("common.yaml"),
+        "late/common.yaml": config("common"),
         "web/plain.yaml": config("plain"),
         "web/later.yaml": config("later"),
         "web/kept.yaml": marked("kept", prune="disabled"),
@@ -427,6 +438,24 @@ MARKS = Story(
             "green",
             {"web/seed.yaml": marked("seed", "2", ssa="IfNotPresent") + marked("merged", ssa="Merge")},
             witness=("merged", "1"),
+        ),
+        Step(
+            "marked by a patch",
+            "unknown",
+            {"seeds/patched.yaml": config("patched", "2")},
+            says="ConfigMap patched (ssa: IfNotPresent)",
+            witness=("patched", "2"),
+        ),
+        Step("beside the patch", "green", {"seeds/free.yaml": config("free", "2")}, witness=("free", "2")),
+        Step(
+            "marked with all others",
+            "unknown",
+            {
+                "late/kustomization.yaml": listing("common.yaml", commonAnnotations=ONCE),
+                "late/common.yaml": config("common", "2"),
+            },
+            says="ConfigMap common (ssa: IfNotPresent)",
+            witness=("common", "2"),
         ),
         Step("only the mark", "green", {"web/later.yaml": marked("later", reconcile="disabled")}),
         Step(
