@@ -1,4 +1,7 @@
-"""Whether a backup tool has found a claim empty. Nothing else in a snapshot has looked into a volume."""
+"""Whether a claim lacks the data of its former volume: a backup has looked into it, or nothing has filled it.
+
+The kubelet's statistics would not tell. They have no hostPath volume, and of a folder they give the whole file system.
+"""
 
 from __future__ import annotations
 
@@ -7,16 +10,18 @@ from typing import NamedTuple
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.objects import of_kind, text_at, time_at, uid_of
-from clusterspec.health.fields import created, labels
-from clusterspec.health.scheduling.node_fit import claims_of
+from clusterspec.health.fields import created, is_alive, labels, template
+from clusterspec.health.scheduling.node_fit import claims_of, volume_of
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.kube.quantities import quantity
 from clusterspec.text import size
 
-_RECENT_SECONDS = 2 * 86400
-"""An older look says nothing of what was copied into a running pod since."""
 _SHRUNK_FACTOR = 100
 """An application writes its first files at once. A database that was loaded from a dump is smaller too, but by less."""
+_TOGETHER_SECONDS = 60
+"""A pod that is applied with its claim may be created after the volume. Nobody restores data in between."""
+_PLACES = ("spec.hostPath.path", "spec.local.path", "spec.nfs.path", "spec.csi.volumeHandle")
 
 
 class _Look(NamedTuple):
@@ -27,19 +32,29 @@ class _Look(NamedTuple):
     total_bytes: int | None
 
 
-def evidence(snapshot: Snapshot, claim: Ref, former_uid: str) -> str:
-    """Return what shows that a claim lacks the data of an earlier one of its name; "" if nothing does."""
+def evidence(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
+    """Return what shows that a claim lacks the data of its former volume; "" if nothing does."""
     looks = (*_of_velero(snapshot, uid_of(snapshot.get(claim))), *_of_volsync(snapshot, claim))
     last = max(looks, key=lambda look: look.at, default=None)
-    if last is None or last.total_bytes is None or not _still_holds(snapshot, claim, last):
-        return ""
-    former = max(_of_velero(snapshot, former_uid), key=lambda look: look.at, default=None)
-    former_bytes = former.total_bytes if former else None
-    if former_bytes is None:
-        return "" if last.total_bytes else f"{last.by} found it empty at {last.at}"
-    if last.total_bytes * _SHRUNK_FACTOR >= former_bytes:
-        return ""
-    return f"{last.by} found {size(last.total_bytes)} on it at {last.at}, and it had {size(former_bytes)}"
+    if last is None or last.total_bytes is None:
+        return _never_filled(snapshot, claim, former)
+    earlier = _of_velero(snapshot, text_at(former, "spec.claimRef.uid"))
+    had = max(earlier, key=lambda look: look.at, default=_Look("", claim, None)).total_bytes
+    room = quantity(text_at(former, "spec.capacity.storage") or "0")
+    is_small = last.total_bytes * _SHRUNK_FACTOR < (room if had is None else had)
+    if not any(created(pod) > last.at for pod in _writers(snapshot, claim, "Pod")):
+        if had is None and not last.total_bytes:
+            return f"{last.by} found it empty at {last.at}"
+        if had and is_small:
+            return f"{last.by} found {size(last.total_bytes)} on it at {last.at}, and it had {size(had)}"
+    return _never_filled(snapshot, claim, former) if is_small else ""
+
+
+def is_same_place(volume: JsonObject, former: JsonObject) -> bool:
+    """Whether two volumes are one folder, as with a provisioner that names it after the claim."""
+    places = [(text_at(each, *_PLACES), text_at(each, "spec.nfs.server")) for each in (volume, former)]
+    nodes = [table(each, "spec").get("nodeAffinity") for each in (volume, former)]
+    return bool(places[0][0]) and places[0] == places[1] and nodes[0] == nodes[1]
 
 
 def restores_nothing(snapshot: Snapshot, claim: Ref) -> bool:
@@ -49,12 +64,73 @@ def restores_nothing(snapshot: Snapshot, claim: Ref) -> bool:
     return "No eligible snapshots found" in text_at(item, "status.latestMoverStatus.logs")
 
 
-def _still_holds(snapshot: Snapshot, claim: Ref, look: _Look) -> bool:
-    """Any pod that has mounted it since may have restored it, whoever has started that."""
-    return snapshot.age(look.at) <= _RECENT_SECONDS and not any(
-        created(pod) > look.at and claim in claims_of(claim.namespace, table(pod, "spec"))
-        for pod in snapshot.of("Pod", claim.namespace).values()
+def has_a_source(item: JsonObject) -> bool:
+    """Whether a claim was made from a snapshot, by a populator, or by a restore of Velero."""
+    spec = table(item, "spec")
+    return bool(spec.get("dataSource") or spec.get("dataSourceRef")) or "velero.io/restore-name" in labels(
+        item
     )
+
+
+def _never_filled(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
+    """A restore needs a pod of its own, or a new start of the application. Either leaves a later pod."""
+    if not _began_empty(snapshot, claim, former) or has_a_source(snapshot.get(claim)):
+        return ""
+    since = created(snapshot.get(volume_of(snapshot, claim)))
+    pods = _writers(snapshot, claim, "Pod")
+    are_the_first = all(
+        is_alive(pod)
+        and snapshot.age(since) - snapshot.age(created(pod)) <= _TOGETHER_SECONDS
+        and not _mounts(pod, claim, "initContainers")
+        for pod in pods
+    )
+    jobs = [job for job in _writers(snapshot, claim, "Job") if created(job) >= created(snapshot.get(claim))]
+    receivers = of_kind(snapshot, ("volsync.backube", "ReplicationDestination"))
+    if not (pods and are_the_first) or jobs or any(ref.namespace == claim.namespace for ref in receivers):
+        return ""
+    return "the new volume was provisioned empty, its application has run on it since, and nothing else has had it"
+
+
+def _began_empty(snapshot: Snapshot, claim: Ref, former: JsonObject) -> bool:
+    """Whether a provisioner has made the same again. Another class or size is a move, which somebody has meant."""
+    ref = volume_of(snapshot, claim)
+    volume = snapshot.get(ref)
+    annotations = table(volume, "metadata", "annotations")
+    is_provisioned = "pv.kubernetes.io/provisioned-by" in annotations or ref.name.startswith("pvc-")
+    # A driver that names a folder after the claim finds the former one.
+    may_be_reused = claim.name in text_at(volume, "spec.csi.volumeHandle").replace(ref.name, "")
+    is_alike = all(
+        text_at(volume, path) == text_at(former, path)
+        for path in ("spec.storageClassName", "spec.capacity.storage")
+    )
+    return is_provisioned and is_alike and not may_be_reused
+
+
+def _writers(snapshot: Snapshot, claim: Ref, kind: str) -> list[JsonObject]:
+    """Return the pods or Jobs that have a claim; without those that only read it, as a backup does."""
+    found: list[JsonObject] = []
+    for item in snapshot.of(kind, claim.namespace).values():
+        pod = template(item)
+        if claim in claims_of(claim.namespace, table(pod, "spec")):
+            mounts = _mounts(pod, claim, "initContainers", "containers")
+            found += [] if mounts and all(mount.get("readOnly") for mount in mounts) else [item]
+    return found
+
+
+def _mounts(pod: JsonObject, claim: Ref, *lists: str) -> list[JsonObject]:
+    spec = table(pod, "spec")
+    names = [
+        volume.get("name")
+        for volume in tables(spec.get("volumes"))
+        if text_at(volume, "persistentVolumeClaim.claimName") == claim.name
+    ]
+    containers = (container for key in lists for container in tables(spec.get(key)))
+    return [
+        mount
+        for each in containers
+        for mount in tables(each.get("volumeMounts"))
+        if mount.get("name") in names
+    ]
 
 
 def _of_velero(snapshot: Snapshot, uid: str) -> Iterator[_Look]:

@@ -29,9 +29,9 @@ VOLUME_DATA_GONE = Rule(
 )
 CLAIM_MADE_ANEW = Rule(
     "ClaimMadeAnew",
-    summary="A claim was made anew while its former volume lies Released; a problem if a backup finds it empty.",
+    summary="A claim was made anew while its former volume lies Released; a problem if it was not filled again.",
     remediation="Look whether the claim has its data; if not, bind a claim to the former volume.",
-    failing="A claim was pruned and applied again, its class retains volumes, and Velero finds it empty.",
+    failing="A claim was pruned and applied again, and its application has started on a new volume.",
     harmless="The new claim was filled from a snapshot.",
     check="backups",
     level="warning",
@@ -94,8 +94,9 @@ def _made_anew(snapshot: Snapshot, claim: Ref, former: Ref) -> Iterator[Finding]
     is_new = bool(new) and created(old) < created(item) <= created(new)
     if not (is_retained and is_another and is_new) or _is_passing(snapshot, claim):
         return
-    evidence = emptiness.evidence(snapshot, claim, former_uid)
-    if not evidence and _was_filled(snapshot, claim):
+    evidence = emptiness.evidence(snapshot, claim, old)
+    was_filled = emptiness.has_a_source(item) and not emptiness.restores_nothing(snapshot, claim)
+    if emptiness.is_same_place(new, old) or (was_filled and not evidence):
         return
     state = evidence or "the objects do not show whether its data was restored"
     yield Finding.of(
@@ -107,15 +108,6 @@ def _made_anew(snapshot: Snapshot, claim: Ref, former: Ref) -> Iterator[Finding]
         related=(former,),
         since=created(item),
     )
-
-
-def _was_filled(snapshot: Snapshot, claim: Ref) -> bool:
-    item = snapshot.get(claim)
-    spec = table(item, "spec")
-    has_source = (
-        spec.get("dataSource") or spec.get("dataSourceRef") or "velero.io/restore-name" in labels(item)
-    )
-    return bool(has_source) and not emptiness.restores_nothing(snapshot, claim)
 
 
 def _is_passing(snapshot: Snapshot, claim: Ref) -> bool:

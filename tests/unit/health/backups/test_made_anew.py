@@ -1,4 +1,4 @@
-"""A claim that was made anew is red only if something has looked into its volume."""
+"""A claim that was made anew is red if a backup has looked into its volume, or nothing can have filled it."""
 
 import pytest
 
@@ -94,3 +94,60 @@ def test_a_restore_of_volsync_succeeds_without_a_snapshot(site, log, expected):
     source = {"apiGroup": "volsync.backube", "kind": "ReplicationDestination", "name": "web"}
     site.item("PersistentVolumeClaim")["spec"]["dataSourceRef"] = source
     assert levels(site) == expected
+
+
+@pytest.fixture
+def pruned():
+    site = Site("shop")
+    lost_data.pruned_and_applied_again(site)
+    lost_data.volume(site, "former")["spec"]["capacity"] = {"storage": "5Gi"}
+    lost_data.volume(site, "pv-data")["spec"]["capacity"] = {"storage": "5Gi"}
+    return site
+
+
+def restarted(site):
+    site.item("Pod")["metadata"]["creationTimestamp"] = ago(600)
+
+
+def with_an_init_container(site):
+    site.item("Pod")["spec"]["initContainers"] = [
+        {"name": "fetch", "volumeMounts": [objects.mounting("data")[1]]}
+    ]
+
+
+def by_a_job(site, **mount):
+    volume, mount = objects.mounting("data", **mount)
+    objects.job(site, "copy", 600, {"spec": {"containers": [{"volumeMounts": [mount]}], "volumes": [volume]}})
+
+
+def enlarged(site):
+    lost_data.volume(site, "pv-data")["spec"]["capacity"] = {"storage": "50Gi"}
+
+
+def in_a_folder_of_its_name(site):
+    lost_data.volume(site, "pv-data")["spec"]["csi"]["volumeHandle"] = "nas#share#shop/data#pv-data#"
+
+
+def in_the_former_folder(site):
+    for name in ("former", "pv-data"):
+        lost_data.volume(site, name)["spec"]["nfs"] = {"server": "nas", "path": "/shop/data"}
+
+
+@pytest.mark.parametrize(
+    ("since", "expected"),
+    [
+        (lambda _: None, ["problem"]),
+        (lambda site: by_a_job(site, readOnly=True), ["problem"]),
+        (lambda site: upload(site, "data", 600, 4096), ["problem"]),
+        (lambda site: upload(site, "data", 600, GIB), ["warning"]),
+        (restarted, ["warning"]),
+        (with_an_init_container, ["warning"]),
+        (by_a_job, ["warning"]),
+        (enlarged, ["warning"]),
+        (in_a_folder_of_its_name, ["warning"]),
+        (in_the_former_folder, []),
+    ],
+)
+def test_a_provisioned_volume_is_empty_unless_something_may_have_filled_it(pruned, since, expected):
+    since(pruned)
+    assert levels(pruned) == expected

@@ -6,8 +6,8 @@ from tests.unit.health.examples import failing, harmless
 
 
 def of_longhorn(site):
-    volume = {"csi": {"driver": "driver.longhorn.io", "volumeHandle": "pv-data"}}
-    objects.stored(site, volume={**volume, "claimRef": {"namespace": site.name, "name": "data"}})
+    source = {"csi": {"driver": "driver.longhorn.io", "volumeHandle": "pv-data"}}
+    objects.stored(site, volume={**source, "claimRef": {"namespace": site.name, "name": "data"}})
 
 
 @failing(VOLUME_DATA_GONE)
@@ -21,6 +21,10 @@ def not_among_the_volumes(site):
 def volumes_not_read(site):
     of_longhorn(site)
     return taken(site)
+
+
+def volume(site, name):
+    return next(item for item in site.items if item["metadata"]["name"] == name)
 
 
 def made_anew(site):
@@ -37,11 +41,10 @@ def made_anew(site):
 @failing(CLAIM_MADE_ANEW)
 def pruned_and_applied_again(site):
     made_anew(site)
-    said = "volume was empty so no snapshot was taken"
-    objects.velero_upload(site, "nightly-2", message=said, startTimestamp=ago(600))
+    volume(site, "pv-data")["metadata"]["annotations"] = {"pv.kubernetes.io/provisioned-by": "example.org"}
 
 
 @harmless(CLAIM_MADE_ANEW)
 def filled_from_a_snapshot(site):
-    made_anew(site)
+    pruned_and_applied_again(site)
     site.item("PersistentVolumeClaim")["spec"]["dataSource"] = {"kind": "VolumeSnapshot", "name": "last"}
