@@ -31,6 +31,9 @@ class Access:
         sub_path: the folder of the claim that it has there, if that is not the whole claim.
         usual_host: the beginning of the host name in its snapshots, if the call names none.
         metadata: of the pod.
+        confidential: further variables, whose values come from another namespace.
+        init_container: its name as one, if a tool outside the pod fills the claim only while that runs.
+        claim_annotations: which that tool needs on the claim of the copy.
 
     """
 
@@ -42,6 +45,9 @@ class Access:
     sub_path: str = ""
     usual_host: str = ""
     metadata: JsonObject = field(default_factory=dict[str, object], repr=False)
+    confidential: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
+    init_container: str = ""
+    claim_annotations: Mapping[str, str] = field(default_factory=dict[str, str])
 
     @property
     def literals(self) -> Mapping[str, str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import re
+from collections.abc import Mapping
 
 from clusterspec.drills import rules
 from clusterspec.drills.model import CannotDrill
@@ -88,7 +89,7 @@ def size_for(needed_bytes: float) -> int:
     return math.ceil(needed_bytes * _OVERHEAD / _GIB) * _GIB or _GIB
 
 
-def create(site: Site, class_name: str, size_bytes: int) -> str:
+def create(site: Site, class_name: str, size_bytes: int, annotations: Mapping[str, str] | None = None) -> str:
     """Create an empty claim, and return its name. Raises Found if the driver says that it has no room."""
     capacities = [
         quantity(item.get("maximumVolumeSize") or item.get("capacity"))
@@ -103,9 +104,8 @@ def create(site: Site, class_name: str, size_bytes: int) -> str:
         "accessModes": ["ReadWriteOnce"],
         "resources": {"requests": {"storage": str(size_bytes)}},
     }
-    site.create(
-        {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": name}, "spec": spec}
-    )
+    metadata = {"name": name, "annotations": dict(annotations or {})}
+    site.create({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": spec})
     return name
 
 

@@ -1,6 +1,6 @@
 """Restores a database of CloudNativePG as its manual does: a new Cluster recovers from the object store.
 
-The copy has no section `backup` and no plugin, so it archives nothing into the path of its source.
+The copy has neither `backup` nor `plugins`, so it archives nothing into the path of its source.
 """
 
 from __future__ import annotations
@@ -9,9 +9,9 @@ import copy
 import json
 import re
 from collections.abc import Iterator
-from urllib.parse import urlsplit
 
 from clusterspec.drills import (
+    barman,
     claims,
     exclusions,
     isolation,
@@ -23,7 +23,8 @@ from clusterspec.drills import (
     watch,
 )
 from clusterspec.drills.access import Access
-from clusterspec.drills.model import CannotDrill, Copy, Files, Origin, Place, Server
+from clusterspec.drills.barman import newest, object_store
+from clusterspec.drills.model import Copy, Files, Origin, Place, Server
 from clusterspec.drills.recovery_network import CLUSTER_LABEL, policy
 from clusterspec.drills.site import Site, statuses
 from clusterspec.drills.workshop import Workshop
@@ -34,16 +35,16 @@ from clusterspec.kube.quantities import quantity
 from clusterspec.probes.outcomes import CannotObserve
 
 _VERSION = "postgresql.cnpg.io/v1"
-_METHOD = "barmanObjectStore"
 _CONTAINER = "postgres"
 _USER = 26
 _OF_THE_SOURCE = (
     *("imageName", "imageCatalogRef", "imagePullPolicy", "postgresUID", "postgresGID"),
     *("seccompProfile", "ephemeralVolumesSizeLimit"),
 )
+_STAYS = {"cnpg.io/reconcilePodSpec": "disabled"}
+"""Otherwise the operator restarts the recovered server, to remove the plugin's container."""
 _POD_PATCH = "cnpg.io/podPatch"
 _CONFINING_PATCH = re.compile(r"/spec/(?:hostUsers|runtimeClassName)")
-_IDENTITIES = ("inheritFromIAMRole", "inheritFromAzureAD", "useDefaultAzureCredentials", "gkeEnvironment")
 _NO_WORKERS = {"max_logical_replication_workers": "0", "cron.launch_active_jobs": "off"}
 """A subscription of the copy would take the changes that the publisher keeps for the original."""
 _NO_JOBS = {"timescaledb": {"timescaledb.max_background_workers": "0", "timescaledb.telemetry_level": "off"}}
@@ -57,11 +58,19 @@ _RULES = (
         rules.BACKUP_MISSING,
         "its object store lacks the newest completed backup",
     ),
+    (
+        "first needed WAL",
+        rules.BACKUP_DAMAGED,
+        "its object store lacks the WAL with which its newest backup starts",
+    ),
     ("An error occurred (403)", rules.REPOSITORY_UNREADABLE, "its object store refuses the credential"),
     ("Can't connect to cloud provider", rules.REPOSITORY_UNREADABLE, "its object store does not answer"),
     ("barman-cloud-backup-list", rules.REPOSITORY_UNREADABLE, "its object store cannot be read"),
 )
 """By words in the errors of the operator and of barman-cloud."""
+_NEW_BACKUP = "Find out what has removed the WAL, or kept it from being archived. Then take a new backup."
+_LOG_LINES = 200
+"""A container that is stopped says much after its last error."""
 
 
 def restore(site: Site, origin: Origin) -> Copy:
@@ -73,23 +82,27 @@ def restore(site: Site, origin: Origin) -> Copy:
         CannotObserve: the recovery neither ends nor fails in time.
 
     """
-    source = site.live(origin.data.ref, origin.snapshot)
-    store = object_store(source, site.live(origin.backup.plan, origin.snapshot), origin.backup.plan)
-    backup = newest(_backups(site, origin.data.ref), source, store)
+    source, plan = (site.live(ref, origin.snapshot) for ref in (origin.data.ref, origin.backup.plan))
+    plugin = barman.of_plugin(site, source, plan, origin.backup.plan)
+    store = object_store(source, plan, origin.backup.plan, plugin)
+    backup = newest(_backups(site, origin.data.ref), source, store, by_plugin=bool(plugin))
     class_name = claims.storage_class(
         site, part(source, "spec", "storage").get("storageClass") or _class_of(origin)
     )
     used = _used_bytes(site, origin, source)
     trial = _try_room_and_isolation(site, origin, source, used)
-    name, store = site.new_name("copy"), _reachable(site, origin.data.ref.namespace, store)
+    name, namespace = site.new_name("copy"), origin.data.ref.namespace
+    store = barman.reachable(site, namespace, store)
     cluster = recovering(name, source, store, backup, class_name)
     cluster["spec"]["affinity"]["nodeAffinity"] = part(trial.placement, "affinity", "nodeAffinity")
     # All that holds the copy exists before it does.
     site.create(policy(name, recovery_network.api_servers(site)))
-    to_the_store = recovery_network.to_the_store(site, name, store, parts(source, "spec", "env"))
+    variables = [*parts(source, "spec", "env"), *parts(plugin, "instanceSidecarConfiguration", "env")]
+    to_the_store = recovery_network.to_the_store(site, name, store, variables)
     site.create(to_the_store)
     job = keeper.create(site, trial, _claims(cluster), source["spec"].get("postgresUID", _USER))
-    _copy_references(site.owned_by(job), origin.data.ref.namespace, cluster["spec"])
+    barman.copy_access(site.owned_by(job), namespace, cluster["spec"]["externalClusters"][0], plugin)
+    _copy_references(site.owned_by(job), namespace, cluster["spec"])
     site.owned_by(job).create(cluster)
     keeper.wait_for(site, job, trial)
     pod = _wait_for(site, origin, name, "Initialized", "the backup is recovered")
@@ -100,45 +113,12 @@ def restore(site: Site, origin: Origin) -> Copy:
         backup.get("stoppedAt", ""),
         f"the backup {backup['backupId']}" if backup else "",
         server=Server(pod, _CONTAINER, "postgresql", _application(source).get("database", "")),
+        began=backup.get("startedAt", ""),
     )
-
-
-def object_store(source: JsonObject, plan: JsonObject, ref: Ref) -> JsonObject:
-    """Return where a Backup or ScheduledBackup stores its copies. Raises CannotDrill."""
-    method, store = part(plan, "spec").get("method") or _METHOD, part(source, "spec", "backup", _METHOD)
-    if method != _METHOD or not store:
-        how = f"has the method {method}" if method != _METHOD else "has no destination"
-        raise CannotDrill(f"{ref} {how}, and a drill recovers only from spec.backup.{_METHOD} of its Cluster")
-    if identity := next((key for table in _credentials(store) for key in _IDENTITIES if table.get(key)), ""):
-        raise CannotDrill(f"{ref} reaches its store by {identity}, an identity that a copy does not have")
-    return {**copy.deepcopy(store), "serverName": store.get("serverName") or source["metadata"]["name"]}
-
-
-def _credentials(store: JsonObject) -> list[JsonObject]:
-    return [part(store, key) for key in store if key.endswith("Credentials")]
 
 
 def _backups(site: Site, cluster: Ref) -> list[JsonObject]:
     return site.api.list("the Backups", f"/apis/{_VERSION}/namespaces/{cluster.namespace}/backups")
-
-
-def newest(backups: list[JsonObject], source: JsonObject, store: JsonObject) -> JsonObject:
-    """Return the status of the last completed Backup in this store; empty if no object tells of one."""
-    wanted = {
-        "phase": "completed",
-        **{key: store.get(key) for key in ("destinationPath", "serverName", "endpointURL")},
-    }
-    own = (
-        part(backup, "status")
-        for backup in backups
-        if part(backup, "spec", "cluster").get("name") == source["metadata"]["name"]
-    )
-    found = [
-        status
-        for status in own
-        if status.get("backupId") and all(status.get(key) == value for key, value in wanted.items())
-    ]
-    return max(found, key=lambda status: status.get("stoppedAt", ""), default={})
 
 
 def _class_of(origin: Origin) -> str:
@@ -195,15 +175,6 @@ def _size(storage: JsonObject) -> str:
     return storage.get("size") or part(storage, "pvcTemplate", "resources", "requests").get("storage", "")
 
 
-def _reachable(site: Site, namespace: str, store: JsonObject) -> JsonObject:
-    """Return the store as another namespace reaches it: its address may be the short name of a Service."""
-    url = urlsplit(store.get("endpointURL", ""))
-    if not url.hostname or "." in url.hostname or not site.get(Ref("Service", namespace, url.hostname)):
-        return store
-    place = f"{url.hostname}.{namespace}.svc" + (f":{url.port}" if url.port else "")
-    return {**store, "endpointURL": url._replace(netloc=place).geturl()}
-
-
 def _application(source: JsonObject) -> JsonObject:
     """Return the application's database and its owner; with other names, the operator would create them."""
     ways = (part(source, "spec", "bootstrap", way) for way in ("initdb", "recovery", "pg_basebackup"))
@@ -249,9 +220,9 @@ def recovering(
             {**space, "storage": storage(space["storage"])} for space in parts(spec, "tablespaces")
         ],
         "bootstrap": {"recovery": recovery},
-        "externalClusters": [{"name": "origin", _METHOD: copy.deepcopy(store)}],
+        "externalClusters": [{"name": "origin", barman.BUILT_IN: copy.deepcopy(store)}],
     }
-    metadata = {"name": name, "annotations": _restricting_annotations(source)}
+    metadata = {"name": name, "annotations": _restricting_annotations(source) | _STAYS}
     return {"apiVersion": _VERSION, "kind": "Cluster", "metadata": metadata, "spec": own}
 
 
@@ -278,13 +249,6 @@ def _restricting_annotations(source: JsonObject) -> dict[str, str]:
 
 def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
     """Copy what a Cluster names into the drill's namespace, and let it name the copies."""
-    store = spec["externalClusters"][0][_METHOD]
-    selectors = [
-        part(store, "endpointCA"),
-        *(part(table, key) for table in _credentials(store) for key in table),
-    ]
-    for selector in filter(None, selectors):
-        selector["name"] = site.copy_of("Secret", namespace, selector["name"], {selector["key"]})
     variables = {key: spec[key] for key in ("env", "envFrom") if key in spec}
     pod = pods.with_own_settings(
         site, namespace, {"containers": [variables], "imagePullSecrets": parts(spec, "imagePullSecrets")}
@@ -324,7 +288,9 @@ def _wait_for(site: Site, origin: Origin, name: str, condition: str, expected: s
     if pod:
         return pod
     if failed:
-        raise failure(origin.backup.plan, site.log(failed))
+        # With the plugin, only its own log has the words of barman-cloud.
+        places = dict.fromkeys((Place(failed.pod, barman.SIDECAR), failed))
+        raise failure(origin.backup.plan, "\n".join(site.log(place, _LOG_LINES) for place in places))
     status = part(site.get(Ref("Cluster", site.namespace, name), _VERSION) or {}, "status")
     said = f"{status.get('phase', 'the operator has not begun')} {status.get('phaseReason', '')}".strip()
     why = f'the timeout "restored" has passed, and the copy says: {said}\n{site.warnings()}'
@@ -347,7 +313,8 @@ def failed_container(found: list[JsonObject]) -> Place | None:
     """Return the first that has failed. A Job recovers, or from release 1.31 an init container, which is restarted."""
     for pod in found:
         for status in statuses(pod):
-            ended = part(status, "state", "terminated") or (
+            # The plugin's container is stopped with its pod, however the recovery has gone.
+            ended = (status["name"] != barman.SIDECAR and part(status, "state", "terminated")) or (
                 "waiting" in part(status, "state") and part(status, "lastState", "terminated")
             )
             if ended and ended.get("exitCode"):
@@ -360,7 +327,8 @@ def failure(plan: Ref, log: str) -> Exception:
     errors = "\n".join(dict.fromkeys(_errors(log)))
     for words, rule, message in _RULES:
         if words in errors:
-            return rules.failed(plan, rule, message, errors)
+            remediation = _NEW_BACKUP if rule is rules.BACKUP_DAMAGED else None
+            return rules.failed(plan, rule, message, errors, remediation=remediation)
     return rules.failed(plan, rules.RESTORE_FAILED, "its recovery fails", errors or log)
 
 

@@ -1,4 +1,4 @@
-"""How each way of storing is read. What cannot be read from the drill's own namespace is refused, with the reason."""
+"""How each way of storing is read. What a drill cannot read safely is refused, with the reason."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from pathlib import PurePosixPath
 
 from clusterspec.drills import access as accesses
-from clusterspec.drills import cloudnative_pg, dumps, movers, restic, rules, sizes
+from clusterspec.drills import cloudnative_pg, dumps, movers, restic, rules, sizes, velero
 from clusterspec.drills.access import GIVE_THE_COMMAND, Access
 from clusterspec.drills.model import CannotDrill, Copy, Origin
 from clusterspec.drills.site import NO_PROGRAM, Site
@@ -18,12 +18,12 @@ from clusterspec.jsonobjects import JsonObject
 Restorer = Callable[[Site, Origin], Copy]
 ACCESSES: Mapping[str, Callable[[Site, Origin], Access]] = {
     "CronJob": accesses.of_cron_job,
-    "VolSync": movers.of_volsync,
-    "K8up": movers.of_k8up,
+    **movers.BY_TOOL,
 }
 """By the tool."""
+_OF_WHOLE_NAMESPACES = frozenset({"Velero", "K8up"})
+"""These take whatever claims they find, and complete a run without one."""
 _REFUSALS: Mapping[str, str] = {
-    "Velero": "Velero restores only by a Restore in its own namespace, where a drill does not write",
     "Longhorn": "Longhorn restores only by a Volume in its own namespace, or by a StorageClass for that one backup, "
     "and a drill creates neither",
     "VolumeSnapshot": "a VolumeSnapshot serves another namespace only by a ReferenceGrant or a VolumeSnapshotContent, "
@@ -46,6 +46,7 @@ def _by_access(site: Site, origin: Origin) -> Copy:
 RESTORERS: Mapping[str, Restorer] = {
     **dict.fromkeys(ACCESSES, _by_access),
     "CloudNativePG": cloudnative_pg.restore,
+    "Velero": velero.restore,
 }
 """By the tool."""
 
@@ -62,7 +63,20 @@ def restore(site: Site, origin: Origin) -> Copy:
     if tool not in RESTORERS:
         why = _REFUSALS.get(tool, f"the drill does not know how {tool} restores")
         raise CannotDrill(f"{why}; {GIVE_THE_COMMAND}")
+    if tool in _OF_WHOLE_NAMESPACES:
+        _require_claim_in_run(origin)
     return RESTORERS[tool](site, origin)
+
+
+def _require_claim_in_run(origin: Origin) -> None:
+    plan, data = origin.backup.plan, origin.data.ref
+    if data not in origin.data.claims:
+        raise CannotDrill(f"{plan} has only the files of {data}, on which a drill starts no database")
+    # An older copy may be whole, but it is not the one that would be restored.
+    for left in origin.backup.left_out:
+        if left.data == data:
+            message = f"its newest completed run, {left.run.name}, lacks {data}: {left.why}"
+            raise rules.failed(plan, rules.BACKUP_MISSING, message, remediation=left.remediation)
 
 
 def _of_restic(site: Site, origin: Origin, access: Access) -> Copy:

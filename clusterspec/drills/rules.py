@@ -38,7 +38,7 @@ BACKUP_MISSING = Rule(
     "BackupMissing",
     summary="The store has no snapshot or dump of a backup.",
     remediation="Run the backup, and read its log.",
-    failing="All snapshots in the repository are of other hosts.",
+    failing="The newest run has completed, and has left out the claim.",
     harmless="The newest snapshot is a month old.",
 )
 BACKUP_EMPTY = Rule(
@@ -109,13 +109,17 @@ RESTORED_DATA_WRONG = Rule(
 _LAST_LINES, _LONGEST_LINE = 8, 300
 
 
-def finding(about: Ref, rule: Rule, message: str, output: str = "") -> Finding:
-    """Return a finding. output: of a program, whose last lines are the evidence."""
+def finding(
+    about: Ref, rule: Rule, message: str, output: str = "", *, remediation: str | None = None
+) -> Finding:
+    """Return a finding. output: of a program, whose last lines are the evidence. remediation: if not the rule's."""
     lines = [line.strip()[:_LONGEST_LINE] for line in output.splitlines() if line.strip()]
     evidence = ("\n".join(lines[-_LAST_LINES:]),) if lines else ()
-    return Finding.of(rule, about, message, *evidence)
+    return Finding.of(rule, about, message, *evidence, remediation=remediation)
 
 
-def failed(about: Ref, rule: Rule, message: str, output: str = "") -> Found:
+def failed(
+    about: Ref, rule: Rule, message: str, output: str = "", *, remediation: str | None = None
+) -> Found:
     """Return the exception for a finding after which a drill cannot go on."""
-    return Found([finding(about, rule, message, output)])
+    return Found([finding(about, rule, message, output, remediation=remediation)])

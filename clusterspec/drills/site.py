@@ -157,6 +157,17 @@ class Site:
         self.create({"apiVersion": "v1", "kind": kind, "metadata": {"name": own}, **content})
         return own
 
+    def variables(self, values: Mapping[str, str]) -> list[JsonObject]:
+        """Put confidential values into a Secret; return them as the variables of a container."""
+        if not values:
+            return []
+        own = self.new_name("secret")
+        for name, value in values.items():
+            self.hide(name, value, name)
+        data = {name: base64.b64encode(value.encode()).decode() for name, value in values.items()}
+        self.create({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": own}, "data": data})
+        return [{"name": name, "valueFrom": {"secretKeyRef": {"name": own, "key": name}}} for name in values]
+
     def hide(self, name: str, value: str, key: str) -> None:
         """Keep a value out of what programs print. One like a user's name would blot the whole report."""
         self._hidden.add(value.strip())
@@ -244,9 +255,9 @@ class Site:
         self.scratch.delete("Pod", name)
         self.wait(lambda: bool(self.pod(name)), lambda exists: not exists, f"{name} is gone", "pod_ready")
 
-    def log(self, place: Place) -> str:
+    def log(self, place: Place, lines: int = 20) -> str:
         """Return the end of a container's log; "" if it has none."""
-        path = f"/api/v1/namespaces/{self.namespace}/pods/{place.pod}/log?container={place.container}&tailLines=20"
+        path = f"/api/v1/namespaces/{self.namespace}/pods/{place.pod}/log?container={place.container}&tailLines={lines}"
         reply = self.api.request("GET", path, what=f"the log of {place.pod}", extra={"Accept": "*/*"})
         is_log = getattr(reply, "status", 0) == 200  # noqa: PLR2004
         return self.without_secrets(getattr(reply, "data", b"").decode(errors="replace")) if is_log else ""

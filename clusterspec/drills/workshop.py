@@ -10,7 +10,7 @@ from clusterspec.drills import access as accesses
 from clusterspec.drills import claims, pods, rules, watch
 from clusterspec.drills.access import Access
 from clusterspec.drills.model import CannotDrill, Files, Origin, Place, Watched
-from clusterspec.drills.site import Shell, Site, is_running
+from clusterspec.drills.site import Shell, Site, is_running, statuses
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import template
 from clusterspec.jsonobjects import JsonObject, part, parts
@@ -73,7 +73,9 @@ class Workshop:
             # The store may be a Service that the backup calls by its short name.
             "dnsConfig": {"searches": [f"{access.namespace}.svc.cluster.local"]},
         }
-        return pods.with_own_settings(site, access.namespace, spec)
+        spec = pods.with_own_settings(site, access.namespace, spec)
+        spec["containers"][0].setdefault("env", []).extend(site.variables(access.confidential))
+        return spec
 
     @property
     def _image(self) -> JsonObject:
@@ -127,17 +129,23 @@ class Workshop:
                 spec["initContainers"] = [{**self._image, **owner}]
         if is_copy:
             watch.add(spec, container, armed=False)
+        if self._access.init_container:
+            # It ends only with its pod, so the container that a pod must have is never started.
+            container["name"] = self._access.init_container
+            spec["initContainers"] = [*parts(spec, "initContainers"), container]
+            spec["containers"] = [{**self._image, "name": _CONTAINER, "command": ["true"]}]
         name, renamed = site.new_name("restorer"), {self._access.container.get("name", ""): _CONTAINER}
         annotations = pods.restricting_annotations({"metadata": self._access.metadata}, renamed)
         pods.create(site, name, "restorer", spec, annotations)
-        obstacle = site.wait_for_pod(name, is_running(_CONTAINER), "the restoring pod runs", "volume_mounted")
+        runs = is_running(container["name"])
+        obstacle = site.wait_for_pod(name, runs, "the restoring pod runs", "volume_mounted")
         # From here on, deleting the namespace is enough, whoever does it.
         site.scratch.discard_volumes()
         if not obstacle:
-            return Place(name, _CONTAINER)
+            return Place(name, container["name"])
         if any(
-            part(status, "state", "terminated")
-            for status in parts(site.pod(name), "status", "containerStatuses")
+            status["name"] == container["name"] and part(status, "state", "terminated")
+            for status in statuses(site.pod(name))
         ):
             raise CannotDrill(f"no shell runs in the image {container['image']}: {obstacle}")
         why = f"the pod for the restore does not start: {obstacle}"
@@ -187,7 +195,7 @@ class Workshop:
         source = part(origin.snapshot.get(origin.data.claims[0]), "spec")
         class_name = claims.storage_class(site, source.get("storageClassName", ""))
         size_bytes = size_bytes or claims.size_for(needed_bytes)
-        claim = claims.create(site, class_name, size_bytes)
+        claim = claims.create(site, class_name, size_bytes, self._access.claim_annotations)
         place = self._start(claim, folder, sub_path, is_copy=True)
         shell = site.shell(place)
         if (files := shell(_ANY_FILE.format(""), _WHOLE_CLAIM)).stdout:

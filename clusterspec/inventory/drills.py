@@ -17,6 +17,8 @@ class Drills(Table):
     `["wiki/wiki", "media/*"]`; the copy has the credentials of the original"""
     storage_class: kinds.Text | None = None
     """the StorageClass of the copies; by default that of the source"""
+    image: kinds.Text = "busybox:1.37"
+    """an image with BusyBox, in which the files that Velero has restored are read"""
     per_night: kinds.Count = 1
     """how many drills a night takes in turn, beside those that have failed"""
     gitea: kinds.Namespaced | None = None

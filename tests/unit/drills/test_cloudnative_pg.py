@@ -29,7 +29,7 @@ class Operated(Paper):
             return 0, f"{used_kib}\t/pgdata" * ("du -sk" in script)
 
         super().__init__(shop, answer)
-        self.pod, self.site.log = pod, lambda _place: log
+        self.pod, self.site.log = pod, lambda *_place: log
 
     def list(self, what, path, **selectors):
         if selectors.get("labelSelector", "").startswith("clusterspec/pod=keeper"):
@@ -71,6 +71,10 @@ def spec_of(site, kind):
 
 def store_of(site):
     return spec_of(site, "Cluster")["backup"]["barmanObjectStore"]
+
+
+def by_plugin(name):
+    return {"method": "plugin", "pluginConfiguration": {"name": name}}
 
 
 def backup(site, name, day, **status):
@@ -137,7 +141,10 @@ def test_the_short_name_of_a_service_gets_its_namespace(shop, url, reached):
 @pytest.mark.parametrize(
     ("change", "says"),
     [
-        (lambda shop: spec_of(shop, "ScheduledBackup").update(method="plugin"), "has the method plugin"),
+        (
+            lambda shop: spec_of(shop, "ScheduledBackup").update(**by_plugin("other.example")),
+            "the method other.example",
+        ),
         (lambda shop: spec_of(shop, "ScheduledBackup").update(method="volumeSnapshot"), "volumeSnapshot"),
         (
             lambda shop: store_of(shop).update(s3Credentials={"inheritFromIAMRole": True}),

@@ -265,7 +265,7 @@ def test_k8up_is_read_by_its_backend(shop):
     [
         (objects.longhorn, "Longhorn restores only"),
         (objects.kopiur, "Kopia's"),
-        (objects.k8up, "global settings"),
+        (objects.k8up, "no Deployment of K8up"),
         (
             lambda site: objects.cron_job(site, "backup", SOURCE, command=["borg", "create"]),
             "no `restic backup`",

@@ -1,0 +1,136 @@
+"""The store of a database of CloudNativePG: its own `barmanObjectStore`, or an ObjectStore of the plugin.
+
+Source: cloudnative-pg/plugin-barman-cloud v0.15.0, internal/cnpgi/operator/{config/config,lifecycle}.go.
+"""
+
+from __future__ import annotations
+
+import copy
+from urllib.parse import urlsplit
+
+from clusterspec.drills import pods, rules
+from clusterspec.drills.model import CannotDrill
+from clusterspec.drills.site import Site
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_FOUND
+from clusterspec.health.backups.objects import uid_of
+from clusterspec.jsonobjects import JsonObject, part, parts
+
+BUILT_IN, PLUGIN = "barmanObjectStore", "barman-cloud.cloudnative-pg.io"
+SIDECAR = "plugin-barman-cloud"
+"""The container in which the plugin runs barman-cloud."""
+_VERSION = "barmancloud.cnpg.io/v1"
+_IDENTITIES = ("inheritFromIAMRole", "inheritFromAzureAD", "useDefaultAzureCredentials", "gkeEnvironment")
+
+
+def of_plugin(site: Site, source: JsonObject, plan: JsonObject, ref: Ref) -> JsonObject:
+    """Return the spec of the ObjectStore of a Backup or ScheduledBackup; empty if it does not use the plugin.
+
+    The plugin takes it from the Cluster, whatever the parameters of a Backup say.
+
+    Raises:
+        Found: it does not exist.
+        CannotDrill: the Cluster names none.
+
+    """
+    if _method(plan) != PLUGIN:
+        return {}
+    if not (name := _parameters(source).get("barmanObjectName")):
+        raise CannotDrill(f"{ref} has no destination: its Cluster names no ObjectStore in spec.plugins")
+    store = Ref("ObjectStore", ref.namespace, name)
+    if not (found := site.get(store, _VERSION)):
+        raise rules.failed(store, NOT_FOUND, "it does not exist, and the restore needs it")
+    return found["spec"]
+
+
+def _method(plan: JsonObject) -> str:
+    method = part(plan, "spec").get("method") or BUILT_IN
+    return part(plan, "spec", "pluginConfiguration").get("name", method) if method == "plugin" else method
+
+
+def _parameters(source: JsonObject) -> JsonObject:
+    entries = (entry for entry in parts(source, "spec", "plugins") if entry["name"] == PLUGIN)
+    return part(next(entries, {}), "parameters")
+
+
+def object_store(
+    source: JsonObject, plan: JsonObject, ref: Ref, plugin: JsonObject | None = None
+) -> JsonObject:
+    """Return where a Backup or ScheduledBackup stores its copies. plugin: see `of_plugin`. Raises CannotDrill."""
+    if plugin:
+        store, server = part(plugin, "configuration"), _parameters(source).get("serverName")
+    elif _method(plan) != BUILT_IN:
+        raise CannotDrill(f"{ref} has the method {_method(plan)}, and a drill recovers only by barman-cloud")
+    elif store := part(source, "spec", "backup", BUILT_IN):
+        server = store.get("serverName")
+    else:
+        raise CannotDrill(f"{ref} has no destination: its Cluster lacks spec.backup.{BUILT_IN}")
+    if identity := next((key for table in _credentials(store) for key in _IDENTITIES if table.get(key)), ""):
+        raise CannotDrill(f"{ref} reaches its store by {identity}, an identity that a copy does not have")
+    return {**copy.deepcopy(store), "serverName": server or source["metadata"]["name"]}
+
+
+def _credentials(store: JsonObject) -> list[JsonObject]:
+    return [part(store, key) for key in store if key.endswith("Credentials")]
+
+
+def reachable(site: Site, namespace: str, store: JsonObject) -> JsonObject:
+    """Return the store as another namespace reaches it: its address may be the short name of a Service."""
+    url = urlsplit(store.get("endpointURL", ""))
+    if not url.hostname or "." in url.hostname or not site.get(Ref("Service", namespace, url.hostname)):
+        return store
+    place = f"{url.hostname}.{namespace}.svc" + (f":{url.port}" if url.port else "")
+    return {**store, "endpointURL": url._replace(netloc=place).geturl()}
+
+
+def newest(
+    backups: list[JsonObject], source: JsonObject, store: JsonObject, *, by_plugin: bool = False
+) -> JsonObject:
+    """Return the status of the last completed Backup in this store; empty if no object tells of one."""
+
+    def is_in_store(status: JsonObject) -> bool:
+        if by_plugin:
+            # It does not say where it is, but the plugin deletes each that its present store lacks.
+            said = part(status, "pluginMetadata")
+            return (said.get("pluginName"), said.get("clusterUID")) == (PLUGIN, uid_of(source))
+        return all(
+            status.get(key) == store.get(key) for key in ("destinationPath", "serverName", "endpointURL")
+        )
+
+    own = (
+        part(backup, "status")
+        for backup in backups
+        if part(backup, "spec", "cluster").get("name") == source["metadata"]["name"]
+    )
+    found = [
+        status
+        for status in own
+        if status.get("phase") == "completed" and status.get("backupId") and is_in_store(status)
+    ]
+    return max(found, key=lambda status: status.get("stoppedAt", ""), default={})
+
+
+def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonObject) -> None:
+    """Copy the credentials of an entry of `externalClusters`, and let it name the copies. plugin: see `of_plugin`.
+
+    The plugin archives, and deletes by a retention policy, only for a Cluster that has it in `spec.plugins`.
+    """
+    store = external[BUILT_IN]
+    selectors = [
+        part(store, "endpointCA"),
+        *(part(table, key) for table in _credentials(store) for key in table),
+    ]
+    for selector in filter(None, selectors):
+        selector["name"] = site.copy_of("Secret", namespace, selector["name"], {selector["key"]})
+    if not plugin:
+        return
+    stated = part(plugin, "instanceSidecarConfiguration")
+    sidecar = {"env": parts(stated, "env"), "resources": pods.container(stated)["resources"]}
+    (sidecar,) = pods.with_own_settings(site, namespace, {"containers": [sidecar]})["containers"]
+    name = site.new_name("store")
+    external["plugin"] = {
+        "name": PLUGIN,
+        "parameters": {"barmanObjectName": name, "serverName": store.pop("serverName")},
+    }
+    spec = {"configuration": external.pop(BUILT_IN), "instanceSidecarConfiguration": sidecar}
+    site.create({"apiVersion": _VERSION, "kind": "ObjectStore", "metadata": {"name": name}, "spec": spec})

@@ -1,0 +1,232 @@
+"""The pod in which K8up runs restic, rebuilt from its Backup, its PodConfig and the settings of its operator.
+
+A Restore of K8up would lock the repository, and could not write into another namespace.
+
+Sources: k8up-io/k8up v2.13.1, api/v1/backend.go, operator/executor/envvarconverter.go, operator/job/job.go,
+cmd/operator/main.go and cmd/restic/main.go.
+"""
+
+from __future__ import annotations
+
+import base64
+import itertools
+from collections.abc import Iterator
+
+from clusterspec.drills.access import GIVE_THE_COMMAND, Access
+from clusterspec.drills.model import CannotDrill, Origin
+from clusterspec.drills.scripts import Call
+from clusterspec.drills.site import Site
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import containers, template
+from clusterspec.jsonobjects import JsonObject, part, parts
+
+_REPOSITORIES = {
+    "azure": "azure:{container}:{path}",
+    "b2": "b2:{bucket}:{path}",
+    "gcs": "gs:{bucket}:/",
+    "local": "{mountPath}",
+    "rest": "rest:{scheme}://$(USER):$(PASSWORD)@{address}",
+    "s3": "s3:{endpoint}/{bucket}",
+    "swift": "swift:{container}:{path}",
+}
+_CREDENTIALS = {
+    "azure": {"accountNameSecretRef": "AZURE_ACCOUNT_NAME", "accountKeySecretRef": "AZURE_ACCOUNT_KEY"},
+    "b2": {"accountIDSecretRef": "B2_ACCOUNT_ID", "accountKeySecretRef": "B2_ACCOUNT_KEY"},
+    "gcs": {"projectIDSecretRef": "GOOGLE_PROJECT_ID", "accessTokenSecretRef": "GOOGLE_ACCESS_TOKEN"},
+    "rest": {"userSecretRef": "USER", "passwordSecretReg": "PASSWORD"},
+    "s3": {"accessKeyIDSecretRef": "AWS_ACCESS_KEY_ID", "secretAccessKeySecretRef": "AWS_SECRET_ACCESS_KEY"},
+}
+_GLOBAL_CREDENTIALS = {
+    "RESTIC_PASSWORD": "globalrepopassword",
+    "AWS_ACCESS_KEY_ID": "globalaccesskeyid",
+    "AWS_SECRET_ACCESS_KEY": "globalsecretaccesskey",
+}
+"""The options of the operator, by the variable of restic."""
+_KEY = "AWS_ACCESS_KEY_ID"
+_COMMAND, _CONTAINER, _EXTENSION = (
+    f"k8up.io/{name}" for name in ("backupcommand", "backupcommand-container", "file-extension")
+)
+
+
+class _Operator:
+    """The settings of K8up's operator. A Secret is read only for a setting that is asked for."""
+
+    def __init__(self, site: Site, origin: Origin) -> None:
+        self._site = site
+        self.namespace, self.container = next(self._candidates(origin), ("", {}))
+        if not self.container:
+            raise CannotDrill(f"no Deployment of K8up says which image runs restic: {GIVE_THE_COMMAND}")
+
+    def _candidates(self, origin: Origin) -> Iterator[tuple[str, JsonObject]]:
+        def is_operator(member: JsonObject) -> bool:
+            names = {env["name"] for env in parts(member, "env")}
+            is_told = "BACKUP_IMAGE" in names or "operator" in member.get("args", ())
+            return "BACKUP_OPERATOR_NAMESPACE" in names or (is_told and "k8up" in member["image"])
+
+        for ref, item in origin.snapshot.of("Deployment").items():
+            if any(
+                "k8up" in str(member.get("image")) or "k8up" in ref.name
+                for member in containers(template(item))
+            ):
+                members = containers(template(self._site.live(ref, origin.snapshot)))
+                yield from ((ref.namespace, member) for member in members if is_operator(member))
+
+    def setting(self, option: str) -> str:
+        """Return the value of an option, or else of its variable; "" if it has none."""
+        words: list[str] = [*self.container.get("command", ()), *self.container.get("args", ())]
+        for word, following in itertools.pairwise([*words, ""]):
+            name, equals, value = word.partition("=")
+            if name in {f"--{option}", f"-{option}"}:
+                value = value if equals else following
+                return self._variable(value[2:-1]) if value.startswith("$(") and value[-1] == ")" else value
+        return self._variable(f"BACKUP_{option.upper().replace('-', '_')}")
+
+    def _variable(self, name: str) -> str:
+        for env in reversed(parts(self.container, "env")):
+            if env["name"] == name:
+                source = part(env, "valueFrom")
+                if key := part(source, "secretKeyRef") or part(source, "configMapKeyRef"):
+                    return self._value("secretKeyRef" in source, key["name"], key["key"])
+                return env.get("value", "")
+        for source in reversed(parts(self.container, "envFrom")):
+            whole, prefix = (
+                part(source, "secretRef") or part(source, "configMapRef"),
+                source.get("prefix", ""),
+            )
+            if name.startswith(prefix) and (
+                value := self._value("secretRef" in source, whole["name"], name.removeprefix(prefix))
+            ):
+                return value
+        return ""
+
+    def _value(self, is_secret: bool, name: str, key: str) -> str:  # noqa: FBT001
+        item = self._site.get(Ref("Secret" if is_secret else "ConfigMap", self.namespace, name)) or {}
+        value = part(item, "data").get(key, "")
+        return base64.b64decode(value).decode(errors="replace") if is_secret else value
+
+
+def of_k8up(site: Site, origin: Origin) -> Access:
+    """Return the access of a Schedule or a Backup. Raises CannotDrill if the objects do not show it."""
+    plan, operator = origin.backup.plan, _Operator(site, origin)
+    own = _settings(site, origin)
+    backend, pod = part(own, "backend"), _pod_config(site, plan, own)
+    configured = next(iter(parts(pod, "containers")), dict[str, object]())
+    kind = next((kind for kind in _REPOSITORIES if kind in backend), "s3")
+    secrets = {variable: part(backend, kind).get(key) for key, variable in _CREDENTIALS.get(kind, {}).items()}
+    secrets["RESTIC_PASSWORD"] = backend.get("repoPasswordSecretRef")
+    env: list[JsonObject] = [
+        *({"name": name, "valueFrom": {"secretKeyRef": key}} for name, key in secrets.items() if key),
+        {"name": "RESTIC_REPOSITORY", "value": _repository(plan, kind, part(backend, kind), operator)},
+    ]
+    inherited = {
+        variable: value
+        for variable, option in _GLOBAL_CREDENTIALS.items()
+        if variable in secrets and not secrets[variable] and (value := operator.setting(option))
+    }
+    given = {*inherited, *(variable["name"] for variable in env)}
+    container = {
+        **{key: configured[key] for key in ("imagePullPolicy", "securityContext") if key in configured},
+        "image": operator.setting("image") or operator.container["image"],
+        "env": [*(variable for variable in parts(configured, "env") if variable["name"] not in given), *env],
+        "envFrom": [*parts(configured, "envFrom"), *parts(backend, "envFrom")],
+        "volumeMounts": parts(backend, "volumeMounts"),
+    }
+    if (
+        kind == "s3"
+        and pod.get("serviceAccountName")
+        and not (secrets[_KEY] or _KEY in inherited or container["envFrom"])
+    ):
+        raise CannotDrill(
+            f"{plan} has no access key, and a drill lacks its service account: {GIVE_THE_COMMAND}"
+        )
+    spec = {"securityContext": part(own, "podSecurityContext"), **pod}
+    spec["volumes"] = [*parts(pod, "volumes"), *parts(own, "volumes")]
+    if secret := operator.setting("image-pull-secret"):
+        spec["imagePullSecrets"] = [{"name": secret}]
+    dump = _dump(site, origin)
+    folder = "" if dump else f"/data/{origin.data.ref.name}"
+    tags = tuple(tag for tags in own.get("tags", ()) for tag in tags.split(","))
+    call = Call({}, _connection(plan, backend, operator), plan.namespace, tags, (dump or folder,))
+    return Access(plan.namespace, spec, container, call, folder, confidential=inherited)
+
+
+def _settings(site: Site, origin: Origin) -> JsonObject:
+    """Return the spec of its next Backup: a Schedule fills the gaps of its section `backup`, table by table."""
+
+    def merged(defaults: JsonObject, own: JsonObject) -> JsonObject:
+        shared = (key for key in own if isinstance(own[key], dict) and key in defaults)
+        return defaults | own | {key: merged(part(defaults, key), own[key]) for key in shared}
+
+    whole = part(site.live(origin.backup.plan, origin.snapshot), "spec")
+    return merged(whole, part(whole, "backup"))
+
+
+def _pod_config(site: Site, plan: Ref, own: JsonObject) -> JsonObject:
+    name = part(own, "podConfigRef").get("name")
+    found = site.get(Ref("PodConfig", plan.namespace, name), "k8up.io/v1") if name else None
+    return part(found or {}, "spec", "template", "spec")
+
+
+def _repository(plan: Ref, kind: str, store: JsonObject, operator: _Operator) -> str:
+    scheme, _, address = store.get("url", "").partition("://")
+    fields: JsonObject = {
+        "path": "/" if kind == "azure" else "",
+        "scheme": scheme,
+        "address": address,
+        **store,
+    }
+    if kind == "s3":
+        fields["endpoint"] = (store.get("endpoint") or operator.setting("globals3endpoint")).rstrip("/")
+        fields["bucket"] = store.get("bucket") or operator.setting("globals3bucket")
+        if not (fields["endpoint"] and fields["bucket"]):
+            raise CannotDrill(
+                f"neither {plan} nor the operator's global settings name its repository: {GIVE_THE_COMMAND}"
+            )
+    return _REPOSITORIES[kind].format(**fields)
+
+
+def _connection(plan: Ref, backend: JsonObject, operator: _Operator) -> tuple[str, ...]:
+    tls = part(backend, "tlsOptions")
+    if tls.get("clientCert") and tls.get("clientKey"):
+        raise CannotDrill(f"{plan} signs in to its store by a client certificate: {GIVE_THE_COMMAND}")
+    options = [("--option", option) for option in operator.setting("restic-options").split(",") if option]
+    options += [("--cacert", tls["caCert"])] if tls.get("caCert") else []
+    return tuple(word for option in options for word in option)
+
+
+def _dump(site: Site, origin: Origin) -> str:
+    """Return the path of the dump that stands for the claim; "" if its files are restored.
+
+    K8up stores what a pod's command prints as /NAMESPACE-CONTAINER, with the pod's extension.
+    """
+    claim = origin.data.ref
+    if origin.path:
+        return f"/{claim.namespace}-*"
+    if claim in origin.backup.data:
+        return ""
+    pods = site.api.list("the pods that K8up dumps", f"/api/v1/namespaces/{claim.namespace}/pods")
+    paths = [(path, pod) for pod in pods if (path := _path_of_dump(pod))]
+    own = next((path for path, pod in paths if _mounts(pod, claim)), "")
+    if len({_first_owner(pod) for path, pod in paths if path == own}) > 1:
+        raise CannotDrill(
+            f"{origin.backup.plan} stores the dumps of several pods as {own}: give each its {_EXTENSION}"
+        )
+    return own
+
+
+def _path_of_dump(pod: JsonObject) -> str:
+    notes = part(pod, "metadata", "annotations")
+    if _COMMAND not in notes or part(pod, "status").get("phase") != "Running":
+        return ""
+    container = notes.get(_CONTAINER) or pod["spec"]["containers"][0]["name"]
+    return f"/{pod['metadata']['namespace']}-{container}{notes.get(_EXTENSION, '')}"
+
+
+def _mounts(pod: JsonObject, claim: Ref) -> bool:
+    volumes = parts(pod, "spec", "volumes")
+    return any(part(volume, "persistentVolumeClaim").get("claimName") == claim.name for volume in volumes)
+
+
+def _first_owner(pod: JsonObject) -> str:
+    """K8up asks only one pod of each."""
+    return next(iter(parts(pod, "metadata", "ownerReferences")), pod["metadata"])["name"]

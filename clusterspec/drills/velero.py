@@ -1,0 +1,227 @@
+"""Restores the files of a claim from an upload of Velero, by a PodVolumeRestore for the drill's own pod.
+
+It creates no Restore. That would write its log into the store, start the backed-up pod with its hooks, and bring
+the other claims of the namespace. A PodVolumeRestore makes the node agent write one Kopia snapshot into one volume.
+
+Sources: vmware-tanzu/velero v1.18.3, pkg/controller/{restore,pod_volume_restore}_controller.go,
+pkg/podvolume/restorer.go and pkg/repository/ensurer.go.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from clusterspec.drills import dumps, rules, sizes, watch
+from clusterspec.drills.access import GIVE_THE_COMMAND, Access
+from clusterspec.drills.model import CannotDrill, Copy, Files, Origin
+from clusterspec.drills.site import Site
+from clusterspec.drills.workshop import Workshop
+from clusterspec.findings.ref import Ref
+from clusterspec.health.backups.objects import uid_of
+from clusterspec.health.fields import labels
+from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+
+_VERSION, _KIND = "velero.io/v1", "PodVolumeRestore"
+_UPLOADS = (("velero.io/v1", "podvolumebackups"), ("velero.io/v2alpha1", "datauploads"))
+_AWAITED = "restore-wait"
+"""The node agent restores only into a pod whose init container of this name runs."""
+_NO_HOST_PATH = {"volumeType": "local"}
+"""By this annotation of a claim, local-path makes a volume that the node agent finds."""
+_ENDED = frozenset({"Completed", "Failed", "Canceled"})
+_CHECKED_AGAIN = "re-establish on BSL change"
+_RULES = (
+    (
+        "invalid repository password",
+        rules.REPOSITORY_PASSWORD_WRONG,
+        "its password does not open its repository",
+    ),
+    ("repository not initialized", rules.REPOSITORY_MISSING, "there is no repository at its address"),
+    ("snapshot not found", rules.BACKUP_MISSING, "its repository lacks the snapshot of its newest upload"),
+    ("BLOB not found", rules.BACKUP_DAMAGED, "its repository lacks a part of its newest upload"),
+    ("content not found", rules.BACKUP_DAMAGED, "its repository lacks a part of its newest upload"),
+    ("object not found", rules.BACKUP_DAMAGED, "its repository lacks a part of its newest upload"),
+    ("invalid checksum", rules.BACKUP_DAMAGED, "its newest upload cannot be read to its end"),
+    ("error to initialize data path", rules.REPOSITORY_UNREADABLE, "its repository cannot be opened"),
+)
+"""By words in the errors of Velero and of Kopia."""
+_NEW_BACKUP = "Find out what has changed its bucket. Its next run may reuse what is lost, so drill that too."
+
+
+def restore(site: Site, origin: Origin) -> Copy:
+    """Restore what the newest completed run has uploaded of a claim.
+
+    Raises:
+        Found: it has uploaded nothing, or that cannot be restored.
+        CannotDrill: only a Restore could read it.
+        CannotObserve: the node agent does not begin or end in time.
+
+    """
+    plan, claim = origin.backup.plan, origin.data.ref
+    run, began = _newest_run(origin)
+    upload = _upload(site, origin, run)
+    source = _source(site, origin, run, upload)
+    status = part(upload, "status")
+    access = Access(
+        claim.namespace,
+        {},
+        {"image": site.inventory.drills.image},
+        init_container=_AWAITED,
+        claim_annotations=_NO_HOST_PATH,
+    )
+    workshop, size = Workshop(site, origin, access), part(status, "progress").get("totalBytes")
+    files, shell = workshop.with_claim(size or sizes.of_claim(origin), is_assumed=not size)
+    _require_reachable(site, files)
+    _download(site, plan, run.namespace, source, files)
+    shell('rm -rf "$1/.velero"', files.folder)
+    workshop.require_data(files, f"the upload of {run}")
+    taken = status.get("startTimestamp", began)
+    copy = Copy(origin, taken, f"the run {run.name}" if run != plan else "the upload", files, began=began)
+    if not origin.path:
+        return copy
+    file, _, _ = dumps.newest(shell, plan, files.folder, origin.path)
+    return replace(copy, dump=dumps.whole(shell, plan, files.folder, file))
+
+
+def _newest_run(origin: Origin) -> tuple[Ref, str]:
+    """Return the run that a user would restore, and when it began."""
+    backup, claim = origin.backup, origin.data.ref
+    starts = {run.object: run.started for run in backup.succeeded}
+    starts |= {copied.run: copied.started for copied in backup.copied if copied.data == claim}
+    if not starts:
+        raise rules.failed(backup.plan, rules.BACKUP_MISSING, "it has no completed run")
+    return max(starts.items(), key=lambda pair: pair[1])
+
+
+def _upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
+    """Return the PodVolumeBackup or DataUpload of the claim in a run."""
+    plan, claim = origin.backup.plan, origin.data.ref
+    selector = f"velero.io/pvc-uid={uid_of(origin.snapshot.get(claim))}"
+    served = parts(site.api.get("Velero's versions", "/apis/velero.io", optional=True) or {}, "versions")
+    found = (
+        upload
+        for version, plural in _UPLOADS
+        if version == _VERSION or any(one["groupVersion"] == version for one in served)
+        for upload in site.api.list(
+            "Velero's uploads", f"/apis/{version}/namespaces/{run.namespace}/{plural}", labelSelector=selector
+        )
+        if _run_of(upload) == run.name and part(upload, "status").get("phase") == "Completed"
+    )
+    upload = next(found, None)
+    if upload is None and origin.backup.is_snapshot:
+        raise CannotDrill(
+            f"{plan} keeps {claim} as a snapshot of its storage. Only a Restore makes a volume of that, "
+            "and it writes to the store and outside the drill's namespace; a drill needs snapshotMoveData"
+        )
+    doubts = [copied.doubt for copied in origin.backup.copied if (copied.data, copied.run) == (claim, run)]
+    if upload is None and any(doubts):
+        raise CannotDrill(max(doubts))
+    if upload is None:
+        message = f"its newest completed run, {run.name}, has no upload of {claim}"
+        raise rules.failed(plan, rules.BACKUP_MISSING, message)
+    if not part(upload, "status").get("snapshotID"):
+        raise rules.failed(plan, rules.BACKUP_EMPTY, f"{run} has found {claim} empty, and has stored nothing")
+    # A Restore needs objects beside the files. The table knows whether the run has them.
+    if not doubts:
+        message = f"{run} has the files of {claim}, but lacks the claim or the location that a Restore needs"
+        raise rules.failed(plan, rules.BACKUP_MISSING, message)
+    if all(doubts):
+        raise CannotDrill(f"a drill restores only the files, and so would not settle this: {doubts[0]}")
+    return upload
+
+
+def _run_of(upload: JsonObject) -> str:
+    """A label has only the beginning of a long name."""
+    owners = (owner["name"] for owner in parts(upload, "metadata", "ownerReferences"))
+    return next(owners, labels(upload).get("velero.io/backup-name", ""))
+
+
+def _source(site: Site, origin: Origin, run: Ref, upload: JsonObject) -> JsonObject:
+    """Return the fields of a PodVolumeRestore that name a snapshot. The data mover writes the same repositories."""
+    spec, claim = upload["spec"], origin.data.ref
+    uploader = spec.get("datamover", "").removeprefix("velero") or spec.get("uploaderType", "kopia")
+    if uploader != "kopia":
+        raise CannotDrill(
+            f"{run} has uploaded it by {uploader or 'restic'}, not by Kopia: {GIVE_THE_COMMAND}"
+        )
+    if part(origin.snapshot.get(claim), "spec").get("volumeMode") == "Block":
+        raise CannotDrill(f"{claim} is a block volume, and a drill reads only files")
+    location = spec["backupStorageLocation"]
+    path = f"/apis/{_VERSION}/namespaces/{run.namespace}/backuprepositories"
+    wanted = {
+        "volumeNamespace": claim.namespace,
+        "backupStorageLocation": location,
+        "repositoryType": "kopia",
+    }
+    if not any(wanted.items() <= one["spec"].items() for one in site.api.list("Velero's repositories", path)):
+        raise CannotDrill(
+            f"Velero has no BackupRepository for {claim.namespace} in {location}. For a restore it would create "
+            "one, and that may write to the store; its next backup creates it too"
+        )
+    return {
+        "backupStorageLocation": location,
+        "sourceNamespace": claim.namespace,
+        "snapshotID": upload["status"]["snapshotID"],
+        "uploaderType": "kopia",
+        "repoIdentifier": "",
+    }
+
+
+def _require_reachable(site: Site, files: Files) -> None:
+    claim = site.get(Ref("PersistentVolumeClaim", site.namespace, files.claim)) or {}
+    name = part(claim, "spec").get("volumeName")
+    if name and "hostPath" in part(site.get(Ref("PersistentVolume", "", name)) or {}, "spec"):
+        raise CannotDrill(
+            f"the StorageClass {files.class_name} makes hostPath volumes, which Velero cannot write: "
+            "name another as drills.storage_class in the inventory"
+        )
+
+
+def _download(site: Site, plan: Ref, namespace: str, source: JsonObject, files: Files) -> None:
+    """The drill's namespace owns the request, so it goes with that after a kill. Velero cancels one that is deleted."""
+    pod, ref = site.pod(files.reader.pod), Ref(_KIND, namespace, site.new_name("clusterspec"))
+    volume = next(
+        volume["name"]
+        for volume in pod["spec"]["volumes"]
+        if part(volume, "persistentVolumeClaim").get("claimName") == files.claim
+    )
+    target = {"kind": "Pod", "namespace": site.namespace, "name": files.reader.pod, "uid": uid_of(pod)}
+    metadata = {"name": ref.name, "labels": {"velero.io/pod-uid": uid_of(pod)}}
+    spec = {**source, "pod": target, "volume": volume}
+    site.moved_to(namespace).create(
+        {"apiVersion": _VERSION, "kind": _KIND, "metadata": metadata, "spec": spec}
+    )
+
+    def look() -> JsonObject:
+        if stopped := watch.stopped(site):
+            raise stopped
+        return part(site.get(ref, _VERSION) or {}, "status")
+
+    try:
+        status = site.wait(look, _is_accepted, "Velero's node agent begins", "volume_mounted")
+        if not _is_accepted(status):
+            why = f"no node agent of Velero on {pod['spec'].get('nodeName')} has taken it up"
+            raise CannotObserve("the restore", "the drill's namespace", why)
+        status = site.wait(look, lambda seen: seen.get("phase") in _ENDED, "Velero has restored the files")
+    finally:
+        site.scratch.delete(_KIND, ref.name)
+    if status.get("phase") != "Completed":
+        raise failure(plan, status)
+
+
+def _is_accepted(status: JsonObject) -> bool:
+    return status.get("phase", "") not in {"", "New"}
+
+
+def failure(plan: Ref, status: JsonObject) -> Exception:
+    """Return what the status of a PodVolumeRestore that has not completed says of the backup."""
+    phase, said = status.get("phase"), status.get("message", "")
+    if phase != "Failed" or said.startswith("error to expose") or _CHECKED_AGAIN in said:
+        return CannotObserve("the restore", "Velero's node agent", f"it is {phase}. {said}".strip())
+    # The cause stands at the end of a long chain.
+    chain = said.replace(": ", ":\n")
+    for words, rule, message in _RULES:
+        if words in said:
+            remediation = _NEW_BACKUP if rule is rules.BACKUP_DAMAGED else None
+            return rules.failed(plan, rule, message, chain, remediation=remediation)
+    return rules.failed(plan, rules.RESTORE_FAILED, "Velero has not restored its newest upload", chain)
