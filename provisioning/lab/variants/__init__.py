@@ -54,6 +54,8 @@ class Variant:
     description: str
     inventory: Mapping[str, Any] = field(default_factory=dict[str, Any])
     """Keys that the lab's inventory gets. An array of tables is appended."""
+    inventory_with: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    """Further keys, by the name of another variant with which it is combined."""
     without_keys: Iterable[str] = ()
     """Keys that it loses, such as `identity.allowed_group`."""
     without_files: Iterable[str] = ()
@@ -65,12 +67,14 @@ class Variant:
     without_stand_ins: Iterable[str] = ()
     """Those of the lab that this variant replaces by the product."""
     takes: Iterable[str] = ()
-    """Pins and images of other variants, such as "gateway/oauth2-proxy": whichever of the two has that name."""
+    """Pins, images and folders of `platform/k8s` of other variants, by name: "gateway/oauth2-proxy"."""
     built: Iterable[str] = ()
     """Planned scenarios that must pass with it. They are added to `cluster.built`."""
     standalone: bool = False
     images: Iterable[str] = ()
     """Of a standalone variant: the lab's images that it needs besides its own."""
+    grown_from: str = ""
+    """Of a standalone variant: another one, whose pins, images and templates it has too."""
 
     @property
     def name(self) -> str:
@@ -107,7 +111,12 @@ def standalone(chosen: Iterable[str]) -> Variant | None:
 
 def having(chosen: Iterable[str], name: str) -> list[Path]:
     """Return the file or folder of this name of each variant that has it."""
-    return [one.folder / name for one in load(chosen) if (one.folder / name).exists()]
+    folders = (
+        folder
+        for one in load(chosen)
+        for folder in (*(_folders(one.grown_from) if one.grown_from else ()), one.folder)
+    )
+    return [folder / name for folder in folders if (folder / name).exists()]
 
 
 def taken(chosen: Iterable[str]) -> list[tuple[str, str]]:

@@ -36,7 +36,10 @@ def inventory(chosen: Sequence[str], file: Path = paths.LAB_INVENTORY) -> Path:
             document["cluster"]["built"] = [*document["cluster"].get("built", ()), *variant.built]
         for key in variant.without_keys:
             _drop(document, key.split("."))
-    document["cluster"]["variants"] = list(dict.fromkeys((*had, *chosen)))
+    every = document["cluster"]["variants"] = list(dict.fromkeys((*had, *chosen)))
+    for variant in variants.load(every):
+        for name in variant.inventory_with.keys() & every:
+            _merge(document, variant.inventory_with[name])
     text = tomli_w.dumps(document).encode()
     return _kept("inventory", {file.name: (text, 0o644)}) / file.name
 
@@ -79,6 +82,11 @@ def _change(files: dict[str, tuple[bytes, int]], variant: Variant) -> None:
             raise _outdated(variant, f"platform/{path} does not exist")
         for name in gone:
             del files[name]
+    for word in variant.takes:
+        other, _, name = word.partition("/")
+        taken = _files(variants.HERE / other / "platform/k8s" / name)
+        # Not over those that the other variant has brought itself, and may have edited.
+        files.update({f"k8s/{name}/{path}": one for path, one in taken.items()} | files)
     files.update(_files(variant.folder / "platform"))
     for edit in variant.edits:
         text, mode = files.get(edit.file, (b"", 0))
