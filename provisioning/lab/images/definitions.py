@@ -2,17 +2,18 @@
 
 Keys of a definition: ``description``; ``version_of`` (the artifact or Debian package with the image's version);
 ``base`` (the image below); ``entrypoint``, ``command``, ``environment``; ``directories``, ``files`` and ``trees``;
-``applets`` (a busybox that gets a link for each of its applets). A file has ``to`` and exactly one source: ``program``
-(built here, static), ``host`` (of the lab's Debian system, with the libraries that it needs), ``text`` or
-``base64``. A tree is a folder with all its files. It has ``to``, exactly one source, ``artifact`` (built here) or
-``host``, and ``without``, patterns of omitted paths. Libraries of its programs are not added.
+``applets`` (a busybox that gets a link for each of its applets); ``user`` (by number; root by default). A file has
+``to`` and exactly one source: ``program`` (built here, static), ``host`` (of the lab's Debian system, with the
+libraries that it needs), ``text`` or ``base64``. A tree is a folder with all its files. It has ``to``, exactly one
+source, ``artifact`` (built here) or ``host``, and ``without``, patterns of omitted paths. Libraries of its programs are
+not added.
 """
 
 from __future__ import annotations
 
 import tomllib
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path, PurePosixPath
 from typing import Any
@@ -29,7 +30,7 @@ _SOURCES = ("program", "host", "text", "base64")
 _TREE_SOURCES = ("artifact", "host")
 _KEYS = {
     *("description", "version_of", "base", "entrypoint", "command", "environment"),
-    *("directories", "files", "trees", "applets"),
+    *("directories", "files", "trees", "applets", "user"),
 }
 
 
@@ -68,6 +69,7 @@ class Image:
     files: tuple[File, ...]
     trees: tuple[Tree, ...]
     applets: PurePosixPath | None
+    user: str = field(default="", repr=False)  # see layout.key
 
     def reference(self, versions: Mapping[str, str]) -> str:
         """The reference in manifests, such as "clusterspec.lab/pause:0.1.7"."""
@@ -82,7 +84,7 @@ def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...
         files = (one / f"{name}.toml" for one in having([variant], _HERE.name))
         images |= {file.stem: _read(file) for file in files if file.exists()}
     if other := standalone(variants):
-        wanted = {*other.images, *(path.stem for path in (other.folder / _HERE.name).glob("*.toml"))}
+        wanted = {*other.images, *(path.stem for one in folders[1:] for path in one.glob("*.toml"))}
         images = {name: image for name, image in images.items() if name in wanted}
     bases = {name: image.base for name, image in images.items() if image.base}
     if lost := [f"{name}.toml: {base}" for name, base in bases.items() if base not in images]:
@@ -110,6 +112,7 @@ def _read(path: Path) -> Image:
             files=tuple(_files(data.get("files", ()))),
             trees=tuple(_trees(data.get("trees", ()))),
             applets=PurePosixPath(data["applets"]) if "applets" in data else None,
+            user=data.get("user", ""),
         )
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         raise Problem(f"{path}: {type(error).__name__}: {error}", "correct that file") from error

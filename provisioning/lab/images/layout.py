@@ -41,6 +41,7 @@ def key(images: Sequence[Image], made: Made, versions: Mapping[str, str]) -> str
     inputs: dict[str, bytes] = {"recipe": _RECIPE, "system": _of_system(images, made)}
     for image in images:
         inputs[image.name] = repr((image, image.reference(versions), *_folders(image, made))).encode()
+        inputs[image.name] += image.user.encode()
     return cache.key(inputs)
 
 
@@ -93,6 +94,7 @@ def settings(image: Image, versions: Mapping[str, str]) -> list[str]:
         *(f"--config.entrypoint={word}" for word in image.entrypoint),
         *(f"--config.cmd={word}" for word in image.command),
         *(f"--config.env={setting}" for setting in image.environment),
+        *([f"--config.user={image.user}"] if image.user else []),
         *(f"--config.label={name}={value}" for name, value in _labels(image, versions).items()),
     ]
 
@@ -130,7 +132,12 @@ def _manifest(
 ) -> _Descriptor:
     # A later setting of a variable replaces an earlier one.
     environment = {setting.partition("=")[0]: setting for setting in image.environment}
-    run = {"Entrypoint": image.entrypoint, "Cmd": image.command, "Env": list(environment.values())}
+    run = {
+        "Entrypoint": image.entrypoint,
+        "Cmd": image.command,
+        "Env": list(environment.values()),
+        "User": image.user,
+    }
     config = {
         "architecture": "amd64",
         "os": "linux",
