@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import subprocess
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
+
+import pytest
 
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -15,6 +17,25 @@ from tests.unit.probes.browser.conftest import authority, browser
 from tests.unit.probes.servers import Authority
 
 __all__ = ["authority", "browser", "kept", "pytest_sessionfinish"]
+
+
+@pytest.fixture(scope="session")
+def _kept_labs() -> Iterator[ExitStack]:
+    with ExitStack() as labs:
+        yield labs
+
+
+@pytest.fixture(scope="module")
+def backups_lab(request: pytest.FixtureRequest, _kept_labs: ExitStack) -> Iterator[None]:
+    """The lab of the variant `backups`, from the first file that uses it to the last."""
+    from tests.products.backups_lab import LAB  # noqa: PLC0415 - it loads the catalogue of faults
+
+    files = [item.path for item in request.session.items if "backups_lab" in item.fixturenames]
+    if request.path == files[0]:
+        _kept_labs.enter_context(LAB.built())
+    yield
+    if request.path == files[-1]:
+        _kept_labs.close()
 
 
 def certificate(made_by: Authority, *names: str) -> Path:

@@ -26,6 +26,7 @@ from pathlib import PurePosixPath
 from typing import Literal
 
 from clusterspec.findings.rule import Rule
+from clusterspec.provisioning.lab import variants
 from tests.proof import specification as spec
 from tests.proof.diff import Change
 from tests.proof.uses import BODY, Definition, Place, Uses, called, definitions, module_of
@@ -307,7 +308,9 @@ class Placing:
                     yield Selected("test", path, f"{why} → {slug}")
 
     def _variant(self, variant: str, why: str) -> list[Selected]:
-        found = [Selected("test", path, why) for path in self._variants if variant in self._variants[path]]
+        grown = (one for name in variants.names() for one in variants.load([name]))
+        changed = {variant, *(one.name for one in grown if one.grown_from == variant)}
+        found = [Selected("test", path, why) for path in self._variants if changed & self._variants[path]]
         return found or [_all(f"no test builds the variant {variant}")]
 
     def _products(self, why: str) -> list[Selected]:
@@ -316,7 +319,7 @@ class Placing:
     @cached_property
     def _variants(self) -> dict[str, set[str]]:
         """The variants that each test file builds."""
-        built = re.compile(r'(?:VariantLab\("|--variant[= ])(\w+)')
+        built = re.compile(r'(?:VariantLab\("|--variant[= ]|products\.(?=\w+_lab import))([a-z]+)')
         return {path: set(built.findall((ROOT / path).read_text(encoding="utf-8"))) for path in self.tests}
 
     @cached_property

@@ -38,6 +38,6 @@ nodeStatusUpdateFrequency: 4s
 # The default, which the line above would replace: an unchanged status would reach every watcher of nodes every 4 s.
 nodeStatusReportFrequency: 5m
 serializeImagePulls: false
-maxPods: 60
+maxPods: {{ 60 if lab.nodes | length > 1 else 250 }}
 logging:
   verbosity: 1

@@ -39,13 +39,13 @@ def admits(lab: Lab) -> tuple[str, ...]:
     return (done.stderr.strip(),) if done.returncode else ()
 
 
-def _cluster(lab: Lab) -> str:
-    return lab.render("database.yaml", name=NAME, instances=INSTANCES, store=store)
+def _cluster(lab: Lab, instances: int = INSTANCES) -> str:
+    return lab.render("database.yaml", name=NAME, instances=instances, store=store)
 
 
-def create(lab: Lab) -> None:
+def create(lab: Lab, instances: int = INSTANCES) -> None:
     """Apply the Cluster."""
-    lab.apply(_cluster(lab))
+    lab.apply(_cluster(lab, instances))
 
 
 def unready(lab: Lab) -> tuple[str, ...]:

@@ -23,16 +23,23 @@ URL = f"http://{_ADDRESS}"
 _KEY_ID, _KEY_FILE, _FOLDER = "shop", "/etc/rclone/s3.key", "/srv/s3"
 
 
+def share_key(lab: Lab, *namespaces: str) -> Secret:
+    """Return the key, which is made once; its Secret is copied into these namespaces."""
+    key = credentials.keep(lab, SECRET, "key", NAMESPACE, *namespaces)
+    for namespace in (NAMESPACE, *namespaces):
+        credentials.add(lab, SECRET, namespace, {"id": Secret(f"{SECRET}/id", _KEY_ID)})
+    return key
+
+
 def start(lab: Lab) -> None:
     """Create the bucket and the key, which the database gets too, and declare the server."""
-    key = credentials.keep(lab, SECRET, "key", NAMESPACE)
-    credentials.add(lab, SECRET, NAMESPACE, {"id": Secret(f"{SECRET}/id", _KEY_ID)})
+    key = share_key(lab)
     (lab.root(layout.STORE) / _FOLDER.lstrip("/") / BUCKET).mkdir(parents=True, exist_ok=True)
     # rclone reads the variable as CSV, and the pair has a comma.
     files = {_KEY_FILE: f'"{_KEY_ID},{key.reveal()}"'}
-    command = (
-        f'RCLONE_AUTH_KEY="$(cat {_KEY_FILE})" exec rclone serve s3 --config= --addr={_ADDRESS} {_FOLDER}'
-    )
+    # Tests make buckets and damage files on the server's disk.
+    options = f"--config= --addr={_ADDRESS} --dir-cache-time=1s"
+    command = f'RCLONE_AUTH_KEY="$(cat {_KEY_FILE})" exec rclone serve s3 {options} {_FOLDER}'
     lab.serve(layout.STORE, PROGRAM, "/bin/sh", "-c", command, files=files)
 
 

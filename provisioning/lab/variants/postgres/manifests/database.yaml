@@ -18,12 +18,4 @@ spec:
       postInitApplicationSQL:
         - CREATE TABLE orders (id integer PRIMARY KEY, item text NOT NULL)
         - INSERT INTO orders VALUES (1, 'a blue teapot')
-  backup:
-    retentionPolicy: 7d
-    barmanObjectStore:
-      destinationPath: s3://{{ store.BUCKET }}/
-      endpointURL: {{ store.URL }}
-      data: {immediateCheckpoint: true}
-      s3Credentials:
-        accessKeyId: {name: {{ store.SECRET }}, key: id}
-        secretAccessKey: {name: {{ store.SECRET }}, key: key}
+{% include "database_backup.yaml" %}

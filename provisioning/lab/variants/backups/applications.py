@@ -1,0 +1,31 @@
+"""An application for Velero and one for K8up. Each has the name of its namespace, and a marker on its claim."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import rollout
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from clusterspec.provisioning.lab.lab import Lab
+
+PHOTOS, DOCUMENTS = "photos", "documents"
+
+
+def _unit(name: str, annotations: Mapping[str, str]) -> Unit[Lab]:
+    def start(lab: Lab) -> None:
+        lab.apply(lab.render("application.yaml", name=name, annotations=annotations))
+
+    return Unit(
+        name=name,
+        layer=Layer.SERVICES,
+        needs=("volumes",),
+        start=start,
+        gate=rollout.complete(name, f"deployment/{name}"),
+    )
+
+
+UNITS = (_unit(PHOTOS, {"backup.velero.io/backup-volumes": "data"}), _unit(DOCUMENTS, {}))

@@ -1,0 +1,28 @@
+"""The node and the object store of the variant `postgres`, with volumes that Velero can read."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.lab.variants.postgres import infrastructure, store
+from clusterspec.provisioning.lab.variants.postgres.layout import topology
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.graph import Unit
+    from clusterspec.provisioning.lab.lab import Lab
+
+__all__ = ["UNITS", "topology"]
+
+
+def provide_volumes(lab: Lab) -> None:
+    """Let the default class give `local` volumes, and add a class for those of the type `hostPath`."""
+    infrastructure.provide_volumes(lab)
+    lab.kubectl("annotate", "--overwrite", "storageclass", lab.storage.class_name, "defaultVolumeType=local")
+    lab.apply(lab.render("storage_classes.yaml"))
+
+
+UNITS: tuple[Unit[Lab], ...] = (
+    *(replace(one, start=provide_volumes) if one.name == "volumes" else one for one in infrastructure.UNITS),
+    store.UNIT,
+)

@@ -1,0 +1,62 @@
+"""K8up's operator, with a Schedule for one namespace and a first Backup."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.jsonobjects import parts
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials, rollout
+from clusterspec.provisioning.lab.variants.backups.applications import DOCUMENTS
+from clusterspec.provisioning.lab.variants.postgres import store
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+NAMESPACE, FIRST = "k8up-system", "first"
+SECRET = "restic"  # noqa: S105 - a name
+"""The Secret with the key `password`, beside the operator and beside the application."""
+
+
+def install(lab: Lab) -> None:
+    """Apply the operator, with the keys of the object store and of the repositories."""
+    store.share_key(lab, NAMESPACE, DOCUMENTS)
+    credentials.keep(lab, SECRET, "password", NAMESPACE, DOCUMENTS)
+    lab.apply(lab.kustomize("k8up", "k8up", namespace=NAMESPACE, secret=SECRET, store=store))
+
+
+def schedule(lab: Lab) -> None:
+    """Apply the Schedule and the first Backup."""
+    lab.apply(lab.render("k8up_schedule.yaml", namespace=DOCUMENTS, first=FIRST, secret=SECRET, store=store))
+
+
+def outcome(lab: Lab) -> str:
+    """Return the reason of the first Backup's condition `Completed`; empty before it has one."""
+    path = f"/apis/k8up.io/v1/namespaces/{DOCUMENTS}/backups/{FIRST}"
+    conditions = parts(lab.api().get(f"Backup {FIRST}", path) or {}, "status", "conditions")
+    return next((one["reason"] for one in conditions if one["type"] == "Completed"), "")
+
+
+UNITS: tuple[Unit[Lab], ...] = (
+    Unit(
+        name="k8up",
+        layer=Layer.SERVICES,
+        needs=("nodes", "coredns", "object_store"),
+        start=install,
+        gate=rollout.complete(NAMESPACE, "deployment/k8up"),
+    ),
+    Unit(
+        name="k8up_backup",
+        layer=Layer.SERVICES,
+        needs=("k8up", DOCUMENTS),
+        start=schedule,
+        gate=Gate(
+            observe=outcome,
+            until=lambda found: found == "Succeeded",
+            expected="K8up's first Backup has succeeded",
+            timeouts="backup",
+            abort_if=lambda found: "the Backup has failed" if found == "Failed" else None,
+        ),
+    ),
+)

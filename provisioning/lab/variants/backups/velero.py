@@ -1,0 +1,114 @@
+"""Velero as its own command installs it, with a Schedule for one namespace and its first Backup."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.jsonobjects import part
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials, rollout
+from clusterspec.provisioning.lab.variants.backups.applications import PHOTOS
+from clusterspec.provisioning.lab.variants.postgres import store
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+NAMESPACE, LOCATION, FIRST = "velero", "default", f"{PHOTOS}-first"
+_OBJECTS = f"/apis/velero.io/v1/namespaces/{NAMESPACE}"
+_OPTIONS = (
+    "--use-node-agent",
+    "--node-agent-configmap=node-agent",
+    "--use-volume-snapshots=false",
+    "--no-default-backup-location",
+    # So that a test can make many backups, and see one expire.
+    "--concurrent-backups=4",
+    "--garbage-collection-frequency=30s",
+    # A limit of 0 is none.
+    *(
+        f"--{pod}-pod-{setting}"
+        for pod in ("velero", "node-agent")
+        for setting in ("cpu-request=10m", "mem-request=128Mi", "cpu-limit=0", "mem-limit=0")
+    ),
+)
+_FAILED = ("PartiallyFailed", "Failed", "FailedValidation")
+
+
+def _velero(lab: Lab, *arguments: str, stdin: str = "") -> None:
+    argv = [str(lab.artifacts.bin / "velero"), f"--kubeconfig={lab.kubeconfig}", *arguments]
+    done = lab.vantage("workstation").run(argv, timeout=300.0, stdin=stdin.encode())
+    if done.returncode != 0:
+        msg = f"`velero {arguments[0]}` failed: {done.stderr.strip()}"
+        raise OSError(msg)
+
+
+def install(lab: Lab) -> None:
+    """Install the server and the node agent with the key of the object store, and apply the storage location."""
+    name, key = (credentials.given(lab, store.SECRET, one, store.NAMESPACE) for one in ("id", "key"))
+    lab.apply(lab.render("velero_settings.yaml", namespace=NAMESPACE))
+    images = lab.artifacts.images
+    _velero(
+        lab,
+        *("install", "--apply", "--secret-file=/dev/stdin", *_OPTIONS),
+        f"--image={images['velero']}",
+        f"--plugins={images['velero-plugin-for-aws']}",
+        stdin=f"[default]\naws_access_key_id={name.reveal()}\naws_secret_access_key={key.reveal()}\n",
+    )
+    lab.apply(lab.render("velero_location.yaml", name=LOCATION, namespace=NAMESPACE, store=store))
+
+
+def unready(lab: Lab) -> tuple[str, ...]:
+    """Return what is not rolled out, or why the storage location is not available."""
+    if lacking := rollout.lacking(lab, NAMESPACE, "deployment/velero", "daemonset/node-agent"):
+        return lacking
+    what = f"BackupStorageLocation {LOCATION}"
+    status = part(lab.api().get(what, f"{_OBJECTS}/backupstoragelocations/{LOCATION}") or {}, "status")
+    return (
+        () if status.get("phase") == "Available" else (f"{what}: {status.get('message', 'not validated')}",)
+    )
+
+
+def schedule(lab: Lab) -> None:
+    """Apply the Schedule, and start its first Backup unless that exists."""
+    lab.apply(lab.render("velero_schedule.yaml", name=PHOTOS, namespace=NAMESPACE, location=LOCATION))
+    if phase(lab) is None:
+        _velero(lab, "backup", "create", FIRST, f"--from-schedule={PHOTOS}")
+
+
+def phase(lab: Lab) -> str | None:
+    """Return the phase of the first Backup; None if it does not exist."""
+    backup = lab.api().get(f"Backup {FIRST}", f"{_OBJECTS}/backups/{FIRST}", optional=True)
+    return None if backup is None else part(backup, "status").get("phase", "New")
+
+
+def _failed(found: str | None) -> str | None:
+    return f"the Backup is {found}" if found in _FAILED else None
+
+
+UNITS: tuple[Unit[Lab], ...] = (
+    Unit(
+        name="velero",
+        layer=Layer.SERVICES,
+        needs=("nodes", "coredns", "object_store"),
+        start=install,
+        gate=Gate(
+            observe=unready,
+            expected="Velero runs, and reaches its storage location",
+            timeouts="workload",
+            abort_if=rollout.abort_if,
+        ),
+    ),
+    Unit(
+        name="velero_backup",
+        layer=Layer.SERVICES,
+        needs=("velero", PHOTOS),
+        start=schedule,
+        gate=Gate(
+            observe=phase,
+            until=lambda found: found == "Completed",
+            expected="Velero's first Backup is completed",
+            timeouts="backup",
+            abort_if=_failed,
+        ),
+    ),
+)
