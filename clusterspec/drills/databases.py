@@ -33,7 +33,7 @@ program=$(command -v mariadb || command -v mysql) || exit 127
 [ -n "$database" ] || database=$(setting MARIADB_DATABASE MYSQL_DATABASE)
 port=$(setting MARIADB_PORT_NUMBER MYSQL_PORT_NUMBER MYSQL_TCP_PORT) || port=3306
 server() { "$program" --no-defaults -h127.0.0.1 -P"$port" -u"$user" --batch --skip-column-names "$@"; }
-client() { server ${database:+"--database=$database"}; }
+client() { server ${database:+"--database=$database"} "$@"; }
 """,
     "postgresql": """
 command -v psql >/dev/null || exit 127
@@ -89,6 +89,12 @@ def ping(shell: Shell, engine: Engine) -> Completed:
 def query(shell: Shell, engine: Engine, database: str, statement: str) -> Completed:
     """Run a query; each line of the output is a row, with tabs between its columns."""
     return _run(shell, engine, database, "client", stdin=statement)
+
+
+def query_each(shell: Shell, engine: Engine, database: str, statements: str) -> Completed:
+    """As `query`, but it goes on after a statement that fails."""
+    option = "--force" if engine == "mariadb" else "-v ON_ERROR_STOP=0"
+    return _run(shell, engine, database, f"client {option}", stdin=statements)
 
 
 def query_sqlite(shell: Shell, file: str, statement: str) -> Completed:

@@ -34,6 +34,7 @@ _ENDS: tuple[tuple[Engine, str, str], ...] = (
 """The engine, what a dump of it begins with, and what it then ends with."""
 _DATABASE = re.compile(r"^-- Host: .* Database: (\S+)$", re.MULTILINE)
 _LIST = 'cd "$1" && find . -type f -exec stat -c "%Y %s %n" {} +'
+_MAGIC_AND_TIME = 'od -An -tx1 -N2 "$1"; stat -c :%Y "$1"'
 _HEAD = '$1 <"$2" 2>/dev/null | head -c 2000'
 _TAIL = 'command -v "${1%% *}" >/dev/null || exit 127; { $1 <"$2" || echo failed >&2; } | tail -c 400'
 
@@ -70,8 +71,8 @@ def whole(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
 
     """
     path = f"{folder}/{file}"
-    magic = "".join(shell('od -An -tx1 -N2 "$1"', path).stdout.split())
-    unpack = _UNPACKERS.get(magic, "cat")
+    magic, _, mtime = shell(_MAGIC_AND_TIME, path).stdout.partition(":")
+    unpack, written = _UNPACKERS.get("".join(magic.split()), "cat"), int(mtime.strip() or 0)
     tail = shell(_TAIL, unpack, path)
     if tail.returncode == NO_PROGRAM:
         raise CannotDrill(f"the image of {plan} has no {unpack.split()[0]} to unpack {file}")
@@ -82,14 +83,14 @@ def whole(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
     head = shell(_HEAD, unpack, path).stdout
     if head.startswith("PGDMP"):
         # pg_restore notices where an archive ends early.
-        return Dump(file, unpack, "postgresql", is_archive=True)
+        return Dump(file, unpack, "postgresql", is_archive=True, written=written)
     for engine, beginning, end in _ENDS:
         if beginning in head:
             if end not in tail.stdout:
                 message = f"its dump {file} is cut short: it does not end with “{end}”"
                 raise rules.failed(plan, rules.DUMP_TRUNCATED, message)
             database = _DATABASE.search(head)
-            return Dump(file, unpack, engine, database[1] if database else "")
+            return Dump(file, unpack, engine, database[1] if database else "", written=written)
     raise CannotDrill(
         f"{file} does not begin like a dump of MariaDB, MySQL or PostgreSQL whose end can be recognised: "
         f"{GIVE_THE_COMMAND}"

@@ -70,13 +70,17 @@ class Server:
 
 @dataclass(frozen=True, slots=True)
 class Dump:
-    """A complete dump. file: below the root of its claim. unpack: the program that prints it, such as "gzip -dc"."""
+    """A complete dump. file: below the root of its claim. unpack: the program that prints it, such as "gzip -dc".
+
+    written: its mtime, in seconds since 1970.
+    """
 
     file: str
     unpack: str
     engine: Engine
     database: str = ""
     is_archive: bool = False
+    written: int = 0
 
 
 @dataclass(frozen=True, slots=True)

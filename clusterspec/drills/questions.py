@@ -9,6 +9,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import PurePosixPath
 
 from clusterspec.drills import applications, databases, rules, watch
+from clusterspec.drills.applications import Application
 from clusterspec.drills.drill import Drill
 from clusterspec.drills.model import CannotDrill, Files, Place, Server
 from clusterspec.drills.site import NO_PROGRAM
@@ -24,12 +25,13 @@ _COLUMNS = " | "
 
 
 @dataclass(frozen=True, slots=True)
-class _OnePort(Forwarded):
+class OnePort(Forwarded):
     """Every connection leads to this port of the pod, whatever the URL says."""
 
     port: int = 0
 
     def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        """See `Vantage.dial`."""
         del port
         return Forwarded.dial(self, host, self.port, timeout=timeout)
 
@@ -108,12 +110,26 @@ def _of_sqlite(drill: Drill, path: str, statement: str) -> Completed:
     return done
 
 
+def started_server(drill: Drill, running: Application) -> Server | None:
+    """Return the database server that an application on restored files is, once it has replayed its log."""
+    shell = drill.site.shell(Place(running.pod, running.container))
+    if not (engine := databases.engine_of(shell)):
+        return None
+    drill.site.wait(
+        lambda: databases.ping(shell, engine).returncode,
+        lambda status: status in {0, NO_PROGRAM},
+        "the server accepts its own account",
+        "pod_ready",
+    )
+    return Server(running.pod, running.container, engine)
+
+
 def _server(drill: Drill) -> Server:
     if server := next((copy.server for copy in reversed(drill.copies) if copy.server), None):
         return server
     for running in reversed(drill.applications):
-        if engine := databases.engine_of(drill.site.shell(Place(running.pod, running.container))):
-            return Server(running.pod, running.container, engine)
+        if server := started_server(drill, running):
+            return server
     raise ValueError(
         "no server of MariaDB, MySQL or PostgreSQL runs on the copy: start its application first, "
         'or write `in the SQLite file "PATH"`'
@@ -123,14 +139,6 @@ def _server(drill: Drill) -> Server:
 def _of_server(drill: Drill, database: str, statement: str) -> Completed:
     server = _server(drill)
     shell = drill.site.shell(Place(server.pod, server.container))
-    if not any(copy.server for copy in drill.copies):
-        # A server on restored files may still replay its log.
-        drill.site.wait(
-            lambda: databases.ping(shell, server.engine).returncode,
-            lambda status: status in {0, NO_PROGRAM},
-            "the server accepts its own account",
-            "pod_ready",
-        )
     done = databases.query(shell, server.engine, database or server.database, statement)
     if done.returncode == NO_PROGRAM:
         raise CannotDrill(f"the image of the container {server.container} has no client for its database")
@@ -150,7 +158,7 @@ def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
     if not (port or running.port):
         raise ValueError(f'{running.workload} declares no port: write `the page "{path}" on port NUMBER`')
     url = f"http://localhost{path}" if path.startswith("/") else path
-    vantage = _OnePort(site.api, site.namespace, running.pod, port=port or running.port)
+    vantage = OnePort(site.api, site.namespace, running.pod, port=port or running.port)
     answer = site.wait(
         lambda: pages.visit(vantage, url),
         lambda answer: isinstance(answer, pages.Page) and not answer.dead_end,

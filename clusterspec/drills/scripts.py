@@ -52,7 +52,7 @@ class Call:
     """One ``restic backup``. Words may have the variables of the container, and `UNKNOWN`.
 
     variables: what the script has assigned before. connection: the options that lead to the repository.
-    paths: as they are written; the name of the file for standard input.
+    paths: as they are written; the name of the file for standard input. exclusions: each option, and its value.
     """
 
     variables: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
@@ -60,6 +60,7 @@ class Call:
     host: str = ""
     tags: tuple[str, ...] = ()
     paths: tuple[str, ...] = ()
+    exclusions: tuple[tuple[str, str], ...] = ()
 
 
 def calls(command: Sequence[str], scripts: Sequence[str] = (), *, is_restic: bool = False) -> list[Call]:
@@ -141,6 +142,11 @@ def _call(words: Sequence[str], variables: Mapping[str, str]) -> Call | None:
         next((given[name] for name in ("--host", "-H", "--hostname") if name in given), ""),
         tuple(tag for name, tags in options if name == "--tag" for tag in tags.split(",")),
         (f"/{given.get('--stdin-filename', 'stdin').lstrip('/')}",) if is_stream else tuple(positional[1:]),
+        tuple(
+            ("--exclude" if name == "-e" else name, value)
+            for name, value in options
+            if name == "-e" or "exclude" in name
+        ),
     )
 
 

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+from base64 import b64encode
+from collections.abc import Callable
 from datetime import timedelta
+from pathlib import Path
 
 from pytest_bdd import given, parsers, then, when
 
 from clusterspec.drills import questions
+from clusterspec.drills.comparison import questions as comparisons
+from clusterspec.drills.comparison.result import Comparison, Scope
 from clusterspec.drills.drill import Drill
 from clusterspec.findings.ref import Ref
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
@@ -24,6 +29,9 @@ _STARTED = parsers.re(
     rf"(?:its application|the (?P<kind>Deployment|StatefulSet|DaemonSet) {quoted('name')}) is started on the copy"
     r"(?P<uninitialised> without its init containers)?"
 )
+_EXCEPT = rf"(?:,? except {quoted('excepted')})?"
+_SCOPE = rf"(?P<strict>, also those that its backup excludes)?{_EXCEPT}"
+_SIGNED_IN = rf"(?:,? with the (?P<scheme>password|token) {quoted('secret')}(?: of {quoted('user')})?)?"
 
 
 @given(_RESTORED)
@@ -121,3 +129,121 @@ def page_has(drill: Drill, sentence: Sentence, path: str, port: str | None, text
 def backup_is_young(drill: Drill, number: str, unit: str) -> None:
     """Then the restored backup is at most 26 hours old."""
     no_findings(questions.age(drill, timedelta(**{f"{unit}s": int(number)})))
+
+
+def _scope(sentence: Sentence, excepted: str | None, strict: str | None = None) -> Scope:
+    patterns = (pattern.strip() for pattern in sentence.text(excepted or "").split(","))
+    return Scope(tuple(filter(None, patterns)), is_strict=bool(strict))
+
+
+def _judge(drill: Drill, record: Recorder, comparison: Comparison) -> None:
+    record(f"the {comparison.noun} of the copy", str(comparison))
+    no_findings(comparison.findings(drill))
+
+
+def _authorization(
+    sentence: Sentence,
+    credential: Callable[[str], Path],
+    scheme: str | None,
+    secret: str | None,
+    user: str | None,
+) -> dict[str, str]:
+    """secret: its name among the inventory's credentials. The user of "APPLICATION-admin" is its administrator."""
+    if not secret:
+        return {}
+    value = credential(secret).read_text(encoding="utf-8").strip()
+    if scheme == "token":
+        return {"Authorization": f"Bearer {value}"}
+    party = secret.removesuffix("-admin")
+    administrator = (
+        party in sentence.inventory.relying_parties
+        and sentence.inventory.relying_parties[party].administrator
+    )
+    both = f"{sentence.text(user or '') or administrator or secret}:{value}"
+    return {"Authorization": f"Basic {b64encode(both.encode()).decode()}"}
+
+
+@then(parsers.re(rf"the copy has the files of the original{_SCOPE}"))
+def has_files(
+    drill: Drill, sentence: Sentence, record: Recorder, strict: str | None, excepted: str | None
+) -> None:
+    """Then the copy has the files of the original.
+
+    Then the copy has the files of the original, also those that its backup excludes, except "/data/thumbnails, *.log".
+    """
+    _judge(drill, record, comparisons.files(drill, _scope(sentence, excepted, strict)))
+
+
+@then(
+    parsers.re(
+        r"the copy has the rows of the original"
+        rf"(?: in the database {quoted('database')}| in the SQLite file {quoted('file')})?{_SCOPE}"
+    )
+)
+def has_rows(
+    drill: Drill,
+    sentence: Sentence,
+    record: Recorder,
+    database: str | None,
+    file: str | None,
+    strict: str | None,
+    excepted: str | None,
+) -> None:
+    """Then the copy has the rows of the original.
+
+    Then the copy has the rows of the original in the database "wiki", except "search_*, jobs".
+    Then the copy has the rows of the original in the SQLite file "/data/wiki.db".
+    """
+    scope = _scope(sentence, excepted, strict)
+    _judge(
+        drill,
+        record,
+        comparisons.rows(drill, scope, sentence.text(database or ""), sentence.text(file or "")),
+    )
+
+
+@then(
+    parsers.re(rf"the copy serves every repository of the original with its last commit{_SIGNED_IN}{_EXCEPT}")
+)
+def serves_repositories(
+    drill: Drill,
+    sentence: Sentence,
+    record: Recorder,
+    credential: Callable[[str], Path],
+    scheme: str | None,
+    secret: str | None,
+    user: str | None,
+    excepted: str | None,
+) -> None:
+    """Then the copy serves every repository of the original with its last commit.
+
+    Then the copy serves every repository of the original with its last commit, with the password "git" of "root".
+    """
+    headers = _authorization(sentence, credential, scheme, secret, user)
+    _judge(drill, record, comparisons.repositories(drill, _scope(sentence, excepted), headers))
+
+
+@then(
+    parsers.re(
+        rf"the page {quoted('path')} of the copy lists every {quoted('name')} of the original, "
+        rf"dated by {quoted('date')}{_SIGNED_IN}"
+    )
+)
+def page_lists(
+    drill: Drill,
+    sentence: Sentence,
+    record: Recorder,
+    credential: Callable[[str], Path],
+    path: str,
+    name: str,
+    date: str,
+    scheme: str | None,
+    secret: str | None,
+    user: str | None,
+) -> None:
+    """Then the page "/api/albums" of the copy lists every "id" of the original, dated by "createdAt".
+
+    Then the page "/api/notes" of the copy lists every "id" of the original, dated by "added", with the token "notes".
+    """
+    headers = _authorization(sentence, credential, scheme, secret, user)
+    _judge(drill, record, comparisons.items(drill, sentence.text(path), name, date, headers))

@@ -1,0 +1,141 @@
+"""The running original. A drill never mounts its claim, so it reads through a container that has."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from pathlib import PurePosixPath
+from typing import TypeVar
+
+from clusterspec.drills.comparison import starts
+from clusterspec.drills.comparison.starts import Start
+from clusterspec.drills.drill import Drill
+from clusterspec.drills.model import CannotDrill, Copy, Place
+from clusterspec.drills.site import NO_PROGRAM, Shell, Site, is_running
+from clusterspec.health.fields import is_ready
+from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+
+T = TypeVar("T")
+_NO_SHELL = "executable file not found"
+
+
+@dataclass(frozen=True, slots=True)
+class Mount:
+    """path: in the container. folder: of the claim, from "/". hidden: paths below it at which others are mounted."""
+
+    path: str
+    folder: str = "/"
+    hidden: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Original:
+    """A container that has the data. start: of the backup, by this container's clock."""
+
+    namespace: str
+    pod: str
+    mounts: tuple[Mount, ...]
+    start: Start
+    shell: Shell = field(repr=False)
+
+    def __str__(self) -> str:
+        return f"the pod {self.namespace}/{self.pod}"
+
+
+def read(drill: Drill, compare: Callable[[Original], T], container: str = "") -> T:
+    """Compare the last copy with its original; once more if its pod is replaced meanwhile.
+
+    container: the name of the one that is preferred.
+
+    Raises:
+        CannotDrill: no running container with a shell has the data.
+        CannotObserve: it cannot be read.
+
+    """
+    with drill.watched():
+        with contextlib.suppress(CannotObserve):
+            return compare(_find(drill.site, drill.copy, container))
+        return compare(_find(drill.site, drill.copy, container))
+
+
+def _find(site: Site, copy: Copy, preferred: str) -> Original:
+    data, start = copy.origin.data, starts.of(copy)
+    namespace = data.ref.namespace
+
+    def look() -> list[tuple[Place, tuple[Mount, ...], bool]]:
+        pods = site.api.list(f"the pods that mount {data.ref}", f"/api/v1/namespaces/{namespace}/pods")
+        return [
+            (Place(pod["metadata"]["name"], container), mounts, is_ready(pod) and is_running(container)(pod))
+            for pod in filter(_serves, pods)
+            for container, mounts in _containers(pod, copy)
+        ]
+
+    # Between two pods of a workload there may be none.
+    found = look()
+    if not any(ready for *_, ready in found) and (found or _should_run(copy)):
+        found = site.wait(
+            look, lambda now: any(ready for *_, ready in now), "the original is ready", "pod_ready"
+        )
+        if not any(ready for *_, ready in found):
+            raise CannotObserve(f"the original of {data.ref}", "its pod", "none is ready")
+    found.sort(key=lambda one: (one[0].container != preferred, all(mount.folder != "/" for mount in one[1])))
+    for place, mounts, ready in found:
+        shell, now = site.moved_to(namespace).shell(place), int(time.time())
+        if ready and (clock := _clock(shell)):
+            return Original(namespace, place.pod, mounts, start.earlier(now - clock), shell)
+    what = "no container that mounts it has a shell and `date`" if found else "no pod mounts it"
+    raise CannotDrill(f"{data.ref} cannot be compared with its copy: {what}")
+
+
+def _should_run(copy: Copy) -> bool:
+    users = (part(copy.origin.snapshot.get(user), "spec") for user in copy.origin.applications)
+    return any(spec.get("replicas", 1) for spec in users)
+
+
+def _clock(shell: Shell) -> int:
+    try:
+        done = shell("date +%s")
+    except CannotObserve as error:
+        if _NO_SHELL in error.because:
+            return 0
+        raise
+    return int(done.stdout) if done.returncode != NO_PROGRAM and done.stdout.strip().isdigit() else 0
+
+
+def _serves(pod: JsonObject) -> bool:
+    """The pod of a backup may have a copy in place of a file."""
+    return (
+        "deletionTimestamp" not in pod["metadata"]
+        and part(pod, "status").get("phase") not in {"Succeeded", "Failed"}
+        and all(owner.get("kind") != "Job" for owner in parts(pod, "metadata", "ownerReferences"))
+    )
+
+
+def _containers(pod: JsonObject, copy: Copy) -> Iterator[tuple[str, tuple[Mount, ...]]]:
+    data = copy.origin.data
+    primary = part(copy.origin.snapshot.get(data.ref), "status").get("currentPrimary")
+    if primary not in {None, pod["metadata"]["name"]}:
+        return
+    claims = {claim.name for claim in data.claims}
+    volumes = {
+        volume["name"]
+        for volume in parts(pod, "spec", "volumes")
+        if part(volume, "persistentVolumeClaim").get("claimName") in claims
+    }
+    for member in parts(pod, "spec", "containers"):
+        every = parts(member, "volumeMounts")
+        paths = [PurePosixPath(mount["mountPath"]) for mount in every]
+        own = [
+            Mount(
+                str(path),
+                str(PurePosixPath("/", mount.get("subPath", ""))),
+                tuple(str(other) for other in paths if path in other.parents),
+            )
+            for mount, path in zip(every, paths, strict=True)
+            if mount["name"] in volumes and not mount.get("subPathExpr")
+        ]
+        if own:
+            yield member["name"], tuple([mount for mount in own if mount.folder == "/"][:1] or own)

@@ -1,0 +1,141 @@
+"""The comparisons that a scenario can ask for. Each raises as `originals.read`, and ValueError for a wrong sentence."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from http import HTTPStatus
+
+from clusterspec.drills import questions
+from clusterspec.drills.applications import Application
+from clusterspec.drills.comparison import files as of_files
+from clusterspec.drills.comparison import lists, originals, selection, trees
+from clusterspec.drills.comparison import repositories as of_repositories
+from clusterspec.drills.comparison import rows as of_rows
+from clusterspec.drills.comparison.originals import Original
+from clusterspec.drills.comparison.repositories import Get
+from clusterspec.drills.comparison.result import Comparison, Scope
+from clusterspec.drills.comparison.servers import SERVERS
+from clusterspec.drills.drill import Drill
+from clusterspec.drills.model import Files, Place, Server
+from clusterspec.drills.site import Shell
+from clusterspec.probes import refusals
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.web import http
+
+_REQUEST_SECONDS = 60.0
+
+
+def _files(drill: Drill, *, is_untouched: bool = False) -> tuple[Files, Shell]:
+    copy = drill.copy
+    if copy.files is None or copy.dump:
+        raise ValueError(f"the backup of {copy.origin.data.ref} is a database: compare its rows")
+    if is_untouched and _is_started(drill):
+        raise ValueError("an application changes its files: compare them before it is started on the copy")
+    return copy.files, drill.site.shell(copy.files.reader)
+
+
+def _is_started(drill: Drill) -> bool:
+    restored = drill.copy.files
+    return restored is not None and any(running.pod == restored.reader.pod for running in drill.applications)
+
+
+def _with_selection(drill: Drill, scope: Scope) -> Scope:
+    return replace(scope, selection=selection.of(drill.site, drill.copy))
+
+
+def files(drill: Drill, scope: Scope) -> Comparison:
+    """Compare the files of the last copy."""
+    copied, scope = _files(drill, is_untouched=True), _with_selection(drill, scope)
+    return originals.read(drill, lambda original: of_files.compare(original, *copied, scope))
+
+
+def rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "") -> Comparison:
+    """Compare the tables of the last copy: those of its server, or else those of its SQLite files."""
+    copy, scope = drill.copy, _with_selection(drill, scope)
+    server = None if sqlite else copy.server or _started_server(drill)
+    if server is None:
+        if database:
+            raise ValueError(
+                f"no server has the database {database}: start its application on the copy first"
+            )
+        copied = _files(drill, is_untouched=True)
+        return originals.read(
+            drill, lambda original: of_rows.of_sqlite(original, trees.of(original, *copied, scope), sqlite)
+        )
+    if copy.files and drill.applications[-1].pod != server.pod:
+        raise ValueError("an application changes its rows: compare them before it is started on the copy")
+    reading = SERVERS[server.engine]
+    restored = reading(drill.site.shell(Place(server.pod, server.container)), "the copy")
+    return originals.read(
+        drill,
+        lambda original: of_rows.of_server(
+            original, copy.dump, (reading(original.shell, str(original)), restored), scope, database
+        ),
+        server.container,
+    )
+
+
+def _started_server(drill: Drill) -> Server | None:
+    return questions.started_server(drill, drill.applications[-1]) if _is_started(drill) else None
+
+
+def _application(drill: Drill) -> Application:
+    if not drill.applications:
+        raise ValueError("nothing serves pages: first write `When its application is started on the copy`")
+    if not drill.applications[-1].port:
+        raise ValueError(f"{drill.applications[-1].workload} declares no port")
+    return drill.applications[-1]
+
+
+def _gets(drill: Drill, original: Original, headers: Mapping[str, str]) -> tuple[Get, Get]:
+    """Return how the original and the copy are asked, each through the API server."""
+    site, running = drill.site, _application(drill)
+
+    def get(namespace: str, pod: str, path: str) -> http.Response:
+        vantage = questions.OnePort(site.api, namespace, pod, port=running.port)
+        answer = site.wait(
+            lambda: http.get(vantage, f"http://{pod}{path}", headers=headers, timeout=_REQUEST_SECONDS),
+            lambda answer: (
+                isinstance(answer, http.Response) and answer.status != HTTPStatus.SERVICE_UNAVAILABLE
+            ),
+            f"{pod} answers",
+            "website_answers",
+        )
+        if isinstance(answer, NetworkFailure):
+            raise CannotObserve(f"the page {path}", f"the pod {namespace}/{pod}", str(answer))
+        return answer
+
+    def of_copy(path: str) -> http.Response:
+        # No account is locked by what a copy refuses.
+        with refusals.expected():
+            return get(site.namespace, running.pod, path)
+
+    return lambda path: get(original.namespace, original.pod, path), of_copy
+
+
+def repositories(drill: Drill, scope: Scope, headers: Mapping[str, str]) -> Comparison:
+    """Compare the Git repositories that the last application serves. headers: have an administrator's credential."""
+    running, copied, scope = _application(drill), _files(drill), _with_selection(drill, scope)
+    application = drill.site.shell(Place(running.pod, running.container))
+    return originals.read(
+        drill,
+        lambda original: of_repositories.compare(
+            original, trees.of(original, *copied, scope), application, _gets(drill, original, headers)
+        ),
+        running.container,
+    )
+
+
+def items(drill: Drill, path: str, name: str, date: str, headers: Mapping[str, str]) -> Comparison:
+    """Compare what a page of the last application lists; see `lists.compare`."""
+    running = _application(drill)
+    if not path.startswith("/"):
+        raise ValueError(f'write the page {path} as "/PATH"')
+    if running.workload not in drill.copy.origin.applications:
+        raise ValueError(f"{running.workload} does not mount {drill.copy.origin.data.ref}, the last copy")
+    return originals.read(
+        drill,
+        lambda original: lists.compare(original, _gets(drill, original, headers), path, name, date),
+        running.container,
+    )

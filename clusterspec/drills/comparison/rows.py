@@ -1,0 +1,93 @@
+"""Whether a copy has the rows of its original: which databases belong together, and what their dump leaves out."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import PurePosixPath
+
+from clusterspec.drills.comparison import sqlite, starts, tables
+from clusterspec.drills.comparison.originals import Original
+from clusterspec.drills.comparison.result import Comparison, Scope
+from clusterspec.drills.comparison.servers import Server
+from clusterspec.drills.comparison.tables import Databases
+from clusterspec.drills.comparison.trees import Trees
+from clusterspec.drills.model import Dump
+from clusterspec.text import listed
+
+
+def of_sqlite(original: Original, both: Trees, file: str = "") -> Comparison:
+    """Compare one file, named as its application has it or from the root of the claim; by default each one."""
+    result, entries = Comparison("rows", original.start.words), both.original.entries
+    if file:
+        paths = [both.original.in_claim(file) if file.startswith("/") else str(PurePosixPath("/", file))]
+        if paths[0] not in entries:
+            raise ValueError(f"{original} has no file {file} in this claim")
+    else:
+        files = (path for path, entry in entries.items() if entry.is_file and not both.is_passing(path))
+        paths = sorted(sqlite.among(both.original, (path for path in files if not both.is_excepted(path))))
+        if not paths:
+            raise ValueError(
+                f"{original} has no file of SQLite in this claim: if it is a server's, start its application first"
+            )
+    for path in paths:
+        sqlite.compare(both, path, result)
+    return result
+
+
+def of_server(
+    original: Original, dump: Dump | None, servers: tuple[Server, Server], scope: Scope, database: str = ""
+) -> Comparison:
+    """Compare one database, or all that the backup has. servers: the original's, and the copy's."""
+    (own, copied), start = servers, original.start
+    written = dump.written if dump else 0
+    stale_since = written if 0 < written < start.seconds else 0
+    if stale_since and not scope.selection.dumps:
+        # Something else has made the dump, and this backup only stores it.
+        start, stale_since = starts.assumed(written), 0
+    result, excluded = Comparison("rows", start.words), scope.selection.tables
+    every = own.databases()
+    if database and database not in every:
+        raise ValueError(f"{original} has no database {database}, only {listed(every)}")
+    pairs = _pairs(own, copied, every, dump, database)
+    for name, name_in_copy in pairs.items():
+        theirs = copied.tables(name_in_copy, start.seconds, scope.excepted) if name_in_copy else {}
+        if not dump and own.engine == "postgresql":
+            # Its log has each sequence some numbers ahead.
+            theirs = {key: replace(table, counter=0) for key, table in theirs.items()}
+        ours = {
+            key: replace(table, is_excluded=(table.is_excluded and not dump) or tables.fits(key, excluded))
+            for key, table in own.tables(name, start.seconds, scope.excepted).items()
+        }
+        hint = "its dump is older than the run that has stored it" if stale_since else ""
+        both = Databases(f"the database {name}", ours, theirs, start.seconds, stale_since, hint=hint)
+        tables.compare(both, scope, result)
+    others = [
+        name for name in every if name not in pairs and not (database or tables.fits(name, scope.excepted))
+    ]
+    if others := [name for name in others if own.columns(name)]:
+        result.doubts.append(f"these databases of the original are not compared: {listed(others)}")
+    return result
+
+
+def _pairs(
+    own: Server, copied: Server, every: list[str], dump: Dump | None, wanted: str
+) -> Mapping[str, str]:
+    """Return the copy's name for each database that is compared; "" if it lacks it."""
+    filled = {name: columns.keys() for name in copied.databases() if (columns := copied.columns(name))}
+    if dump and not dump.database and len(filled) <= 1:
+        # A dump without a name was loaded into the default database.
+        loaded = next(iter(filled), "")
+        if wanted or not loaded:
+            return dict.fromkeys([wanted] if wanted else every, loaded)
+        shared = {name: len(filled[loaded] & own.columns(name).keys()) for name in every}
+        best = [name for name in every if shared[name] == max(shared.values()) > 0]
+        if best[1:]:
+            raise ValueError(f'the dump may be of {listed(best)}: write `in the database "NAME"`')
+        return dict.fromkeys(best, loaded)
+    named = wanted or (dump.database if dump else "")
+    return {
+        name: name if name in filled else ""
+        for name in every
+        if name == named or (not named and name in filled)
+    }

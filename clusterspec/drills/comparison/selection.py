@@ -1,0 +1,126 @@
+"""What the command of a backup says that it leaves out."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from pathlib import PurePosixPath
+
+from clusterspec.drills import access as accesses
+from clusterspec.drills import scripts
+from clusterspec.drills.access import Access
+from clusterspec.drills.model import Copy
+from clusterspec.drills.site import Site
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import containers, template
+from clusterspec.jsonobjects import part, parts
+
+_DUMPS = re.compile(r"\b(?:mysqldump|mariadb-dump|pg_dump|pg_dumpall)\b")
+_TABLE = re.compile(r"(?:--(?:ignore|exclude)-table[a-z-]*[= ]|\s-T\s*)[\"']?([\w.*?-]+)")
+_FILE = re.compile(r"(--exclude(?:-from)?)[= ][\"']?([^\s\"']+)")
+"""As rsync, tar, rclone and Borg have it."""
+_ANYTHING = "*"
+
+
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """What a backup leaves out.
+
+    Attributes:
+        files: patterns, as in `Copy.excluded`.
+        markers: the names of files that exclude their folder.
+        largest_bytes: of a file; 0 without a limit.
+        tables: patterns.
+        dumps: it makes its dump itself.
+
+    """
+
+    files: tuple[str, ...] = ()
+    markers: tuple[str, ...] = ()
+    largest_bytes: int = 0
+    tables: tuple[str, ...] = ()
+    dumps: bool = False
+
+
+def of(site: Site, copy: Copy) -> Selection:
+    """Return that of a copy's backup as it is declared now. Raises CannotObserve."""
+    origin = copy.origin
+    if origin.backup.tool != "CronJob":
+        return Selection(copy.excluded)
+    pod = template(site.live(origin.backup.plan, origin.snapshot))
+    access = accesses.of_cron_job(site, origin)
+    command = " ".join(
+        word for one in containers(pod) for word in (*one.get("command", ()), *one.get("args", ()))
+    )
+    mounted = (part(volume, "configMap").get("name") for volume in parts(pod, "spec", "volumes"))
+    texts = (_config_map(site, access, name) for name in filter(None, mounted))
+    command = " ".join((command, *(text for data in texts for key, text in data.items() if key in command)))
+    options = access.call.exclusions if access.call else _FILE.findall(command)
+    options = [(name, scripts.pattern(value, access.literals)) for name, value in options]
+    patterns = (
+        own
+        for name, value in options
+        for one in _patterns(site, access, name, value)
+        for own in _in_claim(access, one)
+    )
+    return Selection(
+        (*copy.excluded, *patterns),
+        tuple(value.partition(":")[0] for name, value in options if name == "--exclude-if-present"),
+        max((_bytes(value) for name, value in options if name == "--exclude-larger-than"), default=0),
+        tuple(_TABLE.findall(command)),
+        bool(_DUMPS.search(command)),
+    )
+
+
+def _config_map(site: Site, access: Access, name: str) -> dict[str, str]:
+    return part(site.get(Ref("ConfigMap", access.namespace, name)) or {}, "data")
+
+
+def _bytes(size: str) -> int:
+    """A size that only a run would tell may exclude any file."""
+    said = re.fullmatch(r"(\d+)([bkmgt]?)", size.lower())
+    return int(said[1]) * 1024 ** "bkmgt".index(said[2]) if said else 1
+
+
+def _patterns(site: Site, access: Access, option: str, value: str) -> Iterator[str]:
+    if option.endswith(("-file", "-from")):
+        lines = (line.strip() for line in _text(site, access, value).splitlines())
+        found = [scripts.pattern(line, access.literals) for line in lines if line[:1] not in {"", "#", "!"}]
+    else:
+        found = [value] * option.endswith("exclude")
+    for pattern in found:
+        is_any_case = option.startswith("--i") and "[" not in pattern
+        yield (
+            re.sub(r"[a-zA-Z]", lambda one: f"[{one[0].lower()}{one[0].upper()}]", pattern)
+            if is_any_case
+            else pattern
+        )
+
+
+def _text(site: Site, access: Access, file: str) -> str:
+    """Only a ConfigMap shows a file of patterns. Any other may exclude anything."""
+    volumes = {volume["name"]: part(volume, "configMap") for volume in parts(access.spec, "volumes")}
+    for mount in parts(access.container, "volumeMounts"):
+        if (source := volumes.get(mount["name"])) and PurePosixPath(file).is_relative_to(mount["mountPath"]):
+            path = str(
+                PurePosixPath(mount.get("subPath", ""), PurePosixPath(file).relative_to(mount["mountPath"]))
+            )
+            key = next((item["key"] for item in parts(source, "items") if item["path"] == path), path)
+            return _config_map(site, access, source["name"]).get(key, _ANYTHING)
+    return _ANYTHING
+
+
+def _in_claim(access: Access, pattern: str) -> Iterator[str]:
+    """A pattern may begin above the folder in which the backup has the claim."""
+    if not pattern.startswith("/") or "**" in pattern:
+        yield pattern
+    names, folder = [*filter(None, pattern.split("/"))], PurePosixPath(access.folder or "/").parts[1:]
+    for first in range(1 if pattern.startswith("/") else len(folder)):
+        above = folder[first:]
+        if all(map(fnmatchcase, above, names)):
+            yield str(PurePosixPath("/", access.sub_path, *names[len(above) :] or [_ANYTHING]))
+    if pattern.startswith("/") and not access.call:
+        # Other tools begin at the folder that they copy.
+        yield str(PurePosixPath("/", access.sub_path, *names))

@@ -1,0 +1,310 @@
+"""Reads the tables of MariaDB, MySQL and PostgreSQL in a read-only session.
+
+Of a row only checksums leave the server, with its serial number and its date. Names travel in hexadecimal.
+"""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import ClassVar, NamedTuple
+
+from clusterspec.drills import databases
+from clusterspec.drills.comparison import tables
+from clusterspec.drills.comparison.tables import LONG_TRANSACTION_SECONDS, MOST_ROWS, Row, Table
+from clusterspec.drills.model import CannotDrill, Engine
+from clusterspec.drills.site import NO_PROGRAM, Shell
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.text import first_line
+
+# ruff: noqa: S608 - the server's own names, quoted
+
+
+class Column(NamedTuple):
+    """is_counted: a counter gives its values."""
+
+    name: str
+    type: str
+    is_key: bool
+    is_counted: bool
+
+
+class _Selected(NamedTuple):
+    """count: None if the table could not be read. writers: the transaction of each row, by its key."""
+
+    rows: dict[str, Row]
+    count: int | None
+    writers: dict[str, int]
+
+
+def _text(hexadecimal: str) -> str:
+    return bytes.fromhex(hexadecimal).decode(errors="replace")
+
+
+def _number(word: str) -> int | None:
+    return int(word) if word.removeprefix("-").isdigit() else None
+
+
+@dataclass(frozen=True)
+class Server(ABC):
+    """The server of one container. whose: it in messages."""
+
+    shell: Shell = field(repr=False)
+    whose: str
+    engine: ClassVar[Engine]
+    _SESSION: ClassVar[str]
+    _DATABASES: ClassVar[str]
+    _COLUMNS: ClassVar[str]
+
+    def _ask(self, database: str, statements: str, *, may_fail: bool = False) -> list[list[str]]:
+        ask = databases.query_each if may_fail else databases.query
+        done = ask(self.shell, self.engine, database, f"{self._SESSION}\n{statements};\nselect 'end';\n")
+        if done.returncode == NO_PROGRAM:
+            raise CannotDrill(f"the image of {self.whose} has no client for its database")
+        lines = done.stdout.splitlines()
+        if lines[-1:] != ["end"]:
+            raise CannotObserve(
+                "the tables", self.whose, first_line(done.stderr) or "the answer is cut short"
+            )
+        return [line.split("\t") for line in lines[:-1]]
+
+    def databases(self) -> list[str]:
+        """Return those of its users. Raises CannotDrill without a client, and CannotObserve; so do the others."""
+        return sorted(_text(name) for (name,) in self._ask("", self._DATABASES))
+
+    def columns(self, database: str) -> dict[str, list[Column]]:
+        """Return those of each table."""
+        found = defaultdict[str, list[Column]](list)
+        for table, name, kind, is_key, is_counted in self._ask(database, self._COLUMNS):
+            found[_text(table)].append(Column(_text(name), _text(kind), is_key == "1", is_counted == "1"))
+        return found
+
+    def tables(self, database: str, start: float, excepted: Sequence[str] = ()) -> dict[str, Table]:
+        """Return the tables; of the excepted ones nothing is read. start: of the backup, in seconds."""
+        columns = self.columns(database)
+        names = [name for name in columns if not tables.fits(name, excepted)]
+        selects = ";\n".join(self._select(number, name, columns[name]) for number, name in enumerate(names))
+        lines = defaultdict[str, list[list[str]]](list)
+        for number, *words in self._ask(database, selects, may_fail=True) if names else ():
+            lines[names[int(number)]].append(words)
+        selected = {name: _selected(lines[name]) for name in columns}
+        found = {
+            name: Table(
+                tuple(f"{column.name} {column.type}" for column in own),
+                tuple(column.name for column in own if column.is_key),
+                selected[name].rows,
+                selected[name].count,
+            )
+            for name, own in columns.items()
+        }
+        # After the rows, so that it covers what has changed while they were read.
+        return self._with_ages(database, found, {name: own.writers for name, own in selected.items()}, start)
+
+    def _select(self, number: int, table: str, columns: Sequence[Column]) -> str:
+        key = [column for column in columns if column.is_key]
+        dated = tables.date_column(column.name for column in columns) if key else ""
+        values = (
+            self._checksum(key or columns),
+            self._checksum(columns),
+            self._as_text(key[0]) if len(key) == 1 and key[0].is_counted else "''",
+            next((self._as_text(column) for column in columns if column.name == dated), "''"),
+            self._writer(),
+        )
+        order = ", ".join(f"t.{self._quoted(column.name)}" for column in key) or "2"
+        source = self._source(table)
+        return (
+            f"(select {number}, {', '.join(values)} from {source} t order by {order} limit {MOST_ROWS}) "
+            f"union all select {number}, '', concat(count(*)), '', '', '' from {source}"
+        )
+
+    def _writer(self) -> str:
+        return "''"
+
+    @abstractmethod
+    def _quoted(self, name: str) -> str: ...
+    @abstractmethod
+    def _source(self, table: str) -> str: ...
+    @abstractmethod
+    def _checksum(self, columns: Sequence[Column]) -> str: ...
+    @abstractmethod
+    def _as_text(self, column: Column) -> str: ...
+    @abstractmethod
+    def _with_ages(
+        self, database: str, found: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
+    ) -> dict[str, Table]:
+        """Add the counters, and what the engine knows to be older than the start."""
+
+
+def _selected(lines: Sequence[Sequence[str]]) -> _Selected:
+    rows = {
+        key: Row(content, _number(number), tables.date_of(date))
+        for key, content, number, date, _ in lines
+        if key
+    }
+    count = next((int(content) for key, content, *_ in lines if not key), None)
+    return _Selected(rows, count, {key: int(writer) for key, *_, writer in lines if writer})
+
+
+class MariaDB(Server):
+    """Also MySQL, which otherwise keeps the times of its tables for a day."""
+
+    engine = "mariadb"
+    _SESSION = """
+set names utf8mb4; set time_zone = '+00:00', lock_wait_timeout = 30;
+set sql_mode = '' /*!80003 , information_schema_stats_expiry = 0 */; set session transaction read only;"""
+    _DATABASES = """
+select hex(schema_name) from information_schema.schemata
+where schema_name not in ('mysql', 'sys', 'information_schema', 'performance_schema') and schema_name not like '#%'"""
+    _COLUMNS = """
+select hex(table_name), hex(column_name), hex(data_type), column_key = 'PRI', extra like '%auto_increment%'
+from information_schema.columns
+where table_schema = database() and ifnull(generation_expression, '') = '' and table_name in (
+  select table_name from information_schema.tables
+  where table_schema = database() and table_type in ('BASE TABLE', 'SYSTEM VERSIONED'))
+order by table_name, ordinal_position"""
+    # InnoDB has the time of the last change only in memory, and only for as many tables as it keeps open.
+    _AGES = """
+show global status like 'Uptime';
+select unix_timestamp(), count(*) < @@table_definition_cache from information_schema.tables where engine = 'InnoDB';
+select hex(table_name), auto_increment - 1, unix_timestamp(create_time), unix_timestamp(update_time),
+  engine = 'InnoDB' and create_options not like '%partitioned%'
+from information_schema.tables where table_schema = database()"""
+
+    def _quoted(self, name: str) -> str:
+        return "`" + name.replace("`", "``") + "`"
+
+    def _source(self, table: str) -> str:
+        return self._quoted(table)
+
+    def _checksum(self, columns: Sequence[Column]) -> str:
+        each = (f"ifnull(sha1(cast(t.{self._quoted(column.name)} as binary)), '')" for column in columns)
+        return f"left(sha1(concat_ws(',', {', '.join(each)})), 16)"
+
+    def _as_text(self, column: Column) -> str:
+        name = f"t.{self._quoted(column.name)}"
+        value = f"unix_timestamp({name})" if column.type == "timestamp" else name
+        return f"left(cast({value} as char), 40)"
+
+    def _with_ages(
+        self, database: str, found: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
+    ) -> dict[str, Table]:
+        del writers
+        (_, uptime), (now, keeps_all), *ages = self._ask(database, self._AGES)
+        remembers = keeps_all == "1" and int(now) - int(uptime) < start
+        for name, counter, created, updated, is_innodb in ages:
+            if table := found.get(_text(name)):
+                existed, changed = (_number(created) or start) < start, _number(updated)
+                is_unchanged = existed and is_innodb == "1" and (changed < start if changed else remembers)
+                found[_text(name)] = replace(
+                    table, counter=_number(counter) or 0, existed=existed, is_unchanged=is_unchanged
+                )
+        return found
+
+
+_TABLE = "encode(convert_to(n.nspname || '.' || c.relname, 'UTF8'), 'hex')"
+_OWN_TABLES = """
+from pg_class c join pg_namespace n on n.oid = c.relnamespace {}
+where c.relkind = 'r' and c.relpersistence <> 't' and n.nspname not in ('pg_catalog', 'information_schema')
+  and not exists (select from pg_depend where classid = c.tableoid and objid = c.oid and deptype = 'e')"""
+"""An extension fills its own tables."""
+
+
+class PostgreSQL(Server):
+    """Each row has the number of the transaction that wrote it, and these grow with time."""
+
+    engine = "postgresql"
+    _SESSION = """
+set default_transaction_read_only = on; set client_encoding = 'UTF8'; set timezone = 'UTC'; set datestyle = 'ISO';
+set intervalstyle = 'postgres'; set extra_float_digits = 3; set bytea_output = 'hex'; set lc_monetary = 'C';
+set search_path = pg_catalog; set row_security = off; set lock_timeout = '30s';"""
+    _DATABASES = """
+select encode(convert_to(datname, 'UTF8'), 'hex') from pg_database where datallowconn and not datistemplate"""
+    _COLUMNS = f"""
+select {_TABLE}, encode(convert_to(a.attname, 'UTF8'), 'hex'),
+  encode(convert_to(format_type(a.atttypid, a.atttypmod), 'UTF8'), 'hex'),
+  exists (select from pg_index where indrelid = c.oid and indisprimary and a.attnum = any (indkey))::int,
+  exists (select from pg_depend d join pg_sequence s on s.seqrelid = d.objid
+    where d.refobjid = c.oid and d.refobjsubid = a.attnum and s.seqincrement > 0 and s.seqcache = 1)::int
+{_OWN_TABLES.format("join pg_attribute a on a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped")}
+order by c.oid, a.attnum"""
+    # All but the first statement may be refused. The checkpoint must be read before the files that it has written.
+    _AGES = f"""
+select 'table', {_TABLE}, c.oid, c.xmin, c.relpersistence {_OWN_TABLES.format("")};
+select 'counter', {_TABLE}, pg_sequence_last_value(s.seqrelid)
+{
+        _OWN_TABLES.format('''join pg_index i on i.indrelid = c.oid and i.indisprimary
+join pg_depend d on d.refobjid = c.oid and d.refobjsubid = i.indkey[0] join pg_sequence s on s.seqrelid = d.objid''')
+    };
+select 'checkpoint', next_xid, oldest_active_xid, extract(epoch from checkpoint_time)::bigint
+from pg_control_checkpoint();
+select 'file', {
+        _TABLE
+    }, extract(epoch from (pg_stat_file(pg_relation_filepath(c.oid), true)).modification)::bigint
+{_OWN_TABLES.format("")} and c.relpersistence = 'p' and pg_relation_size(c.oid) < 2^30"""
+
+    def _quoted(self, name: str) -> str:
+        return '"' + name.replace('"', '""') + '"'
+
+    def _source(self, table: str) -> str:
+        return "only " + ".".join(map(self._quoted, table.split(".", 1)))
+
+    def _checksum(self, columns: Sequence[Column]) -> str:
+        return (
+            f"left(md5(row({', '.join(f't.{self._quoted(column.name)}' for column in columns)})::text), 16)"
+        )
+
+    def _as_text(self, column: Column) -> str:
+        return f"left(regexp_replace(t.{self._quoted(column.name)}::text, '[^ -~]', '', 'g'), 40)"
+
+    def _writer(self) -> str:
+        return "t.xmin::text"
+
+    def _with_ages(
+        self, database: str, found: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
+    ) -> dict[str, Table]:
+        said = defaultdict[str, dict[str, list[str]]](dict)
+        for kind, first, *words in self._ask(database, self._AGES, may_fail=True):
+            said[kind][first if kind == "checkpoint" else _text(first)] = words
+        written = {name: int(seconds) for name, (seconds,) in said["file"].items() if seconds}
+        flushed, horizon = _checkpoint(said["checkpoint"], start)
+
+        def newest_on_disk(name: str, before: float) -> int:
+            """Return the first transaction after those that wrote a table's file before a time."""
+            is_quiet = written.get(name, before) < before
+            return (
+                max((writer + 1 for writer in writers[name].values() if writer < flushed), default=0)
+                * is_quiet
+            )
+
+        horizon = max((horizon, *(newest_on_disk(name, start - LONG_TRANSACTION_SECONDS) for name in found)))
+        for name, table in found.items():
+            if name not in said["table"]:
+                continue
+            position, creator, persistence = said["table"][name]
+            own = max(horizon, newest_on_disk(name, start))
+            found[name] = replace(
+                table,
+                rows={key: row._replace(is_old=writers[name][key] < own) for key, row in table.rows.items()},
+                counter=_number(said["counter"].get(name, [""])[0]) or 0,
+                position=int(position),
+                existed=int(creator) < own,
+                # No copy of the files has the rows of an unlogged table.
+                is_excluded=persistence == "u",
+            )
+        return found
+
+
+def _checkpoint(said: Mapping[str, Sequence[str]], start: float) -> tuple[int, int]:
+    """Return the transactions below which all have ended and are on disk: by now, and by the start; 0 if unknown."""
+    for following, (oldest_open, seconds) in said.items():
+        epoch, _, number = following.partition(":")
+        # Later the numbers have begun anew.
+        if epoch == "0":
+            flushed = int(oldest_open) or int(number)
+            return flushed, flushed if int(seconds) < start else 0
+    return 0, 0
+
+
+SERVERS: Mapping[Engine, type[MariaDB | PostgreSQL]] = {"mariadb": MariaDB, "postgresql": PostgreSQL}

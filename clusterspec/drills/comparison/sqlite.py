@@ -1,0 +1,243 @@
+"""Reads the SQLite files of both sides, in this process' memory.
+
+Few images have `sqlite3`, and a client that opens the original would write beside it.
+"""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import hashlib
+import sqlite3
+import struct
+import zlib
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field, replace
+
+from clusterspec.drills.comparison import rules, tables
+from clusterspec.drills.comparison.result import Comparison
+from clusterspec.drills.comparison.tables import Databases, Row, Table
+from clusterspec.drills.comparison.trees import Tree, Trees
+from clusterspec.drills.site import NO_PROGRAM
+from clusterspec.text import size
+
+_MOST_BYTES = 256 * 2**20
+_SMALLEST_PAGE = 512
+_ATTEMPTS = 5
+_HAS_HEADER = """
+for file; do [ "$(head -c 15 "$file" 2>/dev/null | tr -d '\\0')" != "SQLite format 3" ] || printf '%s\\0' "$file"; done
+"""
+_FETCH = """
+for program in gzip base64 md5sum; do command -v $program >/dev/null || exit 127; done
+marks() { md5sum <"$1"; head -c 32 "$1-wal" 2>/dev/null | md5sum; }
+pack() { [ ! -e "$1" ] || gzip -1 <"$1" | base64; echo :; }
+before=$(marks "$1")
+pack "$1"; pack "$1-wal"
+head -c 1 "$1-journal" 2>/dev/null | tr -d '\\0' | wc -c; echo :
+[ "$before" = "$(marks "$1")" ] || exit 3
+stat -c %Y "$1" "$1-wal" 2>/dev/null; true
+"""
+"""The file and its log fit together if no checkpoint has changed the first, or restarted the second."""
+_VERSIONS, _WITH_LOG, _WITHOUT_LOG = slice(18, 20), b"\2\2", b"\1\1"
+_LOG_HEADER, _FRAME_HEADER = struct.Struct(">4I8s2I"), struct.Struct(">2I8s2I")
+_LOG_MAGIC = 0x377F0682
+
+
+class _Unread(Exception):
+    """A file cannot be compared; the text says why."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Fetched:
+    """A file, and its log if it has one.
+
+    times: the mtime of the file, and that of a log with content. is_amid_write: it has the journal of a transaction.
+    """
+
+    file: bytes = field(repr=False)
+    log: bytes | None = field(repr=False)
+    times: tuple[int, ...]
+    is_amid_write: bool
+
+
+def among(tree: Tree, paths: Iterable[str]) -> set[str]:
+    """Return those of these files that are databases."""
+    sized = (
+        path for path in paths if tree.entries[path].size and not tree.entries[path].size % _SMALLEST_PAGE
+    )
+    return set(filter(None, map(tree.in_claim, tree.each(_HAS_HEADER, sized).split("\0"))))
+
+
+def compare(both: Trees, path: str, result: Comparison) -> None:
+    """Add the rows of one file to a result."""
+    name = both.shown(path)
+    if path not in both.copy.entries:
+        if both.is_excluded(path):
+            result.doubts.append(f"{name} is missing, which the backup is told to exclude")
+        elif both.predates(path):
+            result.losses.append(
+                (rules.BACKUP_LACKS_FILES, f"{name} is missing, which the original already had")
+            )
+        else:
+            result.doubts.append(f"{name} is missing, and may be newer than the backup")
+        return
+    try:
+        copied, own = _fetch(both.copy, path), _fetch(both.original, path)
+        original = _tables(with_log(own.file, own.log or b""))
+        if original is None:
+            raise _Unread("the original itself does not pass `pragma quick_check`")  # noqa: TRY301
+        if copied.is_amid_write:
+            raise _Unread("it was copied during a transaction, which only its application can undo")  # noqa: TRY301
+        copy = _tables(with_log(copied.file, copied.log or b""))
+    except _Unread as why:
+        result.doubts.append(f"{name} is not compared: {why}")
+        return
+    if copy is None:
+        words = f"{name} does not pass `pragma quick_check`, which the original does"
+        result.losses.append((rules.BACKUP_INCONSISTENT, words))
+        return
+    if max(own.times) < both.start and both.predates(path):
+        original = {key: replace(table, existed=True, is_unchanged=True) for key, table in original.items()}
+    # `cp` gives its copy a new mtime.
+    written = own.times[0] if copied.file == own.file else copied.times[0]
+    is_stale = copied.file[_VERSIONS] == _WITH_LOG and copied.log is None and written < both.start
+    hint = f"the file is older than the backup, and has no {name}-wal beside it" if is_stale else ""
+    databases = Databases(
+        name, original, copy, both.start, written * is_stale, has_one_writer=True, hint=hint
+    )
+    tables.compare(databases, both.scope, result)
+
+
+def _unpacked(text: str) -> bytes:
+    return zlib.decompress(base64.b64decode(text), wbits=31)
+
+
+def _fetch(tree: Tree, path: str) -> _Fetched:
+    if sum(tree.entries[own].size for own in (path, f"{path}-wal") if own in tree.entries) > _MOST_BYTES:
+        raise _Unread(f"it is larger than {size(_MOST_BYTES)}")
+    for _ in range(_ATTEMPTS):
+        done = tree.shell(_FETCH, tree.there(path))
+        if done.returncode == NO_PROGRAM:
+            raise _Unread("an image lacks `gzip`, `base64` or `md5sum`")
+        if done.returncode:
+            continue
+        try:
+            packed, packed_log, journal, times = done.stdout.split(":\n")
+            file, log = _unpacked(packed), _unpacked(packed_log) if packed_log else None
+        except (ValueError, zlib.error):
+            continue
+        # An empty log is made by a mere reader. One that has gone meanwhile has changed the file.
+        if len(mtimes := times.split()[: 1 + bool(log)]) > bool(log):
+            return _Fetched(file, log, tuple(map(int, mtimes)), journal.strip() != "0")
+    raise _Unread("it cannot be read, or is written without a pause")
+
+
+def with_log(content: bytes, log: bytes) -> bytes:
+    """Return a database with the transactions of its write-ahead log: sqlite.org/fileformat2.html, section 4."""
+    merged = bytearray(content)
+    for pages, frames in _transactions(log):
+        page_size = len(frames[0][1])
+        merged.extend(bytes(max(pages * page_size - len(merged), 0)))
+        for number, page in frames:
+            if number <= pages:
+                merged[(number - 1) * page_size : number * page_size] = page
+        del merged[pages * page_size :]
+    if merged[_VERSIONS] == _WITH_LOG:
+        merged[_VERSIONS] = _WITHOUT_LOG
+    return bytes(merged)
+
+
+def _transactions(log: bytes) -> Iterator[tuple[int, list[tuple[int, bytes]]]]:
+    """Yield the size in pages after each, and the pages that it has written."""
+    if len(log) < _LOG_HEADER.size:
+        return
+    magic, _, page_size, _, salt, *stated = _LOG_HEADER.unpack_from(log)
+    order = ">2I" if magic & 1 else "<2I"
+
+    def summed(first: int, second: int, data: bytes) -> list[int]:
+        for one, other in struct.iter_unpack(order, data):
+            first = (first + one + second) & 0xFFFFFFFF
+            second = (second + other + first) & 0xFFFFFFFF
+        return [first, second]
+
+    if magic & ~1 != _LOG_MAGIC or (checksum := summed(0, 0, log[:24])) != stated:
+        return
+    frames: list[tuple[int, bytes]] = []
+    length = _FRAME_HEADER.size + page_size
+    for offset in range(_LOG_HEADER.size, len(log) - length + 1, length):
+        number, pages, own_salt, *stated = _FRAME_HEADER.unpack_from(log, offset)
+        page = log[offset + _FRAME_HEADER.size : offset + length]
+        checksum = summed(checksum[0], checksum[1], log[offset : offset + 8] + page)
+        if own_salt != salt or checksum != stated:
+            return
+        frames.append((number, page))
+        if pages:
+            yield pages, frames
+            frames = []
+
+
+def _tables(content: bytes) -> dict[str, Table] | None:
+    """Return None for a damaged database."""
+    with contextlib.closing(sqlite3.connect(":memory:")) as database:
+        database.text_factory = lambda text: text.decode(errors="backslashreplace")
+        try:
+            if content:
+                database.deserialize(content)
+            database.execute("pragma trusted_schema = off")
+            # An application may have collations and functions of its own.
+            with contextlib.suppress(sqlite3.OperationalError):
+                if database.execute("pragma quick_check(1)").fetchone() != ("ok",):
+                    return None
+            defined = database.execute(
+                "select name, sql, rowid from sqlite_master where type = 'table' and rootpage"
+            ).fetchall()
+        except sqlite3.OperationalError as error:
+            raise _Unread(
+                f"SQLite {sqlite3.sqlite_version} cannot open it ({error.sqlite_errorname})"
+            ) from None
+        except sqlite3.DatabaseError:
+            return None
+        has_counters = any(name == "sqlite_sequence" for name, *_ in defined)
+        counters = dict(database.execute("select name, seq from sqlite_sequence")) if has_counters else {}
+        return {
+            name: replace(
+                _table(database, name, definition), counter=counters.get(name, 0), position=position
+            )
+            for name, definition, position in defined
+            if not name.startswith("sqlite_")
+        }
+
+
+def _table(database: sqlite3.Connection, name: str, definition: str) -> Table:
+    described = database.execute("select name, type, pk from pragma_table_info(?)", (name,)).fetchall()
+    names = [column for column, *_ in described]
+    # A migration may rebuild a table only for a constraint.
+    columns = (_checksum(definition.partition("(")[2]), *names)
+    key = [names.index(column) for column, _, place in sorted(described, key=lambda one: one[2]) if place]
+    is_counted = len(key) == 1 and described[key[0]][1].lower() == "integer"
+    # Without the keyword, a number is given again, and is often the application's own.
+    is_counted = is_counted and "autoincrement" in definition.lower()
+    dated = tables.date_column(names) if key else ""
+    order = ", ".join(str(index + 1) for index in key or range(len(names)))
+    selected = f"select {', '.join(map(_quoted, names))} from {_quoted(name)}"  # noqa: S608 - names are quoted
+    try:
+        rows = {
+            _checksum([values[index] for index in key] or values): Row(
+                _checksum(values),
+                values[key[0]] if is_counted else None,
+                tables.date_of(values[names.index(dated)]) if dated else None,
+            )
+            for values in database.execute(f"{selected} order by {order} limit {tables.MOST_ROWS}")
+        }
+        (count,) = database.execute(f"select count(*) from {_quoted(name)}").fetchone()  # noqa: S608
+    except sqlite3.Error:
+        return Table(columns, count=None)
+    return Table(columns, tuple(names[index] for index in key), rows, count)
+
+
+def _quoted(name: str) -> str:
+    return '"' + name.replace('"', '""') + '"'
+
+
+def _checksum(values: object) -> str:
+    return hashlib.blake2b(repr(values).encode(), digest_size=8).hexdigest()

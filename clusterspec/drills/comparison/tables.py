@@ -1,0 +1,274 @@
+"""Which rows a copy has lost, whatever the engine.
+
+Few rows tell their age for certain. A missing one is lost if its engine knows that it is old, or by two of these signs,
+each of which alone has a harmless cause:
+
+* its own date is before the backup; but an import brings old dates
+* the copy had already counted its number; but a transaction may have been open
+* the copy's table is empty; but the first row may be new. With a date this is no second sign: see the import
+* the copy was last written before the backup, and before that date; but an idle database is too
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+from fnmatch import fnmatchcase
+from typing import NamedTuple
+
+from clusterspec.drills.comparison import rules
+from clusterspec.drills.comparison.result import Comparison, Scope
+from clusterspec.text import counted, listed
+
+MOST_ROWS = 50_000
+"""Of each table, by the order of its key."""
+LONG_TRANSACTION_SECONDS = 3600
+_PASSING = re.compile(r"(?:^|[_.])(?:session|cache|lock|nonce)s?(?:_|$)", re.IGNORECASE)
+_DATES = tuple(
+    re.compile(rf"(?:date_?|time_?)?(?:{verbs})(?:_?(?:at|on|unix|ts|time|timestamp|date))?", re.IGNORECASE)
+    for verbs in ("created?|creation|inserted|added", "updated?|modified")
+)
+_FIRST_DATE = datetime(1990, 1, 1, tzinfo=UTC).timestamp()
+_LAST_DATE = datetime(2200, 1, 1, tzinfo=UTC).timestamp()
+_WESTMOST_SECONDS = 12 * 3600
+
+
+class Row(NamedTuple):
+    """content: a checksum. number: its key, if a counter gives that. is_old: the engine knows it to be."""
+
+    content: str
+    number: int | None = None
+    date: float | None = None
+    is_old: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Table:
+    """What was read of one.
+
+    Attributes:
+        columns: their names and types.
+        key: the columns of its primary key.
+        rows: by a checksum of their key, or else of their content.
+        count: of all its rows; None if it could not be read.
+        counter: the last number that it has given.
+        position: grows with each table that is created.
+        existed: the engine knows that it is older than the backup.
+        is_unchanged: likewise all its rows.
+        is_excluded: the backup is told to leave out its rows.
+
+    """
+
+    columns: tuple[str, ...]
+    key: tuple[str, ...] = ()
+    rows: Mapping[str, Row] = field(default_factory=dict[str, Row], repr=False)
+    count: int | None = 0
+    counter: int = 0
+    position: int = 0
+    existed: bool = False
+    is_unchanged: bool = False
+    is_excluded: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Databases:
+    """The tables of both sides, by their names.
+
+    Attributes:
+        name: in messages.
+        start: of the backup, in seconds.
+        stale_since: when the copy was last written, if that was before and may be wrong; otherwise 0.
+        has_one_writer: a number is never given before a lower one is committed, and a counter is part of the copy.
+        hint: what may explain a loss.
+
+    """
+
+    name: str
+    original: Mapping[str, Table]
+    copy: Mapping[str, Table]
+    start: float
+    stale_since: float = 0
+    has_one_writer: bool = False
+    hint: str = ""
+
+
+def date_column(columns: Iterable[str]) -> str:
+    """Return the one that tells when a row was created, or else changed; "" if none does."""
+    names = [*columns]
+    return next((name for pattern in _DATES for name in names if pattern.fullmatch(name)), "")
+
+
+def date_of(value: object) -> float | None:
+    """Return the latest time, in seconds, that a value may stand for; None if it is no time."""
+    try:
+        number = float(str(value))
+    except ValueError:
+        try:
+            read = datetime.fromisoformat(str(value))
+        except ValueError:
+            return None
+        number = read.timestamp() if read.tzinfo else read.replace(tzinfo=UTC).timestamp() + _WESTMOST_SECONDS
+    scaled = (number / per_second for per_second in (1, 10**3, 10**6, 10**9))
+    return next((seconds for seconds in scaled if _FIRST_DATE < seconds < _LAST_DATE), None)
+
+
+def fits(table: str, patterns: Iterable[str]) -> bool:
+    """Whether a pattern names a table, with or without its schema or database."""
+    return any(
+        fnmatchcase(table, pattern) or fnmatchcase(table.rpartition(".")[2], pattern.rpartition(".")[2])
+        for pattern in patterns
+    )
+
+
+@dataclass(slots=True)
+class _Verdict:
+    """What has become of the rows of one table. is_lost: the table itself."""
+
+    same: int = 0
+    later: int = 0
+    lost: int = 0
+    different: int = 0
+    undecided: int = 0
+    is_lost: bool = False
+
+
+def compare(both: Databases, scope: Scope, result: Comparison) -> None:
+    """Add one database to a result."""
+    said: dict[str, list[str]] = {}
+    for name, table in sorted(both.original.items()):
+        copied = both.copy.get(name)
+        if fits(name, scope.excepted):
+            said.setdefault("excepted", []).append(name)
+            continue
+        if (copied and not _are_comparable(table, copied)) or table.count is None:
+            said.setdefault("unread", []).append(name)
+            continue
+        verdict = _of_rows(both, table, copied) if copied else _of_absent(both, table)
+        result.same += verdict.same
+        result.later += verdict.later
+        for kind, words in _in_words(name, table, verdict, scope):
+            said.setdefault(kind, []).append(words)
+    for kind, names in said.items():
+        words = f"{both.name} {_WORDS[kind]} {listed(names, 8)}"
+        if kind in {"lost", "different"}:
+            result.losses.append((rules.BACKUP_LACKS_ROWS, words))
+        else:
+            (result.notes if kind in {"excepted", "passing", "cut"} else result.doubts).append(words)
+    if both.hint and said.keys() & {"lost", "different"}:
+        result.losses.append((rules.BACKUP_LACKS_ROWS, both.hint))
+
+
+_WORDS = {
+    "lost": "lacks what the original already had:",
+    "different": "has other values than the original already had in",
+    "undecided": "lacks what may be newer than the backup:",
+    "excluded": "lacks what the backup is told to exclude:",
+    "unread": "is not compared in tables that cannot be read, or have another key now:",
+    "excepted": "is not compared in the excepted",
+    "passing": "is not compared in the caches, locks and sessions",
+    "cut": f"is compared in only the first {MOST_ROWS:,} rows of",
+}
+
+
+def _in_words(name: str, table: Table, verdict: _Verdict, scope: Scope) -> Iterable[tuple[str, str]]:
+    total = table.count or 0
+    if total > len(table.rows) >= MOST_ROWS:
+        yield "cut", name
+    if not (verdict.is_lost or verdict.lost or verdict.different or verdict.undecided):
+        return
+    if _PASSING.search(name):
+        yield "passing", name
+    elif table.is_excluded and not scope.is_strict:
+        yield "excluded", name
+    elif verdict.is_lost:
+        yield "lost", f"the table {name} ({counted(total, 'row')})"
+    else:
+        for kind in ("lost", "different", "undecided"):
+            if count := getattr(verdict, kind):
+                yield kind, f"{count:,} of {counted(total, 'row')} of {name}"
+
+
+def _are_comparable(table: Table, copied: Table) -> bool:
+    return (
+        copied.count is not None
+        and table.key == copied.key
+        and (bool(table.key) or table.columns == copied.columns)
+    )
+
+
+def _is_dated_before(row: Row, seconds: float) -> bool:
+    return row.date is not None and row.date < seconds
+
+
+def _is_stale(both: Databases, missing: Sequence[Row]) -> bool:
+    """A date from before the copy was written shows that this table's dates are not those of its inserts."""
+    before = both.stale_since - LONG_TRANSACTION_SECONDS
+    return bool(both.stale_since) and not any(_is_dated_before(row, before) for row in missing)
+
+
+def _of_absent(both: Databases, table: Table) -> _Verdict:
+    rows, total = [*table.rows.values()], table.count or 0
+    if any(other.columns == table.columns for name, other in both.copy.items() if name not in both.original):
+        return _Verdict(later=total)  # it was renamed
+    is_dated = any(_is_dated_before(row, both.start) for row in rows)
+    has_successor = any(
+        other.position > table.position and name in both.copy and both.copy[name].columns == other.columns
+        for name, other in both.original.items()
+    )
+    if table.existed or (is_dated and (has_successor or not both.copy or _is_stale(both, rows))):
+        return _Verdict(is_lost=True)
+    later = sum(row.date is not None and row.date >= both.start for row in rows)
+    return _Verdict(later=later, undecided=len(rows) - later)
+
+
+def _of_rows(both: Databases, table: Table, copied: Table) -> _Verdict:
+    verdict, highest = _Verdict(), _highest(copied)
+    is_cut = (copied.count or 0) > len(copied.rows) >= MOST_ROWS
+    missing: list[Row] = []
+    for key, row in table.rows.items():
+        if (other := copied.rows.get(key)) is None:
+            if not is_cut or (row.number is not None and row.number < highest):
+                missing.append(row)
+        elif other.content == row.content or table.columns != copied.columns:
+            verdict.same += 1
+        elif row.is_old or table.is_unchanged:
+            verdict.different += 1
+        else:
+            verdict.later += 1
+    _judge_missing(both, table, copied, missing, verdict)
+    if table.is_unchanged:
+        verdict.lost = max(verdict.lost, (table.count or 0) - (copied.count or 0))
+    return verdict
+
+
+def _highest(table: Table) -> int:
+    return max((row.number or 0 for row in table.rows.values()), default=0)
+
+
+def _judge_missing(
+    both: Databases, table: Table, copied: Table, missing: Sequence[Row], verdict: _Verdict
+) -> None:
+    highest = _highest(copied)
+    is_stale, counter = _is_stale(both, missing), max(copied.counter, highest)
+    # A server's dump reads its counters after its rows, while further rows are added.
+    committed, settled = (
+        (counter, both.start) if both.has_one_writer else (highest, both.start - LONG_TRANSACTION_SECONDS)
+    )
+    for row in missing:
+        is_dated, number = _is_dated_before(row, both.start), row.number
+        if row.is_old or table.is_unchanged:
+            verdict.lost += 1
+        elif row.date is not None and not is_dated:
+            verdict.later += 1
+        elif (
+            (is_dated and is_stale)
+            or (number is not None and number <= committed and _is_dated_before(row, settled))
+            or (number is not None and number <= counter and not copied.count)
+        ):
+            verdict.lost += 1
+        elif number is not None and number > counter > 0 and not (is_dated or both.stale_since):
+            verdict.later += 1
+        else:
+            verdict.undecided += 1

@@ -1,0 +1,246 @@
+"""The files of an original and of its copy, and which of them are older than the backup.
+
+Paths begin at the root of the claim, with "/". No single time of a file will do: `cp -p` and uploads set its mtime,
+`fsGroup` renews every ctime at each mount, and neither changes when a folder above it is renamed.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+import stat
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
+from functools import cached_property
+from pathlib import PurePosixPath
+from typing import NamedTuple
+
+from clusterspec.drills.comparison.originals import Mount, Original
+from clusterspec.drills.comparison.result import Scope
+from clusterspec.drills.model import CannotDrill, Files
+from clusterspec.drills.site import NO_PROGRAM, Shell
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.text import first_line
+
+_LIST = """
+command -v find >/dev/null && command -v stat >/dev/null || exit 127
+find -H "$@" -xdev -name lost+found -prune -o -exec stat -c '%Z %Y %s %f %n' {} +
+echo end
+"""
+_ENTRY = re.compile(r"(-?\d+) (-?\d+) (\d+) ([0-9a-f]+) (/.*)")
+_GONE_MEANWHILE = re.compile(r"No such file|Stale file handle")
+_PASSING_FOLDERS = ("cache", "caches", ".cache", "tmp", "temp", ".tmp", "sessions", "locks")
+_PASSING_FILES = ("*.lock", "lock", ".lock", "*.pid", "*.tmp", ".nfs*", "*-wal", "*-shm", "*-journal")
+"""The logs of SQLite are compared by the rows that they hold."""
+_FIXED_TIMES = 10**9
+"""Reproducible packages give all their files one mtime, long before this."""
+_CACHE_MARK = "CACHEDIR.TAG"
+
+
+class Entry(NamedTuple):
+    """What `stat` says. Times are seconds since 1970."""
+
+    ctime: int
+    mtime: int
+    size: int
+    mode: int
+
+    @property
+    def is_folder(self) -> bool:
+        """Whether it is one."""
+        return stat.S_ISDIR(self.mode)
+
+    @property
+    def is_file(self) -> bool:
+        """Whether it is a regular one."""
+        return stat.S_ISREG(self.mode)
+
+
+@dataclass(frozen=True, slots=True)
+class Tree:
+    """The files of a claim as one container has them. unread: how many folders it may not list."""
+
+    shell: Shell = field(repr=False)
+    mounts: tuple[Mount, ...]
+    entries: Mapping[str, Entry] = field(repr=False)
+    unread: int = 0
+
+    def there(self, path: str) -> str:
+        """Return the container's name for a path."""
+        mount = next(mount for mount in self.mounts if PurePosixPath(path).is_relative_to(mount.folder))
+        return str(PurePosixPath(mount.path, PurePosixPath(path).relative_to(mount.folder)))
+
+    def in_claim(self, name: str) -> str:
+        """Return the path of what the container has under a name; "" if that is not in the claim."""
+        return _in_claim(self.mounts, name)
+
+    def each(self, script: str, paths: Iterable[str]) -> str:
+        """Return what a script prints that has these files as its arguments."""
+        names = "".join(f"{self.there(path)}\0" for path in paths)
+        return self.shell('xargs -0 sh -c "$1" sh', script, stdin=names).stdout if names else ""
+
+
+def _in_claim(mounts: Sequence[Mount], name: str) -> str:
+    for mount in mounts:
+        if _is_below(name, mount.path) and not any(_is_below(name, other) for other in mount.hidden):
+            return mount.folder.rstrip("/") + name[len(mount.path) :] or "/"
+    return ""
+
+
+def _is_below(name: str, folder: str) -> bool:
+    return name == folder or name.startswith(f"{folder}/")
+
+
+def listed(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
+    """List a claim. Raises CannotDrill without the programs, and CannotObserve."""
+    done = shell(_LIST, *(mount.path for mount in mounts))
+    if done.returncode == NO_PROGRAM:
+        raise CannotDrill(f"the image of {whose} lacks `find` or `stat`, so its files cannot be compared")
+    found: list[tuple[str, Entry]] = []
+    for line in done.stdout.removesuffix("end\n").split("\n")[:-1]:
+        if said := _ENTRY.fullmatch(line):
+            found.append((said[5], Entry(int(said[1]), int(said[2]), int(said[3]), int(said[4], 16))))
+        elif found:  # a name with a line break
+            found[-1] = (f"{found[-1][0]}\n{line}", found[-1][1])
+    if not (found and done.stdout.endswith("\nend\n")):
+        raise CannotObserve("the files", whose, first_line(done.stderr) or "their list is not complete")
+    entries = {path: entry for name, entry in found if (path := _in_claim(mounts, name))}
+    errors = [line for line in done.stderr.splitlines() if not _GONE_MEANWHILE.search(line)]
+    return Tree(shell, tuple(mounts), entries, sum(line.startswith(("find:", "stat:")) for line in errors))
+
+
+def fits(path: str, patterns: Iterable[str]) -> bool:
+    """Whether a path, or a folder above it, has one of the patterns of `Copy.excluded`."""
+    for written in patterns:
+        pattern = written.rstrip("/").removeprefix("./").replace("**/", "*")
+        pattern = pattern if pattern.startswith(("/", "*")) else f"*/{pattern}"
+        if fnmatchcase(path, pattern) or fnmatchcase(path, f"{pattern}/*"):
+            return True
+    return False
+
+
+def above(path: str) -> Iterator[str]:
+    """Yield the folders of a path, the nearest first, without the root."""
+    while (path := posixpath.dirname(path)) != "/":
+        yield path
+
+
+@dataclass(frozen=True)
+class Trees:
+    """Both sides. start: of the backup, in seconds."""
+
+    original: Tree
+    copy: Tree
+    start: float
+    scope: Scope = field(default_factory=Scope)
+
+    def shown(self, path: str) -> str:
+        """Return a path as the application has it."""
+        is_mounted = any(PurePosixPath(path).is_relative_to(mount.folder) for mount in self.original.mounts)
+        return self.original.there(path) if is_mounted else path
+
+    def is_excepted(self, path: str) -> bool:
+        """Whether the scenario names it."""
+        return fits(path, self._excepted)
+
+    @cached_property
+    def _excepted(self) -> list[str]:
+        return [self.original.in_claim(pattern) or pattern for pattern in self.scope.excepted]
+
+    def is_passing(self, path: str) -> bool:
+        """Whether it is a cache, a lock or a session."""
+        name = posixpath.basename(path).lower()
+        return any(fnmatchcase(name, pattern) for pattern in _PASSING_FILES) or any(
+            posixpath.basename(folder).lower() in _PASSING_FOLDERS
+            or f"{folder}/{_CACHE_MARK}" in self.original.entries
+            for folder in above(path)
+        )
+
+    def is_excluded(self, path: str) -> bool:
+        """Whether the backup is told to leave it out, and the scenario allows that."""
+        return not self.scope.is_strict and self._is_left_out(path)
+
+    def _is_left_out(self, path: str) -> bool:
+        backup, entries = self.scope.selection, self.original.entries
+        return (
+            fits(path, backup.files)
+            or (entries[path].is_file and 0 < backup.largest_bytes < entries[path].size)
+            or any(
+                f"{folder}/{mark}" in entries for mark in backup.markers for folder in (path, *above(path))
+            )
+        )
+
+    def predates(self, path: str) -> bool:
+        """Whether the original had something at this path when the backup began."""
+        return all(map(self._was_in_its_folder, (path, *above(path)))) and not self._has_moved(path)
+
+    def is_unchanged(self, path: str) -> bool:
+        """Whether a file also had its present content then."""
+        own, copied = self.original.entries[path], self.copy.entries.get(path)
+        if own.ctime < self.start:
+            return self.predates(path)
+        # `fsGroup` touches its folder too, which `cp -p` onto it does not.
+        folder = self.original.entries.get(posixpath.dirname(path), own)
+        is_touched = folder.ctime >= self.start and self._is_quiet(posixpath.dirname(path))
+        has_its_time = copied is not None and _FIXED_TIMES < own.mtime == copied.mtime < self.start
+        return is_touched and has_its_time and self.predates(path)
+
+    def _was_in_its_folder(self, path: str) -> bool:
+        own = self.original.entries.get(path)
+        # What lies above a mounted folder is not seen.
+        if own is None or own.ctime < self.start or self._is_quiet(posixpath.dirname(path)):
+            return True
+        if not own.is_folder:
+            return False
+        # A rename renews only the ctime. What it has brought is then elsewhere in the copy, unless that was left out.
+        return path in self.copy.entries or (own.ctime == own.mtime and not self._leaves_out_folders)
+
+    def _is_quiet(self, folder: str) -> bool:
+        """Whether no name has been added to it. `rsync` sets the mtime of a folder too, but hardly to what it was."""
+        own, copied = self.original.entries.get(folder), self.copy.entries.get(folder)
+        if own is None or own.mtime >= self.start:
+            return False
+        return own.ctime < self.start or (own.mtime > _FIXED_TIMES and (copied is None or copied.mtime == own.mtime))
+
+    @cached_property
+    def _leaves_out_folders(self) -> bool:
+        folders = (path for path, entry in self.original.entries.items() if entry.is_folder and path != "/")
+        return any(map(self._is_left_out, folders))
+
+    def _has_moved(self, path: str) -> bool:
+        entries = self.original.entries
+        is_touched = any(entries[folder].ctime >= self.start for folder in above(path) if folder in entries)
+        own = entries[path]
+        return is_touched and any(
+            own.mtime >= self.start
+            or (other.size == own.size and (other.mtime == own.mtime or not self._has_times))
+            for other in self._vanished.get(posixpath.basename(path), ())
+        )
+
+    @cached_property
+    def _has_times(self) -> bool:
+        """Whether the restore has kept the mtimes."""
+        entries = self.original.entries
+        return any(
+            path in entries and entries[path].mtime == own.mtime < self.start
+            for path, own in self.copy.entries.items()
+        )
+
+    @cached_property
+    def _vanished(self) -> Mapping[str, list[Entry]]:
+        """By their names, the files that the original no longer has where the copy has them."""
+        found: dict[str, list[Entry]] = {}
+        for path, entry in self.copy.entries.items():
+            if not entry.is_folder and path not in self.original.entries:
+                found.setdefault(posixpath.basename(path), []).append(entry)
+        return found
+
+
+def of(original: Original, files: Files, reader: Shell, scope: Scope) -> Trees:
+    """List both sides; reader: the shell of the copy's files. Raises as `listed`."""
+    copied = listed(reader, [Mount(files.folder, str(PurePosixPath("/", files.sub_path)))], "the drill's pod")
+    if copied.unread:
+        raise CannotObserve("the files of the copy", "the drill's pod", "some of them cannot be listed")
+    own = listed(original.shell, original.mounts, str(original))
+    return Trees(own, copied, original.start.seconds, scope)
