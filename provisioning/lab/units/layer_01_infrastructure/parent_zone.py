@@ -25,7 +25,7 @@ SERVER = "ns.parent.example."
 """The DNS server of all these zones."""
 TTL = 60
 HOST = "parent"
-COMMAND = "mkdir -p /run/pdns && exec pdns_server --guardian=no --daemon=no"
+COMMAND = "mkdir -p /run/pdns /etc/powerdns/pdns.d && exec pdns_server --guardian=no --daemon=no"
 
 
 def start(lab: Lab) -> None:

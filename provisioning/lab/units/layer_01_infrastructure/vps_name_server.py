@@ -28,7 +28,7 @@ def start(lab: Lab) -> None:
         lab.front.name_server,
         "/bin/sh",
         "-c",
-        "mkdir -p /run/pdns && exec pdns_server --guardian=no --daemon=no",
+        "mkdir -p /run/pdns /etc/powerdns/pdns.d && exec pdns_server --guardian=no --daemon=no",
         files={"/etc/powerdns/pdns.conf": lab.render("public/vps_pdns.conf")},
     )
 
