@@ -59,6 +59,12 @@ class Part:
         """Whether it fails, is unknown or was not run."""
         return self.result is not None and self.result.verdict.red
 
+    @property
+    def waited(self) -> float:
+        """The seconds that it waited for what its last step expects; 0 if it did not."""
+        steps = self.result.scenario.steps[-1:] if self.result else ()
+        return max((each.waited for step in steps for each in step.observations), default=0.0)
+
 
 @dataclass(frozen=True, slots=True)
 class Line:
@@ -78,6 +84,12 @@ class Line:
     def red(self) -> bool:
         """Whether one of its scenarios is."""
         return any(each.red for each in self.parts)
+
+    @property
+    def compares(self) -> bool:
+        """Whether several of its alternatives hold, so that their times help to choose."""
+        holding = {each.id for each in self.parts if each.state is State.HOLDS}
+        return sum(map(holding.issuperset, self.written.roles.either if self.written.roles else ())) > 1
 
 
 @dataclass(frozen=True, slots=True)

@@ -367,3 +367,16 @@ def test_a_plan_that_names_no_scenario_is_refused(pots: Suite) -> None:
     assert (result.ret, pots.built) == (COLLECTION_FAILED, 0)
     said = "cluster.planned: no scenario, feature or chapter is called water/pots; did you mean water/pot"
     assert said in result.stdout.str()
+
+
+def test_a_planned_scenario_that_the_inventory_has_built_is_pinned_to_run_and_can_fail(pots: Suite) -> None:
+    feature = FEATURE.replace("It is hot", "It is warm").replace("@conformance", "@planned")
+    pots.add("water/pot", feature, STEPS.replace("100", "20"))
+    text = (pots.root / "inventories/lab.toml").read_text()
+    # The second one is gone, and so no mistake.
+    keys = '[cluster]\nbuilt = ["water/pot", "planned-technitium"]\n'
+    pots.write("inventories/lab.toml", text.replace("[cluster]\n", keys))
+    assert pots.run("--pin").ret == 0
+    assert pots.pins == [f"{KETTLE}: run", f"{POT}: run"]
+    assert pots.run().ret == 1
+    assert {one["id"]: one["verdict"] for one in pots.results()["scenarios"]} == {KETTLE: "pass", POT: "fail"}

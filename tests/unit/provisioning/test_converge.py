@@ -464,3 +464,19 @@ def test_a_hold_is_left_out_only_for_what_was_ready_and_is_not_touched(starts, r
     waits = Unit("a", Layer.SERVICES, gate=Gate(lambda _: clock.now() < ready_at, "ready", timeouts="held"))
     converge([dataclasses.replace(waits, start=lambda _: None) if starts else waits], World(), clock=clock)
     assert clock.now() == seconds
+
+
+def test_a_build_goes_on_without_an_optional_unit_and_those_that_need_it() -> None:
+    def fails(_world: World) -> None:
+        raise OSError("no such file")
+
+    heard, layer = Heard(), Layer.SERVICES
+    units: list[Unit[World]] = [
+        Unit("broken", layer, start=fails, optional=True),
+        Unit("behind", layer, needs=("broken",), optional=True),
+        Unit("beside", layer, optional=True),
+    ]
+    converge(units, World(), listener=heard, parallel=1)
+    assert heard.outcomes() == {"broken": Outcome.FAILED, "behind": Outcome.FAILED, "beside": Outcome.READY}
+    with pytest.raises(PlanError, match="needs 'broken', which is optional"):
+        converge([*units, Unit("essential", layer, needs=("broken",))], World())

@@ -1,6 +1,7 @@
 """A line of the roadmap holds only by scenarios that passed, and every line of the shipped one has scenarios."""
 
 import json
+import re
 from dataclasses import replace
 
 import jsonschema
@@ -12,12 +13,12 @@ from clusterspec.provisioning.lab import stand_ins, variants
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import codec, html, results
 from clusterspec.reports.judge import is_planned, judge
-from clusterspec.reports.model import Pin, Roadmap, RoadmapLine, Roles, Run, Verdict
+from clusterspec.reports.model import Observation, Pin, Roadmap, RoadmapLine, Roles, Run, Verdict
 from clusterspec.reports.roadmap import State
 from clusterspec.reports.roadmap import lines as lines_of
 from clusterspec.runner import scenarios
 from clusterspec.runner.roadmap import resolved
-from tests.unit.reports.made import every_verdict, run, scenario
+from tests.unit.reports.made import every_verdict, run, scenario, step
 from tests.unit.reports.test_page import Page
 
 OWN = '[[sections]]\ntitle = "Now"\n[[sections.lines]]\ntext = "Büro"\nscenarios = ["node-clocks"]\n'
@@ -147,6 +148,18 @@ def test_record_results_and_page_have_it(tmp_path):
     assert "roadmap" in Page(source).ids
     assert "&lt;b&gt;A line" in source
     assert "1 fail, 1 not in this run" in source
+
+
+@pytest.mark.parametrize(("ways", "shown"), [(("slow", "quick"), 2), (("slow", "left out"), 0)])
+def test_alternatives_that_hold_have_their_times_side_by_side(tmp_path, ways, shown):
+    def way(name, seconds):
+        seen = Observation("the name", "is public", waited=seconds, within=400.0)
+        return scenario(name, id=name, steps=(step("Then it is public", observations=(seen,)),))
+
+    line = RoadmapLine("Now", "A line", ways, roles=Roles(either=tuple((each,) for each in ways)))
+    made = run(way("slow", 41.0), way("quick", 12.0), roadmap=Roadmap("Plans", (line,)))
+    source = html.render(made, judge(made), tmp_path, Redactor())
+    assert len(re.findall(r"<b>after (?:41|12)\D", source)) == shown
 
 
 @pytest.fixture(scope="module")
