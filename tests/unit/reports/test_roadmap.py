@@ -27,6 +27,7 @@ OF_NO_LINE = {
     *("forwarded ports and a dual-stack Service", "Traefik's own definitions", "that provider"),
     *("applications with uploads and WebSockets", "the token by which Talos' nodes join"),
     *("the status updates of ingress-nginx", "CloudNativePG's own images", "an object store"),
+    *("Velero's own images", "cert-manager, for the plugin barman-cloud"),
 }
 OTHER_PLATFORM = """
 cluster = { name = "orchard", context = "orchard", conventions = false, domain = "orchard.example.net" }
