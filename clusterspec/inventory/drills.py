@@ -10,7 +10,7 @@ from clusterspec.inventory.cluster import Table
 
 @dataclass(frozen=True, slots=True)
 class Drills(Table):
-    """Scenarios that restore a backup (`docs/backups.md`)."""
+    """Scenarios that restore a backup (`docs/drills.md`)."""
 
     without_isolation: tuple[kinds.Text, ...] = ()
     """consent to start these workloads on a copy although no NetworkPolicy is seen to hold it back, such as

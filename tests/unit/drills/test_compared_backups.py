@@ -1,0 +1,105 @@
+"""When a backup began, what it is told to leave out, and how a comparison is reported."""
+
+from dataclasses import replace
+from datetime import datetime
+
+import pytest
+
+from clusterspec.drills.comparison import questions, rules, selection, starts, trees
+from clusterspec.drills.comparison.result import Comparison, Scope
+from clusterspec.drills.model import CannotDrill
+from clusterspec.findings.ref import Ref
+from clusterspec.health.backups.model import Copied
+from clusterspec.probes.outcomes import CannotObserve
+from tests.unit.drills.paper import Paper
+from tests.unit.drills.test_drill import PASSWORD, SOURCE, restic, shop
+from tests.unit.health.backups import objects
+
+__all__ = ["shop"]
+
+
+def restored(site, options="", *mounts):
+    command = ["sh", "-c", f"restic backup /data --host web {options}"]
+    objects.cron_job(site, "backup", SOURCE, *mounts, command=command, env=[PASSWORD], backs_up="data")
+    paper = Paper(site, restic())
+    paper.drill.restore("shop/data")
+    return paper
+
+
+@pytest.mark.parametrize(
+    ("runs", "began"),
+    [
+        pytest.param([("01:20", "02:10")], "2030-01-01T01:20", id="its dump has taken long"),
+        pytest.param([("00:20", "00:30")], "2029-12-31T20:00", id="its Job is gone"),
+        pytest.param(
+            [("01:59", "02:01"), ("03:00", "03:01")], "2030-01-01T03:00", id="the last has stored nothing"
+        ),
+    ],
+)
+def test_a_backup_begins_with_its_run(shop, runs, began):
+    copy = restored(shop).drill.copy
+    job, data = Ref("Job", "shop", "backup-1"), copy.origin.data.ref
+    copied = tuple(Copied(data, job, *(f"2030-01-01T{time}:00Z" for time in run)) for run in runs)
+    copy = replace(
+        copy, origin=replace(copy.origin, backup=replace(copy.origin.backup, copied=copied, last_success=""))
+    )
+    assert (
+        0
+        <= datetime.fromisoformat(f"{began}Z").timestamp() - starts.of(copy).seconds
+        <= starts.MARGIN_SECONDS
+    )
+
+
+@pytest.mark.parametrize(
+    ("options", "excluded"),
+    [
+        ("", []),
+        ("--exclude=/data/logs -e '*.bak'", ["/logs/today", "/notes/A.bak"]),
+        ("--exclude /logs", []),
+        ("--exclude data/notes", ["/notes/A.bak", "/notes/logs"]),
+        ("--exclude logs", ["/logs/today", "/notes/logs"]),
+        ("--exclude '/data/**/logs'", ["/logs/today", "/notes/logs"]),
+        ("--iexclude 'a.*'", ["/notes/A.bak"]),
+        ("--exclude-file /etc/backup/excluded", ["/notes/A.bak"]),
+        ("--exclude-file /data/.ignore", ["/logs/today", "/notes/A.bak", "/notes/logs"]),
+    ],
+)
+def test_what_a_backup_is_told_to_exclude(shop, options, excluded):
+    shop.add("ConfigMap", "backup", data={"excluded": "# logs\n\n*.bak\n"})
+    settings = (
+        {"name": "settings", "configMap": {"name": "backup"}},
+        {"name": "settings", "mountPath": "/etc/backup"},
+    )
+    paper = restored(shop, options, settings)
+    patterns = selection.of(paper.site, paper.drill.copy).files
+    assert [
+        path for path in ("/logs/today", "/notes/A.bak", "/notes/logs") if trees.fits(path, patterns)
+    ] == excluded
+
+
+def test_other_ways_to_exclude(shop):
+    paper = restored(
+        shop, "--exclude-larger-than 2M --exclude-if-present .skip; mysqldump --ignore-table=shop.log"
+    )
+    assert selection.of(paper.site, paper.drill.copy) == selection.Selection(
+        (), (".skip",), 2**21, ("shop.log",), dumps=True
+    )
+
+
+def test_a_loss_is_the_backup_s_and_a_doubt_is_a_warning(shop):
+    drill = restored(shop).drill
+    assert [found.level for found in Comparison("files", "", 1, doubts=["a"]).findings(drill)] == ["warning"]
+    with pytest.raises(CannotObserve, match="unreadable"):
+        Comparison("files", "", doubts=["unreadable"]).findings(drill)
+    assert not drill.is_refuted
+    (found,) = Comparison("files", "", losses=[(rules.BACKUP_LACKS_FILES, "a is missing")]).findings(drill)
+    assert (found.object, found.level, drill.is_refuted) == (
+        Ref("CronJob", "shop", "backup"),
+        "problem",
+        True,
+    )
+
+
+def test_an_original_without_a_shell_is_never_green(shop):
+    with pytest.raises(CannotDrill, match="cannot be compared with its copy: no container"):
+        questions.files(restored(shop).drill, Scope())
