@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import tempfile
 from base64 import b64encode
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -16,6 +17,7 @@ from clusterspec.drills.comparison import files, lists, repositories, rows, tree
 from clusterspec.drills.comparison.result import Scope
 from clusterspec.drills.comparison.selection import Selection
 from clusterspec.drills.comparison.servers import SERVERS
+from clusterspec.drills.model import Dump
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -93,7 +95,7 @@ class Pair:
         done = databases.query(self.shells[0], self.engine, database, statements)
         assert not done.returncode, done
 
-    def compared(self, dump, since="", scope=None):
+    def compared(self, dump, since="", scope=None, hours=0):
         self.ask("drop database if exists shop; create database shop", "")
         if self.engine == "mariadb":
             self.ask(TABLES.format(serial="int auto_increment", time="timestamp null", odd="`odd ``é`"))
@@ -107,7 +109,7 @@ class Pair:
         whole = dumps.whole(self.shells[1], PLAN, str(self.folder), "dump")
         databases.load(self.shells[1], PLAN, whole, str(self.folder))
         servers = tuple(SERVERS[self.engine](shell, "a server") for shell in self.shells)
-        result = rows.of_server(sides.original("/", start), whole, servers, scope or Scope())
+        result = rows.of_server(sides.original("/", start + 3600 * hours), whole, servers, scope or Scope())
         assert "secret" not in str(result)
         return result
 
@@ -163,12 +165,29 @@ def test_a_table_that_is_left_out_is_red_unless_that_is_declared(pair):
 
 
 def test_characters_that_the_dump_has_lost(pair):
-    lost = sides.lost(pair.compared(option(pair, "--default-character-set=utf8mb3", "| sed 's/🫖/?/'")))
+    dump = option(pair, "--default-character-set=utf8mb3", "| sed 's/🫖/?/'")
+    lost = sides.lost(pair.compared(dump, scope=Scope(selection=Selection(dumps=True)), hours=2))
     assert "has other values than the original already had in 1 of 3 rows of" in lost
 
 
+def test_a_transaction_that_was_open_during_the_dump_is_no_loss(pair):
+    pair.compared("")
+    wait = option(pair, "sleep", "pg_sleep")
+    with ThreadPoolExecutor() as threads:
+        statements = f"begin; insert into notes values (4, 'late', now()); select {wait}(8); commit"
+        late = threads.submit(pair.ask, statements)
+        for _ in range(3):
+            start = sides.next_second()
+        late.result()
+    servers = tuple(SERVERS[pair.engine](shell, "a server") for shell in pair.shells)
+    dump = Dump("", "", pair.engine)
+    result = rows.of_server(sides.original("/", start), dump, servers, Scope())
+    assert not result.losses
+    assert "1 of 4 rows of" in str(result.doubts)
+
+
 class Gitea:
-    """It keeps everything in one folder, and runs in the image's place: among BusyBox's programs and Git."""
+    """It keeps everything in one folder."""
 
     def __init__(self, folder, program):
         self.folder, self.port = folder, free_port()

@@ -196,9 +196,14 @@ from information_schema.tables where table_schema = database()"""
         for name, counter, created, updated, is_innodb in ages:
             if table := found.get(_text(name)):
                 existed, changed = (_number(created) or start) < start, _number(updated)
-                is_unchanged = existed and is_innodb == "1" and (changed < start if changed else remembers)
+                is_known = existed and is_innodb == "1" and (changed is not None or remembers)
                 found[_text(name)] = replace(
-                    table, counter=_number(counter) or 0, existed=existed, is_unchanged=is_unchanged
+                    table,
+                    counter=_number(counter) or 0,
+                    existed=existed,
+                    # MariaDB notes when the transaction began (trx_t::commit_tables).
+                    is_unchanged=is_known and (changed or 0) < start - LONG_TRANSACTION_SECONDS,
+                    seems_unchanged=is_known and (changed or 0) < start,
                 )
         return found
 

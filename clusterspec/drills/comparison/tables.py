@@ -6,6 +6,7 @@ each of which alone has a harmless cause:
 * its own date is before the backup; but an import brings old dates
 * the copy had already counted its number; but a transaction may have been open
 * the copy's table is empty; but the first row may be new. With a date this is no second sign: see the import
+* the table's last transaction began before the backup; but it may have ended after it
 * the copy was last written before the backup, and before that date; but an idle database is too
 """
 
@@ -57,6 +58,7 @@ class Table:
         position: grows with each table that is created.
         existed: the engine knows that it is older than the backup.
         is_unchanged: likewise all its rows.
+        seems_unchanged: likewise, unless its last transaction was still open when the backup began.
         is_excluded: the backup is told to leave out its rows.
 
     """
@@ -69,6 +71,7 @@ class Table:
     position: int = 0
     existed: bool = False
     is_unchanged: bool = False
+    seems_unchanged: bool = False
     is_excluded: bool = False
 
 
@@ -163,7 +166,7 @@ def compare(both: Databases, scope: Scope, result: Comparison) -> None:
 _WORDS = {
     "lost": "lacks what the original already had:",
     "different": "has other values than the original already had in",
-    "undecided": "lacks what may be newer than the backup:",
+    "undecided": "lacks, or has otherwise, what may be newer than the backup:",
     "excluded": "lacks what the backup is told to exclude:",
     "unread": "is not compared in tables that cannot be read, or have another key now:",
     "excepted": "is not compared in the excepted",
@@ -235,6 +238,8 @@ def _of_rows(both: Databases, table: Table, copied: Table) -> _Verdict:
             verdict.same += 1
         elif row.is_old or table.is_unchanged:
             verdict.different += 1
+        elif table.seems_unchanged:
+            verdict.undecided += 1
         else:
             verdict.later += 1
     _judge_missing(both, table, copied, missing, verdict)
@@ -256,6 +261,8 @@ def _judge_missing(
     committed, settled = (
         (counter, both.start) if both.has_one_writer else (highest, both.start - LONG_TRANSACTION_SECONDS)
     )
+    # A dump of the schema has no counters.
+    has_counted = counter > 0 or both.has_one_writer
     for row in missing:
         is_dated, number = _is_dated_before(row, both.start), row.number
         if row.is_old or table.is_unchanged:
@@ -266,9 +273,15 @@ def _judge_missing(
             (is_dated and is_stale)
             or (number is not None and number <= committed and _is_dated_before(row, settled))
             or (number is not None and number <= counter and not copied.count)
+            or (table.seems_unchanged and (not copied.count or (number is not None and number < highest)))
         ):
             verdict.lost += 1
-        elif number is not None and number > counter > 0 and not (is_dated or both.stale_since):
+        elif (
+            number is not None
+            and number > counter
+            and has_counted
+            and not (is_dated or both.stale_since or table.seems_unchanged)
+        ):
             verdict.later += 1
         else:
             verdict.undecided += 1

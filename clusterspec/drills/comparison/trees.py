@@ -201,7 +201,9 @@ class Trees:
         own, copied = self.original.entries.get(folder), self.copy.entries.get(folder)
         if own is None or own.mtime >= self.start:
             return False
-        return own.ctime < self.start or (own.mtime > _FIXED_TIMES and (copied is None or copied.mtime == own.mtime))
+        return own.ctime < self.start or (
+            own.mtime > _FIXED_TIMES and (copied is None or copied.mtime == own.mtime)
+        )
 
     @cached_property
     def _leaves_out_folders(self) -> bool:
