@@ -255,6 +255,8 @@ def _highest(table: Table) -> int:
 def _judge_missing(
     both: Databases, table: Table, copied: Table, missing: Sequence[Row], verdict: _Verdict
 ) -> None:
+    if table.counter < copied.counter:  # it has begun anew, as after TRUNCATE
+        missing = [row._replace(number=None) for row in missing]
     highest = _highest(copied)
     is_stale, counter = _is_stale(both, missing), max(copied.counter, highest)
     # A server's dump reads its counters after its rows, while further rows are added.
