@@ -10,7 +10,8 @@ from __future__ import annotations
 
 import base64
 import itertools
-from collections.abc import Iterator
+import json
+from collections.abc import Iterator, Sequence
 
 from clusterspec.drills.access import GIVE_THE_COMMAND, Access
 from clusterspec.drills.model import CannotDrill, Origin
@@ -42,6 +43,15 @@ _GLOBAL_CREDENTIALS = {
     "AWS_SECRET_ACCESS_KEY": "globalsecretaccesskey",
 }
 """The options of the operator, by the variable of restic."""
+_ARGUMENTS = "k8up.io/backup-restic-args"
+_EXCLUSIONS = {
+    "exclude": ("RESTIC_EXCLUDE", "--exclude"),
+    "iExclude": ("RESTIC_IEXCLUDE", "--iexclude"),
+    "excludeFile": ("RESTIC_EXCLUDE_FILE", "--exclude-file"),
+    "iExcludeFile": ("RESTIC_IEXCLUDE_FILE", "--iexclude-file"),
+    "excludeIfPresent": ("RESTIC_EXCLUDE_IF_PRESENT", "--exclude-if-present"),
+}
+"""By an option of K8up: its variable, and the option of restic that it becomes."""
 _KEY = "AWS_ACCESS_KEY_ID"
 _COMMAND, _CONTAINER, _EXTENSION = (
     f"k8up.io/{name}" for name in ("backupcommand", "backupcommand-container", "file-extension")
@@ -74,11 +84,8 @@ class _Operator:
     def setting(self, option: str) -> str:
         """Return the value of an option, or else of its variable; "" if it has none."""
         words: list[str] = [*self.container.get("command", ()), *self.container.get("args", ())]
-        for word, following in itertools.pairwise([*words, ""]):
-            name, equals, value = word.partition("=")
-            if name in {f"--{option}", f"-{option}"}:
-                value = value if equals else following
-                return self._variable(value[2:-1]) if value.startswith("$(") and value[-1] == ")" else value
+        for value in _values(words, option):
+            return self._variable(value[2:-1]) if value.startswith("$(") and value.endswith(")") else value
         return self._variable(f"BACKUP_{option.upper().replace('-', '_')}")
 
     def _variable(self, name: str) -> str:
@@ -194,22 +201,59 @@ def _connection(plan: Ref, backend: JsonObject, operator: _Operator) -> tuple[st
     return tuple(word for option in options for word in option)
 
 
-def _dump(site: Site, origin: Origin) -> str:
-    """Return the path of the dump that stands for the claim; "" if its files are restored.
+def selecting(site: Site, origin: Origin) -> tuple[Access, str]:
+    """Return what decides on the content of a backup: restic's exclusions, and the command that prints its dump."""
+    plan, claim = origin.backup.plan, origin.data.ref
+    own = _settings(site, origin)
+    pod = _pod_config(site, plan, own)
+    variables = {
+        env["name"]: env.get("value", "") for one in parts(pod, "containers")[:1] for env in parts(one, "env")
+    }
+    try:
+        words = [*map(str, json.loads(part(site.get(claim) or {}, "metadata", "annotations")[_ARGUMENTS]))]
+    except (KeyError, TypeError, ValueError):
+        words = []
+    exclusions = tuple(
+        (of_restic, value)
+        for option, (variable, of_restic) in _EXCLUSIONS.items()
+        for values in [*_values(words, option)] or [variables.get(variable, "")]
+        for value in values.split(",")
+        if value
+    )
+    spec = {"volumes": [*parts(pod, "volumes"), *parts(own, "volumes")]}
+    container = {"volumeMounts": parts(own, "backend", "volumeMounts")}
+    access = Access(plan.namespace, spec, container, Call(exclusions=exclusions), f"/data/{claim.name}")
+    dumped = (pod for _, pod in _dumping(site, claim) if _mounts(pod, claim)) if _is_dumped(origin) else ()
+    return access, " ".join(pod["metadata"]["annotations"][_COMMAND] for pod in dumped)
 
-    K8up stores what a pod's command prints as /NAMESPACE-CONTAINER, with the pod's extension.
-    """
+
+def _values(words: Sequence[str], option: str) -> Iterator[str]:
+    for word, following in itertools.pairwise([*words, ""]):
+        name, equals, value = word.partition("=")
+        if name in {f"--{option}", f"-{option}"}:
+            yield value if equals else following
+
+
+def _is_dumped(origin: Origin) -> bool:
+    return bool(origin.path) or origin.data.ref not in origin.backup.data
+
+
+def _dumping(site: Site, claim: Ref) -> list[tuple[str, JsonObject]]:
+    """Return the pods of its namespace that print a dump, each after the path of that."""
+    pods = site.api.list("the pods that K8up dumps", f"/api/v1/namespaces/{claim.namespace}/pods")
+    return [(path, pod) for pod in pods if (path := _path_of_dump(pod))]
+
+
+def _dump(site: Site, origin: Origin) -> str:
+    """Return a pattern for the dump that stands for the claim; "" if its files are restored."""
     claim = origin.data.ref
     if origin.path:
         return f"/{claim.namespace}-*"
-    if claim in origin.backup.data:
-        return ""
-    pods = site.api.list("the pods that K8up dumps", f"/api/v1/namespaces/{claim.namespace}/pods")
-    paths = [(path, pod) for pod in pods if (path := _path_of_dump(pod))]
+    paths = _dumping(site, claim) if _is_dumped(origin) else []
     own = next((path for path, pod in paths if _mounts(pod, claim)), "")
     if len({_first_owner(pod) for path, pod in paths if path == own}) > 1:
         raise CannotDrill(
-            f"{origin.backup.plan} stores the dumps of several pods as {own}: give each its {_EXTENSION}"
+            f"{origin.backup.plan} stores the dumps of several pods as {own}: give each its own {_EXTENSION}"
         )
     return own
 

@@ -9,9 +9,9 @@ from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
 
 from clusterspec.drills import access as accesses
-from clusterspec.drills import scripts
+from clusterspec.drills import k8up, scripts
 from clusterspec.drills.access import Access
-from clusterspec.drills.model import Copy
+from clusterspec.drills.model import Copy, Origin
 from clusterspec.drills.site import Site
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import containers, template
@@ -47,16 +47,9 @@ class Selection:
 def of(site: Site, copy: Copy) -> Selection:
     """Return that of a copy's backup as it is declared now. Raises CannotObserve."""
     origin = copy.origin
-    if origin.backup.tool != "CronJob":
+    if origin.backup.tool not in {"CronJob", "K8up"}:
         return Selection(copy.excluded)
-    pod = template(site.live(origin.backup.plan, origin.snapshot))
-    access = accesses.of_cron_job(site, origin)
-    command = " ".join(
-        word for one in containers(pod) for word in (*one.get("command", ()), *one.get("args", ()))
-    )
-    mounted = (part(volume, "configMap").get("name") for volume in parts(pod, "spec", "volumes"))
-    texts = (_config_map(site, access, name) for name in filter(None, mounted))
-    command = " ".join((command, *(text for data in texts for key, text in data.items() if key in command)))
+    access, command = (k8up.selecting if origin.backup.tool == "K8up" else _of_cron_job)(site, origin)
     options = access.call.exclusions if access.call else _FILE.findall(command)
     options = [(name, scripts.pattern(value, access.literals)) for name, value in options]
     patterns = (
@@ -71,6 +64,20 @@ def of(site: Site, copy: Copy) -> Selection:
         max((_bytes(value) for name, value in options if name == "--exclude-larger-than"), default=0),
         tuple(_TABLE.findall(command)),
         bool(_DUMPS.search(command)),
+    )
+
+
+def _of_cron_job(site: Site, origin: Origin) -> tuple[Access, str]:
+    """Return its access, and its commands with their scripts."""
+    pod = template(site.live(origin.backup.plan, origin.snapshot))
+    access = accesses.of_cron_job(site, origin)
+    command = " ".join(
+        word for one in containers(pod) for word in (*one.get("command", ()), *one.get("args", ()))
+    )
+    mounted = (part(volume, "configMap").get("name") for volume in parts(pod, "spec", "volumes"))
+    texts = (_config_map(site, access, name) for name in filter(None, mounted))
+    return access, " ".join(
+        (command, *(text for data in texts for key, text in data.items() if key in command))
     )
 
 
