@@ -9,7 +9,7 @@ import json
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from clusterspec.health.backups import plans, stores, tools
+from clusterspec.health.backups import own_addresses, plans, stores, tools
 from clusterspec.health.backups.model import Backup
 from clusterspec.health.backups.objects import is_redacted, text_at, texts_at
 from clusterspec.health.network.addresses import addresses
@@ -19,7 +19,7 @@ from clusterspec.kube import argocd, flux
 from clusterspec.provisioning.rebuild import backends, live
 from clusterspec.provisioning.rebuild.backends import Backend
 from clusterspec.provisioning.rebuild.site import Site
-from clusterspec.provisioning.rebuild.whereabouts import KINDS, Map, Place
+from clusterspec.provisioning.rebuild.whereabouts import Map, Place
 from clusterspec.text import clean
 
 _TELLING = (
@@ -44,7 +44,7 @@ class Dependency:
 
 def of(site: Site, snapshot: Snapshot, states: Sequence[Backend]) -> list[Dependency]:
     """Return all of them. Raises Problem, or CannotObserve."""
-    telling = {*KINDS, *_TELLING, "PersistentVolumeClaim", *(kind for _, kind in tools.kinds())}
+    telling = {*own_addresses.KINDS, *_TELLING, "PersistentVolumeClaim", *(kind for _, kind in tools.kinds())}
     if unread := sorted(kind for kind in snapshot.unread if kind.partition(".")[0] in telling):
         raise Problem(
             f"the cluster does not list {', '.join(unread)}, so it is not known what lives in it",

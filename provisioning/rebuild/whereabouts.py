@@ -10,18 +10,15 @@ from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
 from typing import Literal
 from urllib.parse import urlsplit
 
-from clusterspec.health.backups.objects import text_at, texts_at
+from clusterspec.health.backups import own_addresses
+from clusterspec.health.backups.objects import text_at
 from clusterspec.health.network.service_names import service_named
-from clusterspec.health.references.index import ROUTES
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
 from clusterspec.kube import routes
 from clusterspec.probes.network import namespaces
 
-KINDS = ("Node", "Service", "Pod", "Gateway", *ROUTES)
-"""Those that tell the cluster's addresses."""
 _SECONDS = 10.0
-_NAMES = "external-dns.alpha.kubernetes.io/hostname"
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,19 +62,13 @@ class Map:
 
     @cached_property
     def _own(self) -> dict[str, str]:
-        return {host.lower().rstrip("."): owner for host, owner in self._owners() if host}
-
-    def _owners(self) -> Iterator[tuple[str, str]]:
-        """A later one wins: a node names its address better than a pod in its network does."""
+        """What each address leads to. The objects go before the inventory."""
         vips = self.inventory.vips
-        yield from ((str(vip), "a virtual IP") for vip in (vips.api, vips.ingress, vips.dns) if vip)
-        yield from ((str(node.address), f"the Node {node.name}") for node in self.inventory.nodes)
-        paths = ("status.podIPs.ip", "spec.clusterIPs", "spec.externalIPs", "status.addresses.address")
-        for kind in reversed(KINDS):
-            for ref, item in self.snapshot.of(kind).items():
-                named = str(item["metadata"].get("annotations", {}).get(_NAMES, "")).replace(",", " ").split()
-                hosts = (*texts_at(item, *paths), *routes.published(item), *routes.hosts(item), *named)
-                yield from ((host, f"the {ref}") for host in hosts)
+        return {
+            **{str(vip): "a virtual IP" for vip in (vips.api, vips.ingress, vips.dns) if vip},
+            **{str(node.address): f"the Node {node.name}" for node in self.inventory.nodes},
+            **{host: f"the {refs[0]}" for host, refs in own_addresses.owners(self.snapshot).items()},
+        }
 
     def _doubts(self, host: str, addresses: list[str]) -> Iterator[str]:
         inventory, found = self.inventory, [*filter(None, map(_address, addresses))]

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups import tools
+from clusterspec.health.backups import own_addresses, tools
 from clusterspec.health.backups.cron_jobs import behind, named_hosts
 from clusterspec.health.backups.model import CLAIM, Backup, Copied
 from clusterspec.health.backups.objects import Users, is_redacted, needs_of, text_at, texts_at
@@ -19,16 +18,9 @@ from clusterspec.health.network.service_names import service_named
 from clusterspec.health.references.index import ROUTES, References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube import routes
 
 DECLARATION = "clusterspec/backs-up-to"
 """The annotation of a plan with the URL of its store, for one that stands in a Secret."""
-_OUTER_ADDRESSES = (
-    "status.loadBalancer.ingress.ip",
-    "status.loadBalancer.ingress.hostname",
-    "spec.externalIPs",
-)
-_PUBLISHED_NAMES = "external-dns.alpha.kubernetes.io/hostname"
 # RESTIC_REPOSITORY, BORG_REPO, S3_ENDPOINT; not the address of a heartbeat
 _NAMES_A_STORE = re.compile(r"(?i)repo(?!rt)|destination|(?:s3|aws|minio|store).*(?:endpoint|url|host)")
 
@@ -42,7 +34,8 @@ class Store:
         is_on_node: it is a folder of the node on which the run takes place.
         claims: those that the run writes, or that the server of the store mounts.
         nodes: those whose address it has.
-        services: those at which it answers. Their pods may be only a gateway to where the data lies.
+        services: those at which it answers, or else the pod, Gateway or route. Their pods may be only a gateway
+            to where the data lies.
         is_elsewhere: its address is none of this cluster.
         hosts: those that its objects name.
 
@@ -148,8 +141,8 @@ def _answering(snapshot: Snapshot, host: str, port: int, namespace: str) -> list
 
 
 def _in_cluster(snapshot: Snapshot, host: str, namespace: str) -> list[Ref]:
-    """Return the Services or the node that answer at a host."""
-    if found := snapshot.derived(_published).get(host):
+    """Return what answers at a host."""
+    if found := _serving(snapshot, host.lower().rstrip(".")):
         return [target for each in found for target in _resolved(snapshot, each)]
     service = service_named(snapshot, host, namespace)
     # One word may as well be the name of a bucket.
@@ -166,22 +159,17 @@ def _resolved(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     return [ref]
 
 
-def _published(snapshot: Snapshot) -> dict[str, list[Ref]]:
-    """Return the nodes by their addresses, and the Services by theirs and by the hosts of their routes."""
-    found = defaultdict[str, list[Ref]](list)
-    for ref, node in snapshot.of("Node").items():
-        for address in texts_at(node, "status.addresses.address"):
-            found[address].append(ref)
-    for ref, service in snapshot.of("Service").items():
-        names = str(table(service, "metadata", "annotations").get(_PUBLISHED_NAMES) or "").replace(",", " ")
-        for address in (*texts_at(service, *_OUTER_ADDRESSES), *names.split()):
-            found[address.rstrip(".")].append(ref)
-    for ref, item in (pair for kind in ROUTES for pair in snapshot.of(kind).items()):
-        targets = (reference.target for reference in snapshot.derived(References).of.get(ref, ()))
-        services = [target for target in targets if target.kind == "Service"]
-        for host in routes.hosts(item):
-            found[host] += services
-    return found
+def _serving(snapshot: Snapshot, host: str) -> list[Ref]:
+    """Return the nodes and Services of an address, and the Services of a route's name; else any object that has it."""
+    owners = own_addresses.owners(snapshot).get(host, ())
+    named = [ref for ref in owners if ref.kind in ROUTES and host in own_addresses.names(snapshot.get(ref))]
+    targets = (
+        reference.target for ref in named for reference in snapshot.derived(References).of.get(ref, ())
+    )
+    return [
+        *(ref for ref in owners if ref.kind in {"Node", "Service"}),
+        *(target for target in targets if target.kind == "Service"),
+    ] or [*owners[:1]]
 
 
 def _claims_behind(snapshot: Snapshot, service: Ref) -> list[Ref]:

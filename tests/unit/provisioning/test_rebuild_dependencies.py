@@ -6,6 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from clusterspec.health.backups import plans, stores
 from clusterspec.health.snapshots.files import of_objects
 from clusterspec.inventory.commands import shown
 from clusterspec.inventory.errors import InventoryErrors
@@ -21,6 +22,7 @@ NAMES = {
     "x.apps.example.org": ["192.0.2.9"],
     "api.example.org": ["192.0.2.7"],
     "localhost": ["127.0.0.1"],
+    "192.0.2.9": ["192.0.2.9"],
 }
 
 
@@ -180,6 +182,43 @@ RESTIC = {"sourcePVC": "files", "restic": {"repository": "secret"}, "trigger": {
 def test_a_git_server_or_a_backup_store(refusals, items, said):
     found = refusals(*items)
     assert (said in found, bool(found), "hunter2" in found) == (True, bool(said), False), found
+
+
+GATEWAY_API = "gateway.networking.k8s.io/v1"
+ENTRANCES = (
+    item("v1", "Service", "home/s3", spec={"clusterIP": "10.43.0.9", "clusterIPs": ["10.43.0.9", "fd43::9"]}),
+    item("v1", "Pod", "home/s3-0", status={"podIPs": [{"ip": "10.42.0.9"}]}),
+    item("v1", "Pod", "home/agent", status={"podIPs": [{"ip": "192.0.2.1"}]}),
+    item(GATEWAY_API, "Gateway", "edge/inner", status={"addresses": [{"value": "192.0.2.81"}]}),
+    item(
+        GATEWAY_API,
+        "TLSRoute",
+        "home/s3",
+        spec={"hostnames": ["s3.example.org"], "rules": [{"backendRefs": [{"name": "s3", "port": 443}]}]},
+    ),
+)
+
+
+@pytest.mark.parametrize(
+    ("host", "owner"),
+    [
+        ("192.0.2.1", "Node one"),
+        ("10.43.0.9", "Service home/s3"),
+        ("10.42.0.9", "Pod home/s3-0"),
+        ("192.0.2.81", "Gateway edge/inner"),
+        ("s3.example.org", "Service home/s3"),
+        ("git.example.org", "Ingress web/git"),
+        ("nas.example.org", ""),
+        ("192.0.2.9", ""),
+    ],
+)
+def test_the_table_of_backups_and_a_rebuild_know_the_same_addresses(refusals, host, owner):
+    items = (*ENTRANCES, *store(f"https://{host}:9000"))
+    snapshot = of_objects(json.loads(json.dumps([*CLUSTER, *items])))
+    (found,) = {stores.of(snapshot, backup) for backup in plans.backups(snapshot)}
+    assert (", ".join(map(str, (*found.nodes, *found.services))), found.is_elsewhere) == (owner, not owner)
+    said = refusals(*items)
+    assert f"is the {owner}: {INSIDE}" in said if owner else not said
 
 
 def test_the_checkouts_own_server_counts(refusals):

@@ -1,0 +1,43 @@
+"""The addresses and names that lead into the cluster, as its objects show them."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.backups.objects import texts_at
+from clusterspec.health.references.index import ROUTES
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.kube import routes
+
+KINDS = ("Node", "Service", "Pod", "Gateway", *ROUTES)
+"""Those that have one. An earlier kind names an address better: a pod in the network of its node has the node's."""
+_PATHS = ("status.podIPs.ip", "spec.clusterIPs", "spec.externalIPs", "status.addresses.address")
+_PUBLISHED_NAMES = "external-dns.alpha.kubernetes.io/hostname"
+
+
+def owners(snapshot: Snapshot) -> Mapping[str, Sequence[Ref]]:
+    """Return for each address, name or wildcard the objects that have it, in the order of `KINDS`."""
+    return snapshot.derived(_owners)
+
+
+def _owners(snapshot: Snapshot) -> dict[str, list[Ref]]:
+    found = defaultdict[str, list[Ref]](list)
+    for kind in KINDS:
+        for ref, item in snapshot.of(kind).items():
+            addresses = map(_plain, (*texts_at(item, *_PATHS), *routes.published(item)))
+            for host in {*addresses, *names(item)} - {"", "none"}:  # "None" is that of a headless Service
+                found[host].append(ref)
+    return dict(found)
+
+
+def names(item: JsonObject) -> list[str]:
+    """Return the names that an object asks for itself. Its addresses it may share with others."""
+    published = str(table(item, "metadata", "annotations").get(_PUBLISHED_NAMES) or "")
+    return [*map(_plain, (*routes.hosts(item), *published.replace(",", " ").split()))]
+
+
+def _plain(host: str) -> str:
+    return host.lower().rstrip(".")
