@@ -4,6 +4,7 @@ The commands run on the lab's workstation, as its owner would run them. The repo
 """
 
 import json
+import re
 import subprocess
 import sys
 import tomllib
@@ -12,7 +13,10 @@ import pytest
 import tomli_w
 
 from clusterspec.faults.catalogue import discover
+from clusterspec.provisioning import events
+from clusterspec.provisioning.rebuild.journal import Journal
 from tests import shared_lab as labs
+from tests.products.gateway_rebuild import Owner
 from tests.products.variant import VariantLab, red, unnamed
 
 LAB = VariantLab("gateway")
@@ -138,3 +142,54 @@ def test_each_fault_is_named_with_its_object(inventory, slugs):
     outcome = run(inventory, slugs[0], "--confirm-target=orchard", *injected, *scenarios)
     assert outcome.verdicts == dict.fromkeys(scenarios, "fail"), outcome.end
     assert unnamed(outcome, *faults) == []
+
+
+@pytest.fixture(scope="module")
+def owner(inventory):
+    return Owner(LAB, inventory)
+
+
+BACKUP_TO_THE_NAS = """
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: to-the-nas
+  annotations: {clusterspec/backs-up: keycloak, clusterspec/backs-up-to: "https://nas.orchard.example.net"}
+spec:
+  schedule: "0 0 * * *"
+  suspend: true
+  jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: copy, image: unused}]}}}}
+"""
+
+
+def test_a_rebuild_is_refused_for_a_backup_store_behind_a_gateway(owner):
+    owner.shell("kubectl --namespace=accounts create --filename=-", BACKUP_TO_THE_NAS)
+    try:
+        status, said = owner.run("clusterspec", "rebuild")
+    finally:
+        owner.shell("kubectl --namespace=accounts delete cronjob/to-the-nas")
+    assert "the backup store of the CronJob accounts/to-the-nas is the Service home/nas" in said
+    assert (status != 0, "--confirm-plan" in said, owner.runs) == (True, False, [])
+
+
+def test_a_rebuild_by_two_commands_returns_the_sentinels_and_a_user_signs_in(owner):
+    """The last test: afterwards it is another cluster than the draft describes."""
+    old, out = owner.identity, LAB.reports / "rebuild"
+    (out / "results.json").unlink(missing_ok=True)
+    scenarios = ("pytest", "steps/bootstrap", "-m", "bootstrap", "--target=terraform", f"--run-dir={out}")
+    _, terms = owner.run(*scenarios)
+    assert "PersistentVolumeClaim accounts/keycloak: no backup" in terms
+    assert "the server of the GitRepository flux-system/flux-system is at git.example\n" in terms
+    assert owner.runs == []
+
+    outcome = labs.outcome(*owner.run(*scenarios, re.findall(r"--confirm-plan=[0-9a-f]{64}", terms)[-1]), out)
+    assert (red(outcome), outcome.verdicts.get("destroy-leaves-no-trace")) == ({}, "pass"), outcome.end
+    assert (outcome.code, owner.runs, owner.identity == old) == (0, ["reset", "bootstrap"], False)
+    (journal,) = (each for each in Journal.below(owner.folder / "state") if each.applied)
+    details = {event.unit: event.detail for event in events.read(journal.phases)}
+    assert (details["residue"], details["judge"]) == ("nothing", "2 sentinels survived")
+
+    owner.describe()
+    assert run(owner.inventory, "signed-in", "test-account-arrives").verdicts == {
+        "test-account-arrives": "pass"
+    }
