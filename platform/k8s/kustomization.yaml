@@ -16,6 +16,7 @@ resources:
   - flux-receiver/flux-kustomization.yaml
   - gitea-backup/flux-kustomization.yaml
   - harbor/flux-kustomization.yaml
+  - identity-backup/flux-kustomization.yaml
   - ingress-nginx/flux-kustomization.yaml
   - loki/flux-kustomization.yaml
   - metallb/flux-kustomization.yaml

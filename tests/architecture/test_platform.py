@@ -74,7 +74,7 @@ OTHERS = {
 
 OWN = {
     *("applications", "authentik-admin", "etcd-snapshot", "flux-receiver", "probe"),
-    *("gitea-backup", "powerdns-backup", "vault-certificate", "vault-snapshot"),
+    *("gitea-backup", "identity-backup", "powerdns-backup", "vault-certificate", "vault-snapshot"),
 }
 """Those that only the lab has."""
 

@@ -32,7 +32,28 @@ spec:
         - name: keycloak
           image: ${image_keycloak}
           imagePullPolicy: IfNotPresent
-          command: [/opt/keycloak/bin/kc.sh, start, --optimized]
+          command:
+            - /bin/sh
+            - -euc
+            - |
+              cd /opt/keycloak
+              # A restored database has the administrator of its own cluster, and Keycloak cannot set a password
+              # without the old one. So that account is disabled, and a new one takes its name.
+              digest=$(echo "$KC_BOOTSTRAP_ADMIN_PASSWORD" | sha256sum)
+              if [ "$digest" != "$(cat data/administrator.sha256 2>/dev/null)" ]; then
+                if [ -e data/h2/keycloakdb.mv.db ]; then
+                  echo "update user_entity set enabled = false, username = concat('former-', id)
+                    where username = '$KC_BOOTSTRAP_ADMIN_USERNAME'
+                    and realm_id = (select id from realm where name = 'master')" >/tmp/disable.sql
+                  "$JAVA_HOME/bin/java" -cp lib/lib/main/com.h2database.h2-*.jar org.h2.tools.RunScript \
+                    -url "jdbc:h2:/opt/keycloak/data/h2/keycloakdb;NON_KEYWORDS=VALUE$KC_DB_URL_PROPERTIES" \
+                    -user '' -script /tmp/disable.sql
+                  bin/kc.sh bootstrap-admin user --optimized --no-prompt \
+                    --username:env KC_BOOTSTRAP_ADMIN_USERNAME --password:env KC_BOOTSTRAP_ADMIN_PASSWORD
+                fi
+                echo "$digest" >data/administrator.sha256
+              fi
+              exec bin/kc.sh start --optimized
           env:
             # Requests with another host name are redirected to this one, also inside the cluster.
             - {name: KC_HOSTNAME, value: "${identity_origin}"}

@@ -48,6 +48,7 @@ resource "lab_token" "binary_cache" {
 resource "lab_token" "backup" {
   for_each = {
     gitea-backup    = "k8s/gitea-backup/backup.yaml"
+    identity-backup = "k8s/identity-backup/backup.yaml"
     powerdns-backup = "k8s/powerdns-backup/backup.yaml"
   }
 

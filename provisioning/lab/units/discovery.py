@@ -27,7 +27,8 @@ def discover(chosen: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
         return found
     of_flux = {unit.name for unit in kustomization.units({}, {})}
     more = _joined("MORE", chosen)
-    anew = kustomization.units(more, _joined("TIMEOUTS", chosen), composition.repository(chosen))
+    timeouts, after = _joined("TIMEOUTS", chosen), _joined("AFTER", chosen)
+    anew = kustomization.units(more, timeouts, composition.repository(chosen), after)
     named = {unit.name: unit for unit in (*(one for one in found if one.name not in of_flux), *anew)}
     for variant in variants.load(chosen):
         several = (unit for units in _of(variant, "UNITS") for unit in units)

@@ -39,13 +39,18 @@ def units(
     more: Mapping[str, Callable[[Lab], tuple[str, ...]]],
     timeouts: Mapping[str, str],
     repository: Path = REPOSITORY,
+    after: Mapping[str, tuple[str, ...]] | None = None,
 ) -> tuple[Unit[Lab], ...]:
     """Return a unit for each Kustomization of the repository.
 
     more: for names of Kustomizations, functions that return what else they lack. timeouts: for slow ones, its name.
+    after: units that Flux does not know, and that must be ready before a gate begins.
     """
     named = {found["metadata"]["name"]: found for found in written(repository)}
-    return tuple(_unit(found, more.get(name), timeouts.get(name)) for name, found in named.items())
+    return tuple(
+        _unit(found, more.get(name), timeouts.get(name), (after or {}).get(name, ()))
+        for name, found in named.items()
+    )
 
 
 def written(repository: Path = REPOSITORY) -> Iterator[JsonObject]:
@@ -56,7 +61,10 @@ def written(repository: Path = REPOSITORY) -> Iterator[JsonObject]:
 
 
 def _unit(
-    found: JsonObject, more: Callable[[Lab], tuple[str, ...]] | None, timeouts: str | None
+    found: JsonObject,
+    more: Callable[[Lab], tuple[str, ...]] | None,
+    timeouts: str | None,
+    after: tuple[str, ...],
 ) -> Unit[Lab]:
     name = found["metadata"]["name"]
     layer = Layer(part(found, "metadata", "labels").get("layer", Layer.SERVICES))
@@ -70,7 +78,7 @@ def _unit(
     return Unit(
         name=_of_plan(name),
         layer=layer,
-        needs=("flux", *needs),
+        needs=("flux", *needs, *after),
         gate=Gate(
             observe=lambda lab: lacking(lab, name) or (more(lab) if more else ()),
             expected=f"the Kustomization {name} is applied, and works",

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 NAME, NAMESPACE, KEY = "attic-jwt-token", "nix-cache", "jwt-token"
 """The key that signs the tokens of the binary cache."""
-BACKUPS = {"gitea-backup": "gitea", "powerdns-backup": "dns-system"}
+BACKUPS = {"gitea-backup": "gitea", "identity-backup": "identity", "powerdns-backup": "dns-system"}
 """The namespace of each backup's CronJob. Its Secret has the repository's password, and the key for the store."""
 
 

@@ -37,6 +37,7 @@ MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "harbor": lambda lab: publishing.unserved(
         lab, "registry", f"{registry_mirrors.PREFIX}/v2/", vantage=lab.vantage(lab.nodes[-1].name)
     ),
+    "identity-backup": lambda lab: first_run.lacking(lab, "identity", "identity-backup"),
     "ingress-nginx": unanswered,
     "metrics-server": unmeasured,
     "powerdns-backup": lambda lab: first_run.lacking(lab, "dns-system", "powerdns-backup"),
@@ -47,4 +48,6 @@ MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "vault-snapshot": lambda lab: first_run.lacking(lab, "vault", "vault-snapshot"),
 }
 TIMEOUTS = {"authentik": "identity_provider"}
-UNITS = kustomization.units(MORE, TIMEOUTS)
+AFTER = {"identity-backup": ("relying_parties",)}
+"""The first backup has the realm and its clients."""
+UNITS = kustomization.units(MORE, TIMEOUTS, after=AFTER)
