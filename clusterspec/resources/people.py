@@ -44,29 +44,49 @@ class People(Named[Person]):
         self._accounts, self._say = accounts, say
         self._answers = True
 
-    def make(self, *groups: str, enabled: bool = True, outside: bool = False, username: str = "") -> Person:
+    def make(
+        self,
+        *groups: str,
+        enabled: bool = True,
+        outside: bool = False,
+        username: str = "",
+        password_of: Callable[[str], str] = lambda _name: secrets.token_urlsafe(18),
+    ) -> Person:
         """Create a user in these groups and, unless outside, in the group that may sign in.
 
         username: one that this run has had at an earlier provider; by default a new one.
+        password_of: returns the password for the user's name.
         """
         into = groups if outside or self._allowed is None else (self._allowed, *groups)
 
         def create() -> Person:
             # A new name each time, since an interrupted attempt may have created its user.
-            name = self._note(username or self.run.new_name())
-            password = Secret(f"the password of {name}", secrets.token_urlsafe(18))
-            person = Person(name, f"{name}@{MAIL}", "Ada", "Example", password)
+            name = username or self.run.new_name()
+            person = self.adopt(name, password_of(name))
             self._provider.create_person(person, into, enabled=enabled)
             return person
 
         return self._do("a new user", create)
 
+    def adopt(self, username: str, password: str) -> Person:
+        """Return a user of this run that a restore brings back; it is removed with the others."""
+        secret = Secret(f"the password of {username}", password)
+        return Person(self._note(username), f"{username}@{MAIL}", "Ada", "Example", secret)
+
     def subject(self, person: Person) -> str:
         """Return the claim `sub` of a user. Only Keycloak's API tells it."""
-        provider, what = self._provider, f"the subject of {person.username}"
+        return self._subject(person.username)
+
+    def subject_of(self, username: str) -> str | None:
+        """Likewise by the name; None if there is no such user."""
+        known = self._do(f"the user {username}", lambda: self._provider.people(username))
+        return self._subject(username) if username in known else None
+
+    def _subject(self, username: str) -> str:
+        provider, what = self._provider, f"the subject of {username}"
         if not isinstance(provider, Keycloak):
             raise CannotObserve(what, self._vantage.name, "the identity provider is not Keycloak")
-        return self._do(what, lambda: provider.subject(person.username))
+        return self._do(what, lambda: provider.subject(username))
 
     def join(self, person: Person, group: str) -> None:
         """Add a user to a group."""

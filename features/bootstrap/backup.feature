@@ -1,14 +1,16 @@
 @bootstrap @destroys @requires:rebuild @requires:units
 @needs:accounts=gitea @needs:acme @needs:credentials.identity-admin @needs:drills.gitea @needs:gitops @needs:internet
 @needs:program=git
-Feature: A user's work is backed up before the destroy
+Feature: A user's account and work are backed up before the destroy
   It runs before the destroy, and `restore.feature` after it. Only the lab has it.
 
   When this fails, the rebuild has no backup to restore.
   Not covered: data of other applications.
 
   @id:commit-backed-up
-  Scenario: A backup succeeds after a user has pushed a commit
+  Scenario: The backups succeed after a user has pushed a commit
     Given a user has signed in to Gitea, and pushed a commit to a private repository
     When Gitea's backup runs
     Then the backup succeeds
+    When the identity provider's backup runs
+    Then that backup succeeds too

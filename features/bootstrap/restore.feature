@@ -1,18 +1,20 @@
 @bootstrap @destroys @requires:rebuild @requires:units
 @needs:accounts=gitea @needs:acme @needs:credentials.identity-admin @needs:drills.gitea @needs:gitops @needs:internet
 @needs:program=git
-Feature: A user's work comes back after a rebuild
-  The backup is that of `backup.feature`, and the rebuild that of `destroy.feature`. Only the lab has it.
-  The identity provider has no backup: its new user has another subject, which the operator enters in Gitea's account.
+Feature: A user's account and work come back after a rebuild
+  The backups are those of `backup.feature`, and the rebuild that of `destroy.feature`. Only the lab has it.
 
-  When this fails, the cluster comes back from Git, but its users have lost their repositories.
+  When this fails, the cluster comes back from Git, but its users have lost their accounts or their repositories.
   Not covered: data of other applications.
 
   @id:commit-survives-rebuild
-  Scenario: The same user clones the same commit from the restored Gitea
+  Scenario: The same user signs in to the same account, and clones the same commit
     Given a user's commit was backed up, and the platform was destroyed and bootstrapped since
+    And the new identity provider does not know the user
     And the new Gitea does not know the user
-    When the operator restores the old cluster's newest backup of Gitea
-    And the operator creates the user again at the identity provider, and links the account
-    Then the user signs in to Gitea
+    When the old cluster's newest backups of the identity provider and of Gitea are restored
+    And another bootstrap gives the restored identity provider the new client secrets
+    Then the user has the same subject at the identity provider
+    And Gitea has the user's account
+    And the user signs in to it with the same password
     And the user's clone of the private repository has the same commit

@@ -14,8 +14,7 @@ from clusterspec.probes.cluster import backups
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn
 from clusterspec.probes.oidc.walk import Walker
-from clusterspec.steps.vocabulary.people import People
-from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, Pushed
+from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, IdentityData, Pushed
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import Attempt, GetParty, SignIn
 from clusterspec.steps.vocabulary.rules import CONDITION_NOT_MET, LOGIN_NOT_COMPLETED
@@ -37,9 +36,13 @@ NewRepository = Callable[[Walker, str], Repository]
 
 @given("a user has signed in to Gitea, and pushed a commit to a private repository", target_fixture="pushed")
 def user_has_pushed(
-    relying_party: GetParty, people: People, sign_in: SignIn, new_repository: NewRepository, record: Recorder
+    relying_party: GetParty,
+    identity_data: IdentityData,
+    sign_in: SignIn,
+    new_repository: NewRepository,
+    record: Recorder,
 ) -> Pushed:
-    attempt = sign_in(relying_party("Gitea"), people.make())
+    attempt = sign_in(relying_party("Gitea"), identity_data.new_user())
     return record("the pushed commit", _push(attempt, new_repository))
 
 
@@ -53,10 +56,18 @@ def _push(attempt: Attempt, new_repository: NewRepository) -> Pushed:
 
 @when("Gitea's backup runs", target_fixture="job")
 def backup_runs(gitea_data: GiteaData, api: Api, eventually: Wait) -> backups.Job:
-    name = gitea_data.back_up()
-    with blaming(CONDITION_NOT_MET, Ref("Job", gitea_data.namespace, name)):
+    return _ended(api, gitea_data.namespace, gitea_data.back_up(), eventually)
+
+
+@when("the identity provider's backup runs", target_fixture="job")
+def provider_backup_runs(identity_data: IdentityData, api: Api, eventually: Wait) -> backups.Job:
+    return _ended(api, identity_data.namespace, identity_data.back_up(), eventually)
+
+
+def _ended(api: Api, namespace: str, name: str, eventually: Wait) -> backups.Job:
+    with blaming(CONDITION_NOT_MET, Ref("Job", namespace, name)):
         return eventually(
-            lambda: backups.job(api, gitea_data.namespace, name),
+            lambda: backups.job(api, namespace, name),
             lambda job: bool(job.succeeded or job.over),
             expected="the Job of the backup has ended",
             timeouts="snapshot_taken",
@@ -68,3 +79,10 @@ def backup_succeeds(job: backups.Job, gitea_data: GiteaData, pushed: Pushed) -> 
     with blaming(JOB_FAILED, Ref("Job", gitea_data.namespace, job.name)):
         assert job.succeeded, str(job)
     gitea_data.note_backed_up(pushed)
+
+
+@then("that backup succeeds too")
+def provider_backup_succeeds(job: backups.Job, identity_data: IdentityData, pushed: Pushed) -> None:
+    with blaming(JOB_FAILED, Ref("Job", identity_data.namespace, job.name)):
+        assert job.succeeded, str(job)
+    identity_data.note_backed_up(pushed.username)

@@ -1,4 +1,4 @@
-"""A user's work comes back after a rebuild."""
+"""A user's account and work come back after a rebuild."""
 
 from __future__ import annotations
 
@@ -6,15 +6,17 @@ from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
+from clusterspec.inventory import Planned
+from clusterspec.probes import refusals
 from clusterspec.probes.oidc.relying_party import SignedIn
 from clusterspec.probes.oidc.walk import Walker, host_of
 from clusterspec.steps.bootstrap.rules import DATA_NOT_REBUILT
 from clusterspec.steps.vocabulary.people import Person
-from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, Pushed
+from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, IdentityData, Pushed
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, SignIn
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
-from clusterspec.steps.wiring import Wait
+from clusterspec.steps.wiring import Provider, Wait
 
 scenarios("bootstrap/restore.feature")
 
@@ -33,16 +35,40 @@ def user_is_unknown(gitea_data: GiteaData, pushed: Pushed, record: Recorder) -> 
         assert not record("the new Gitea has the user's account", gitea_data.has_account(pushed.username))
 
 
-@when("the operator restores the old cluster's newest backup of Gitea")
-def operator_restores(gitea_data: GiteaData) -> None:
+@given("the new identity provider does not know the user")
+def provider_lacks_user(
+    identity_data: IdentityData, pushed: Pushed, inventory: Planned, record: Recorder
+) -> None:
+    with blaming(DATA_NOT_REBUILT, _provider(inventory)):
+        assert record("the user's subject before the restore", identity_data.subject(pushed.username)) is None
+
+
+def _provider(inventory: Planned) -> Ref:
+    return Ref("Host", "", host_of(inventory.identity.issuer))
+
+
+@when("the old cluster's newest backups of the identity provider and of Gitea are restored")
+def operator_restores(identity_data: IdentityData, gitea_data: GiteaData) -> None:
+    identity_data.restore()
     gitea_data.restore()
 
 
-@when(
-    "the operator creates the user again at the identity provider, and links the account",
-    target_fixture="person",
-)
-def operator_links_account(gitea_data: GiteaData, pushed: Pushed, eventually: Wait) -> Person:
+@when("another bootstrap gives the restored identity provider the new client secrets")
+def bootstrap_sets_secrets(provider: Provider) -> None:
+    with refusals.changing():
+        provider.build()
+
+
+@then("the user has the same subject at the identity provider", target_fixture="person")
+def user_has_same_subject(identity_data: IdentityData, inventory: Planned, record: Recorder) -> Person:
+    person, before = identity_data.backed_up()
+    with blaming(DATA_NOT_REBUILT, _provider(inventory)):
+        assert record("the user's subject", identity_data.subject(person.username)) == before
+    return person
+
+
+@then("Gitea has the user's account")
+def gitea_has_account(gitea_data: GiteaData, pushed: Pushed, eventually: Wait) -> None:
     with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(pushed.url))):
         eventually(
             lambda: gitea_data.has_account(pushed.username),
@@ -50,10 +76,9 @@ def operator_links_account(gitea_data: GiteaData, pushed: Pushed, eventually: Wa
             expected="the restored Gitea has the user's account",
             timeouts="service_answers",
         )
-    return gitea_data.create_again(pushed.username)
 
 
-@then("the user signs in to Gitea", target_fixture="visitor")
+@then("the user signs in to it with the same password", target_fixture="visitor")
 def user_signs_in(
     relying_party: GetParty, sign_in: SignIn, person: Person, pushed: Pushed, record: Recorder
 ) -> Walker:

@@ -58,7 +58,7 @@ SEALED_SECRET_NOT_OPENED = Rule(
 )
 DATA_NOT_REBUILT = Rule(
     "DataNotRebuilt",
-    summary="Gitea has an account before its restore, or lacks the account or the commit of the backup "
-    "afterwards.",
+    summary="Gitea or the identity provider has an account before its restore, or lacks the account or the commit "
+    "of the backup afterwards.",
     remediation="Check which backup was restored, and that it holds both the database and the repositories.",
 )

@@ -1,4 +1,4 @@
-"""The types of the fixture `gitea_data`, by which a commit is followed through a rebuild."""
+"""The types of the fixtures `gitea_data` and `identity_data`, which follow a user's work through a rebuild."""
 
 from __future__ import annotations
 
@@ -44,10 +44,36 @@ class GiteaData(Protocol):
         """Stop Gitea, replace its files by that cluster's newest backup, and wait until it runs again."""
         ...
 
-    def create_again(self, username: str) -> Person:
-        """Create the user at the identity provider, and enter the new subject in Gitea's account of that name."""
-        ...
-
     def clone(self, visitor: Walker, url: str) -> str:
         """Clone a repository with a new token of the signed-in visitor; return the hash of the commit."""
+        ...
+
+
+class IdentityData(Protocol):
+    """The identity provider's volume and its backup."""
+
+    namespace: str
+
+    def new_user(self) -> Person:
+        """Create a user whose password the scenarios after the rebuild know too."""
+        ...
+
+    def back_up(self) -> str:
+        """Run the platform's backup now; return the name of its Job."""
+        ...
+
+    def note_backed_up(self, username: str) -> None:
+        """Tell the scenarios after the rebuild that this user is in the newest backup."""
+        ...
+
+    def backed_up(self) -> tuple[Person, str]:
+        """Return the user that the cluster before this one has backed up, and the subject that it had there."""
+        ...
+
+    def subject(self, username: str) -> str | None:
+        """Return the claim `sub` of a user; None if there is no such user."""
+        ...
+
+    def restore(self) -> None:
+        """Stop the provider, replace its files by that cluster's newest backup, and wait until it runs again."""
         ...

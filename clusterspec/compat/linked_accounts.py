@@ -1,0 +1,20 @@
+"""The step by hand that a restore of Gitea needed while the lab's identity provider had no backup."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+from urllib.parse import quote
+
+from clusterspec.probes.oidc.relying_party import OK, basic
+
+if TYPE_CHECKING:
+    from clusterspec.fixtures.rebuilt_data import GiteaData
+    from clusterspec.provisioning.identity.common import Person
+
+
+def create_again(self: GiteaData, username: str) -> Person:
+    """Create the user at the identity provider, and enter the new subject in Gitea's account of that name."""
+    person, gitea = self.people.make(username=username), self.accounts.administration("gitea")
+    linked = {"login_name": self.people.subject(person)}
+    gitea.call("PATCH", f"/api/v1/admin/users/{quote(username)}", linked, basic(gitea.access), expected=(OK,))
+    return person
