@@ -39,6 +39,7 @@ from clusterspec.inventory.observability import Alerts, Dashboards, Logs, Metric
 from clusterspec.inventory.parts import ControlPlane, Paths, Tables, Workers
 from clusterspec.inventory.reach import OutOfReach
 from clusterspec.inventory.rebuild import Rebuild
+from clusterspec.inventory.rotation import Rotation
 from clusterspec.inventory.services import (
     ASSUMED_BACKUPS,
     Acme,
@@ -163,6 +164,8 @@ class Inventory(Table):
     """what the workstation cannot reach or run"""
     drills: Drills = field(default_factory=Drills)
     """scenarios that restore a backup"""
+    rotation: Rotation | None = None
+    """a password that a scenario may change"""
 
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:

@@ -61,6 +61,12 @@ class Storage(Table):
     """the name of the default StorageClass"""
     moving_class_name: kinds.Label | None = None
     """the StorageClass whose volumes move with their pods to other nodes; default: `class_name`"""
+    shared_class_name: kinds.Label | None = None
+    """the StorageClass whose volumes pods on several nodes can mount at once; default: one with a provisioner for NFS,
+    SMB or CephFS"""
+    list_volumes: kinds.Command | None = None
+    """prints a line for each volume of this cluster and its predecessors on the hypervisor, with the name of its
+    PersistentVolume in it; default: `rebuild.residue.volumes`"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -238,6 +244,18 @@ class Repository(Table):
     """the folder of the checkout"""
     waivers: kinds.File | None = None
     """the file of waivers; default: `clusterspec-waivers.toml` in the repository, if it exists"""
+    environment: tuple[kinds.Text, ...] = ()
+    """what runs a command in the checkout's own environment, such as `["direnv", "exec", "."]`. The following commands
+    run in it, and in `path`; no scenario runs a program of the repository without them"""
+    tflint: tuple[kinds.Text, ...] = ()
+    """runs TFLint: `["tflint"]`"""
+    install_hooks: tuple[kinds.Text, ...] = ()
+    """installs the hooks of Git, such as `["pre-commit", "install"]`. A disruptive scenario runs it in a copy without a
+    remote, and commits there"""
+    plan: tuple[kinds.Text, ...] = ()
+    """runs `plan` in the Terraform root that creates the keys for the tailnet; for a disruptive scenario"""
+    list_keys: tuple[kinds.Text, ...] = ()
+    """prints the keys for the tailnet, with at least a line for each; only the number of lines is kept"""
 
 
 @dataclass(frozen=True, slots=True)

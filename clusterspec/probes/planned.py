@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import json
-import posixpath
 import secrets
 import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part, parts
-from clusterspec.probes.cluster import resources
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
 
@@ -110,14 +107,3 @@ def volume_names(api: Api) -> tuple[str, ...]:
     """Return the names of the PersistentVolumes. Raises CannotObserve."""
     found = api.list("the PersistentVolumes", "/api/v1/persistentvolumes", metadata=True)
     return tuple(each["metadata"]["name"] for each in found)
-
-
-def applied_folders(api: Api) -> tuple[str, ...]:
-    """Return the paths of tofu-controller's Terraform objects that are Ready. Raises CannotObserve."""
-    return tuple(
-        posixpath.normpath(part(item, "spec").get("path") or ".")
-        for kind in resources.served(api, "Terraform.infra.contrib.fluxcd.io")
-        for item in api.list("the Terraform objects", f"{kind.path}/{kind.plural}")
-        for each in parts(item, "status", "conditions")
-        if (each.get("type"), each.get("status")) == ("Ready", "True")
-    )

@@ -25,7 +25,9 @@ ID = "id:"
 CHANGING = frozenset({"bootstrap", "disruptive"})
 """Phases whose scenarios change the target itself, not only objects of their own."""
 TOUCHES, BROWSER = "touches", "browser"
-FOOTPRINTS = frozenset({"etcd", "ingress", "powerdns", "registry", "services-pool", "tailnet", "vault"})
+FOOTPRINTS = frozenset(
+    {"checkout", "etcd", "ingress", "powerdns", "registry", "services-pool", "tailnet", "vault"}
+)
 """Values of ``@touches:``: what a disruptive scenario breaks, and what must not be broken at the same time."""
 PLANNED_HERE = pytest.StashKey[bool]()
 """Whether the inventory's ``cluster.planned`` names a scenario. It then has the tag ``planned``, but not the marker,

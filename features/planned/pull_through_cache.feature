@@ -1,15 +1,22 @@
 @planned
-@needs:acme @needs:services.harbor.host
+@needs:acme @needs:conventions @needs:probe @needs:registry @needs:workers=2
 Feature: The registry caches images of every public registry
   When this fails, bootstraps are slow, and public registries answer "429 Too Many Requests".
-  Not covered: the cache's hit rate.
+  Not covered: the cache's hit rate; registries that `registry.mirrored` does not name.
+
+  Background:
+    Given several upstream registries, and of each an image that neither the cache nor a node has
 
   @id:planned-proxy-project
-  Scenario Outline: The proxy project <project> serves images
-    Then from the operator's workstation the registry serves <image> of <project>
+  Scenario: An image of each upstream registry comes by the cache
+    When pods on the first worker use these images
+    Then the pods run, and the cache has these images
 
-    Examples:
-      | project               | image                            |
-      | ghcr-proxy            | fluxcd/flux-cli                  |
-      | quay-proxy            | jetstack/cert-manager-controller |
-      | registry-k8s-io-proxy | pause                            |
+  @id:planned-pulls-without-upstream @disruptive @touches:registry
+  @needs:vantages.internet.namespace
+  Scenario: A second node pulls these images while the upstream registries are down
+    When pods on the first worker use these images
+    Then the pods run, and the cache has these images
+    When the upstream registries are down
+    And pods on the second worker use these images
+    Then the pods run, and the cache has these images

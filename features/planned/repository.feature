@@ -1,28 +1,29 @@
 @planned
 Feature: The repository automates what is done by hand today
-  When this fails, settings are repeated or made by hand, and every plan creates a key.
-  Not covered: running the linters and the hooks.
+  When this fails, two Kustomizations overwrite each other, every plan creates a key, or providers are not declared.
+  Not covered: two owners of which one is Terraform or Helm; whether a developer has installed the hooks.
 
-  @id:planned-gitea-by-terraform
-  Scenario: Terraform manages Gitea's repositories
-    Given the folders of the repository that declare a gitea_repository
-    Then a Terraform object of the cluster applies each of them, and is Ready
+  @id:planned-ownership-hook @disruptive @touches:checkout
+  @needs:program=git @needs:repository.install_hooks
+  Scenario: The hook refuses a commit that gives an object two owners
+    Given a copy of the repository with its hooks
+    And they accept a commit of two Kustomizations, each with a ConfigMap of its own
+    When a commit gives both ConfigMaps the same name
+    Then the hooks refuse it
 
-  @id:planned-https-transformer
-  Scenario: An Ingress gets its TLS settings when it is rendered
-    Then the repository has an Ingress that is written without TLS and rendered with it
-
-  @id:planned-ownership-hook
-  Scenario: A commit is checked for objects with two owners
-    Then a pre-commit hook of the repository checks ownership
-
-  @id:planned-tailnet-keys-on-demand
-  Scenario: A plan creates no key for the tailnet
+  @id:planned-tailnet-keys-on-demand @disruptive @touches:checkout
+  @needs:repository.list_keys @needs:repository.plan
+  Scenario: A second plan makes no key for the tailnet
     Given the Terraform blocks of the repository that create a key for the tailnet
-    Then each of them is a resource, or has a condition
+    And the tailnet has keys
+    When the operator plans again
+    Then the tailnet has no further key
+    And the plan would create none
 
   @id:planned-tflint-rules
+  @needs:repository.tflint
   Scenario: TFLint checks that providers are declared and used
-    Then the repository's settings of TFLint do not disable these rules
+    Then with the repository's settings, TFLint finds a module's violations of these rules
       | terraform_required_providers        |
       | terraform_unused_required_providers |
+    And it finds nothing in the repository

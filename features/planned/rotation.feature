@@ -2,14 +2,26 @@
 @needs:product=external-secrets
 Feature: Every secret can be rotated
   When this fails, a password stays for a year, or changes in the Secret and not in its database.
-  Not covered: a rotation of each secret.
+  Not covered: a rotation of other secrets; how long the application is interrupted; connections that it keeps open;
+  Secrets that the bootstrap or sealed-secrets creates.
 
   @id:planned-secrets-from-vault
   Scenario: Vault is the source of every ExternalSecret
     Given the ExternalSecrets of the platform
-    Then none of them has a generator
+    Then each of them has all its values from Vault, and none from a generator
 
   @id:planned-secrets-refreshed-daily
   Scenario: Secrets are refreshed daily, also those that are read at a first start
     Given the ExternalSecrets of the platform
     Then each of them is Ready and refreshed at least once a day
+
+  @id:planned-password-rotates @disruptive @touches:vault
+  @needs:credentials.vault-root @needs:probe @needs:rotation @needs:services.cert-manager @needs:services.vault @needs:workers=1
+  Scenario: A database's password changes in Vault
+    Given a database accepts the password that Vault has for it
+    And its application answers
+    When the password changes in Vault
+    Then in time the database accepts the new password, and refuses the old one
+    And its application answers
+    When the password is changed back
+    Then in time the database accepts only the old password again

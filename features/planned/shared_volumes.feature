@@ -2,11 +2,11 @@
 @needs:probe @needs:workers=2
 Feature: Pods on several nodes share a volume
   When this fails, pods stay in ContainerCreating, or miss each other's files.
-  Not covered: speed, snapshots, loss of the file server.
+  Not covered: speed, locks, snapshots, loss of the file server.
 
   @id:planned-shared-volume
-  Scenario: A worker reads what another one wrote
-    Given an NFS StorageClass
-    When a pod on every worker mounts one volume of it
-    And the pod on the first worker writes a file
-    Then the pod on the second worker reads the same content
+  Scenario: Pods on two workers see each other's writes
+    Given a StorageClass for shared volumes
+    When pods on two workers mount one volume of it
+    And each of them writes a file
+    Then in time each of them reads both files

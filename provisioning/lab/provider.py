@@ -36,7 +36,7 @@ from clusterspec.provisioning.lab import (
 )
 from clusterspec.provisioning.lab.artifacts import build as artifacts
 from clusterspec.provisioning.lab.artifacts import progress, tools
-from clusterspec.provisioning.lab.lab import HOME, Lab
+from clusterspec.provisioning.lab.lab import HOME, WORKSPACE, Lab
 from clusterspec.provisioning.lab.layers import rehearsal, workspace
 from clusterspec.provisioning.lab.layers.api import Operations
 from clusterspec.provisioning.lab.units import discovery
@@ -150,6 +150,8 @@ class LabProvider:
             },
             credentials={**inventory.credentials, **self._credentials(inventory)},
         )
+        for complete in discovery.of_variants("completed", self.variants):
+            self.inventory = complete(self.inventory, self.persistent / WORKSPACE)
 
     def _credentials(self, inventory: Inventory) -> dict[str, Credential]:
         """Return what an owner has: etcd's client certificate, the sealing key pair and the keys for Git."""

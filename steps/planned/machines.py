@@ -1,82 +1,96 @@
-"""The nodes, the hypervisor and the VPS get what is planned for them."""
+"""The nodes and the hypervisor get what is planned for them."""
 
 from __future__ import annotations
 
+import re
+from collections.abc import Callable
+from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, cast
 
-from pytest_bdd import given, parsers, scenarios, then
+import pytest
+from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.probes import planned
-from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.network import listening
-from clusterspec.probes.nodes import talos
-from clusterspec.probes.pki import tls
-from clusterspec.probes.pki.tls import Handshake
+from clusterspec.inventory import LeftOut, Planned
+from clusterspec.inventory.planned import as_written
+from clusterspec.probes import kubernetes, planned
+from clusterspec.probes.kubernetes import Api, Pod
+from clusterspec.probes.nodes import runtimes
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.planned.rules import NOT_YET_BUILT
-from clusterspec.steps.vocabulary.certificates import PORT
+from clusterspec.steps.planned.rules import NOT_SANDBOXED, VOLUME_ORPHANED
 from clusterspec.steps.vocabulary.record import Recorder, existing
-from clusterspec.steps.vocabulary.subjects import CLUSTER, first_named
-
-if TYPE_CHECKING:
-    from clusterspec.inventory.rebuild import Rebuild
+from clusterspec.steps.vocabulary.subjects import blaming_last
+from clusterspec.steps.wiring import InPod, Scratch, Wait
 
 scenarios("planned/machines.feature")
 
-
-@then(parsers.parse("every worker has the extension {extension}"))
-def has_extension(
-    workstation: Vantage, inventory: Planned, talosconfig: Path | None, record: Recorder, extension: str
-) -> None:
-    with blaming(NOT_YET_BUILT, CLUSTER):
-        assert inventory.node.services == "talos", "the nodes do not run Talos"
-    found = {
-        node.name: talos.extensions(workstation, str(node.address), talosconfig) for node in inventory.workers
-    }
-    with blaming(
-        NOT_YET_BUILT, first_named("Node", (name for name in found if extension not in found[name]))
-    ):
-        assert [
-            name
-            for name, extensions in record("the extensions", found).items()
-            if extension not in extensions
-        ] == []
+NAME = "sandboxed"
+_GVISOR = re.compile(r"gvisor|runsc")
+"""In the name or the handler of a RuntimeClass."""
+Disks = Callable[[], tuple[str, ...]]
+"""Returns a line for each volume on the hypervisor."""
 
 
-@given("the volumes on the hypervisor", target_fixture="disks")
-def volumes_on_hypervisor(workstation: Vantage, inventory: Planned, record: Recorder) -> tuple[str, ...]:
-    rebuild = cast("Rebuild", inventory.rebuild)  # the scenario needs it
-    found = planned.printed(workstation, rebuild.residue["volumes"], rebuild.root)
-    return existing("volume on the hypervisor", record("the volumes on the hypervisor", found))
+@given("a RuntimeClass for gVisor", target_fixture="runtime_class")
+def gvisor_class(api: Api, record: Recorder) -> str:
+    found = record("the handler of each RuntimeClass", runtimes.classes(api))
+    return existing(
+        "RuntimeClass for gVisor",
+        [name for name in found if _GVISOR.search(f"{name} {found[name]}")],
+        Ref("RuntimeClass", "", "gvisor"),
+    )[0]
+
+
+@when("a pod of this class runs", target_fixture="sandboxed")
+def pod_runs(api: Api, scratch: Scratch, pod_image: str, eventually: Wait, runtime_class: str) -> Pod:
+    scratch.apply("sandboxed.yaml", name=NAME, image=pod_image, runtime_class=runtime_class)
+    with blaming(NOT_SANDBOXED, Ref("RuntimeClass", "", runtime_class)):
+        return eventually(
+            lambda: kubernetes.pods(api, scratch.namespace, f"app={NAME}"),
+            lambda pods: any(pod.ready for pod in pods),
+            expected=f"a pod of the RuntimeClass {runtime_class} is ready",
+            timeouts="pod_ready",
+        )[0]
+
+
+@then("its kernel is not that of its node")
+def other_kernel(api: Api, in_pod: InPod, record: Recorder, sandboxed: Pod, runtime_class: str) -> None:
+    inside = record(
+        "the pod's kernel", runtimes.kernel_at(in_pod(sandboxed.namespace, sandboxed.name)), "the pod"
+    )
+    outside = record(f"the kernel of {sandboxed.node}", runtimes.kernel_of_node(api, sandboxed.node))
+    with blaming(NOT_SANDBOXED, Ref("RuntimeClass", "", runtime_class)):
+        assert inside != outside, f"the pod runs on the kernel of its node, {outside}"
+
+
+@pytest.fixture
+def disks(workstation: Vantage, inventory: Planned) -> Disks:
+    """Lists the volumes on the hypervisor; without a command for that, the scenario is unsupported."""
+    storage, rebuild = as_written(inventory).storage, inventory.rebuild
+    if storage and storage.list_volumes:
+        return partial(planned.printed, workstation, storage.list_volumes, Path())
+    if rebuild and "volumes" in rebuild.residue:
+        return partial(planned.printed, workstation, rebuild.residue["volumes"], rebuild.root)
+    raise LeftOut("storage.list_volumes")
+
+
+@given("the hypervisor has volumes")
+def volumes_on_hypervisor(disks: Disks, record: Recorder) -> None:
+    existing("volume on the hypervisor", record("the volumes on the hypervisor", disks()))
 
 
 @then("each of them belongs to a PersistentVolume")
-def no_orphan(api: Api, record: Recorder, disks: tuple[str, ...]) -> None:
-    names = record("the PersistentVolumes", planned.volume_names(api))
-    orphans = [disk for disk in disks if not any(name in disk for name in names)]
-    with blaming(NOT_YET_BUILT, Ref("Volume", "", next(iter(orphans), ""))):
-        assert orphans == []
-
-
-@given("the VPS runs Headscale")
-def runs_headscale(vps: Vantage, record: Recorder) -> None:
-    with blaming(NOT_YET_BUILT, Ref("VPS", "", "")):
-        assert record("Headscale runs", "headscale" in listening.programs(vps), vps), (
-            "the VPS runs no Headscale"
+def no_orphan(api: Api, disks: Disks, eventually: Wait) -> None:
+    # A disk exists a little earlier than its PersistentVolume.
+    with blaming_last(VOLUME_ORPHANED, lambda found: Ref("Volume", "", next(iter(found), ""))):
+        eventually(
+            lambda: _orphans(disks(), planned.volume_names(api)),
+            lambda found: found == [],
+            expected="the hypervisor has no volume without a PersistentVolume",
+            timeouts="service_answers",
         )
 
 
-@then("of the ports on which the VPS listens, only 443 offers TLS to the public internet")
-def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Recorder) -> None:
-    address, ports = inventory.address_of("vps"), record("the listening ports", listening.ports(vps), vps)
-    shown = {port: tls.handshake(internet, address, port, inventory.dns.parent) for port in ports}
-    with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
-        assert [
-            port
-            for port, handshake in record("the handshakes", shown, internet).items()
-            if isinstance(handshake, Handshake)
-        ] == [PORT]
+def _orphans(disks: tuple[str, ...], names: tuple[str, ...]) -> list[str]:
+    return [disk for disk in disks if not any(name in disk for name in names)]

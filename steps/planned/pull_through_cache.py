@@ -2,34 +2,96 @@
 
 from __future__ import annotations
 
-from pytest_bdd import parsers, scenarios, then
+from pytest_bdd import given, parsers, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Acme, Planned
-from clusterspec.probes.oidc.walk import host_of
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api, Pod
+from clusterspec.probes.network import tcp
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.web import http
-from clusterspec.probes.web.http import Response
+from clusterspec.probes.workloads import workload_images
+from clusterspec.steps.planned.rules import IMAGE_NOT_CACHED, NOT_YET_BUILT
+from clusterspec.steps.vocabulary import places
+from clusterspec.steps.vocabulary.certificates import PORT
+from clusterspec.steps.vocabulary.change import Breaking
+from clusterspec.steps.vocabulary.images import Cache, Image
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
+from clusterspec.steps.vocabulary.rules import IMAGE_NOT_PULLED, UNEXPECTED_ANSWER
+from clusterspec.steps.vocabulary.subjects import CLUSTER
+from clusterspec.steps.wiring import At, Scratch, Wait
 
 scenarios("planned/pull_through_cache.feature")
 
-OK = 200
+FAULT = "upstream_registries_down"
+"""The fault of the catalogue that stops the lab's public registries."""
+Pullers = dict[str, Image]
+"""The image of each pod, by the pod's name."""
 
 
-@then(parsers.parse("from the operator's workstation the registry serves {image} of {project}"))
-def registry_serves(
-    workstation: Vantage, inventory: Planned, acme: Acme, record: Recorder, image: str, project: str
-) -> None:
-    url = f"https://{inventory.host_of('harbor')}/v2/{project}/{image}/tags/list"
-    answer = record(url, http.get(workstation, url, verify=acme.chosen.roots), workstation)
-    with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
-        assert _listed(answer) == f"{project}/{image}", f"{url}: {answer}"
+@given(
+    "several upstream registries, and of each an image that neither the cache nor a node has",
+    target_fixture="images",
+)
+def unseen_images(inventory: Planned, api: Api, cache: Cache, record: Recorder) -> list[Image]:
+    with blaming(NOT_YET_BUILT, CLUSTER):
+        assert len(inventory.registry.mirrored) > 1, "registry.mirrored names only one registry"
+    return record("the images", _unseen(inventory, api, cache))
 
 
-def _listed(answer: Response | NetworkFailure) -> str | None:
-    """Return the name of the image whose tags a registry lists; None if it lists none."""
-    return answer.json().get("name") if isinstance(answer, Response) and answer.status == OK else None
+def _unseen(inventory: Planned, api: Api, cache: Cache) -> list[Image]:
+    """From the end of the list: another scenario takes the first at the same time."""
+    present = workload_images.on_nodes(api)
+    left = [Image(each) for each in reversed(inventory.registry.unseen) if each not in present]
+    return [
+        cache.first_without([image for image in left if image.registry == upstream])
+        for upstream in inventory.registry.mirrored
+    ]
+
+
+@when(parsers.re("pods on (?P<where>the .+) use these images"), target_fixture="pullers")
+def pods_use_images(scratch: Scratch, inventory: Planned, images: list[Image], where: str) -> Pullers:
+    pullers = {f"{where.split()[1]}-{number}": image for number, image in enumerate(images)}
+    for name, image in pullers.items():
+        scratch.apply(
+            "puller.yaml", name=name, node=places.node(inventory, where).name, image=image.reference
+        )
+    return pullers
+
+
+@then("the pods run, and the cache has these images")
+def pods_run(api: Api, scratch: Scratch, eventually: Wait, cache: Cache, pullers: Pullers) -> None:
+    for name, image in pullers.items():
+        with blaming(IMAGE_NOT_PULLED, Ref("Image", "", image.reference)):
+            eventually(
+                lambda name=name: kubernetes.pods(api, scratch.namespace, f"app={name}"),
+                _is_ready,
+                expected=f"a pod runs {image}",
+                timeouts="image_pulled",
+            )
+        with blaming(IMAGE_NOT_CACHED, Ref("Registry", "", image.registry)):
+            eventually(
+                lambda image=image: cache.images(image.registry),
+                lambda found, image=image: not isinstance(found, NetworkFailure) and image.name in found,
+                expected=f"the cache has {image}",
+                timeouts="service_answers",
+            )
+
+
+def _is_ready(pods: tuple[Pod, ...]) -> bool:
+    return any(pod.ready for pod in pods)
+
+
+@when("the upstream registries are down")
+def upstreams_are_down(breaking: Breaking, inventory: Planned, at_node: At, eventually: Wait) -> None:
+    breaking.inject(FAULT)
+    node = at_node(inventory.workers[1].name)
+    with blaming(UNEXPECTED_ANSWER, Ref("Registry", "", inventory.registry.mirrored[0])):
+        eventually(
+            lambda: {upstream: tcp.connect(node, upstream, PORT) for upstream in inventory.registry.mirrored},
+            lambda found: all(isinstance(each, NetworkFailure) for each in found.values()),
+            expected="no upstream registry accepts a connection",
+            timeouts="service_answers",
+            vantage=node.name,
+        )

@@ -2,66 +2,129 @@
 
 from __future__ import annotations
 
-from pytest_bdd import given, parsers, scenarios, then
+from collections.abc import Iterator
+from pathlib import Path
+from typing import TYPE_CHECKING, cast
+
+import pytest
+from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
-from clusterspec.probes import planned
-from clusterspec.probes.kubernetes import Api
-from clusterspec.repository import automation
+from clusterspec.inventory import Planned
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.repository import automation, hooks
+from clusterspec.repository.hooks import Commit, Copy
+from clusterspec.repository.operator import SETTINGS, Operator
+from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
-from clusterspec.steps.planned.rules import NOT_YET_BUILT
+from clusterspec.resources import process_locks
+from clusterspec.steps.planned.rules import KEY_MADE_AGAIN, LINT_ISSUE, LINT_RULE_OFF, TWO_OWNERS_ACCEPTED
 from clusterspec.steps.vocabulary.record import Recorder, existing
+
+if TYPE_CHECKING:
+    from clusterspec.inventory import services
+    from clusterspec.repository.reading.flux import FluxKustomization
 
 scenarios("planned/repository.feature")
 
 FROM = "the repository"
 REPOSITORY = Ref("Repository", "", "")
+_COPIES = "copies"
+Blocks = dict[str, tuple[str, ...]]
+"""The type and the name of Terraform's blocks, by a text for each."""
 
 
-@given(parsers.parse("the folders of the repository that declare a {resource}"), target_fixture="folders")
-def folders_that_declare(checkout: Repository, record: Recorder, resource: str) -> tuple[str, ...]:
-    return existing(resource, record("the folders", automation.declaring(checkout, resource), FROM))
+@pytest.fixture
+def operator(workstation: Vantage, inventory: Planned) -> Operator:
+    """Runs the commands of `[repository]`, which the scenarios need."""
+    return Operator(workstation, cast("services.Repository", inventory.repository))
 
 
-@then("a Terraform object of the cluster applies each of them, and is Ready")
-def folders_are_applied(api: Api, record: Recorder, folders: tuple[str, ...]) -> None:
-    applied = record("the folders of Terraform objects that are Ready", planned.applied_folders(api))
-    unapplied = [folder for folder in folders if folder not in applied]
-    with blaming(NOT_YET_BUILT, Ref("Folder", "", next(iter(unapplied), ""))):
-        assert unapplied == []
+@pytest.fixture
+def folder(nonce: str) -> Iterator[Path]:
+    """An empty folder. Those of killed runs are removed, with their processes."""
+    for left in process_locks.dead(_COPIES):
+        process_locks.remove(left)
+    with process_locks.folder(_COPIES, nonce) as made:
+        (made / "files").mkdir()
+        yield made / "files"
 
 
-@then("the repository has an Ingress that is written without TLS and rendered with it")
-def tls_is_generated(checkout: Repository, record: Recorder) -> None:
-    found = record("the Ingresses that get their TLS", automation.given_tls(checkout), FROM)
-    with blaming(NOT_YET_BUILT, REPOSITORY):
-        assert found, "no Ingress gets its TLS settings when it is rendered"
+@pytest.fixture
+def written(operator: Operator, folder: Path) -> Repository:
+    """All that the checkout has, but its documents."""
+    return read(operator.repository.path.absolute(), folder.parent, kinds=("yaml", "rendered", "hcl"))
 
 
-@then("a pre-commit hook of the repository checks ownership")
-def ownership_is_checked(checkout: Repository, record: Recorder) -> None:
-    found = record("the hooks that check ownership", automation.ownership_hooks(checkout), FROM)
-    with blaming(NOT_YET_BUILT, REPOSITORY):
-        assert found, "no hook is clusterspec-decisions, or has “owner” in its id or name"
+@given("a copy of the repository with its hooks", target_fixture="copy")
+def copy_with_hooks(operator: Operator, written: Repository, folder: Path) -> Copy:
+    beside = existing(
+        "Kustomization of Flux with a folder of the repository", hooks.model(written), REPOSITORY
+    )
+    (copy := Copy(operator, folder, cast("FluxKustomization", beside))).make(written)
+    return copy
 
 
-@given("the Terraform blocks of the repository that create a key for the tailnet", target_fixture="keys")
-def blocks_with_keys(checkout: Repository, record: Recorder) -> dict[str, bool]:
-    found = record("whether each runs in every plan", automation.tailnet_keys(checkout), FROM)
-    return existing("block that creates a key for the tailnet", found)
+@given("they accept a commit of two Kustomizations, each with a ConfigMap of its own")
+def harmless_commit(copy: Copy, record: Recorder) -> None:
+    if not (commit := record("the harmless commit", copy.add_two(), FROM)).accepted:
+        raise CannotObserve("what the hooks refuse", FROM, f"even a harmless commit is {commit}")
 
 
-@then("each of them is a resource, or has a condition")
-def keys_on_demand(keys: dict[str, bool]) -> None:
-    always = [block for block, in_every_plan in keys.items() if in_every_plan]
-    with blaming(NOT_YET_BUILT, Ref("Block", "", next(iter(always), ""))):
-        assert always == []
+@when("a commit gives both ConfigMaps the same name", target_fixture="commit")
+def commit_with_two_owners(copy: Copy, record: Recorder) -> Commit:
+    return record("the commit", copy.share_a_name(), FROM)
 
 
-@then("the repository's settings of TFLint do not disable these rules")
-def rules_are_enabled(checkout: Repository, record: Recorder, datatable: list[list[str]]) -> None:
-    disabled = record("the disabled rules", automation.disabled_lint_rules(checkout), FROM)
-    with blaming(NOT_YET_BUILT, Ref("File", "", ".tflint.hcl")):
-        assert disabled is not None, "the repository has no .tflint.hcl"
-        assert [rule for (rule,) in datatable if rule in disabled] == []
+@then("the hooks refuse it")
+def commit_is_refused(commit: Commit) -> None:
+    with blaming(TWO_OWNERS_ACCEPTED, REPOSITORY):
+        assert not commit.accepted, f"it is accepted, although the ConfigMap {hooks.FIRST} has two owners"
+
+
+@given("the Terraform blocks of the repository that create a key for the tailnet", target_fixture="makers")
+def blocks_with_keys(written: Repository, record: Recorder) -> Blocks:
+    found = record("the blocks that create a key", automation.key_blocks(written), FROM)
+    return existing("block that creates a key for the tailnet", found, REPOSITORY)
+
+
+@given("the tailnet has keys", target_fixture="keys_before")
+def tailnet_has_keys(operator: Operator, record: Recorder) -> int:
+    return existing(
+        "key for the tailnet", record("the lines in the list of keys", operator.keys()), REPOSITORY
+    )
+
+
+@when("the operator plans again", target_fixture="made")
+def operator_plans(operator: Operator, record: Recorder) -> Blocks:
+    return record("what the plan would create or read", operator.plan())
+
+
+@then("the tailnet has no further key")
+def no_further_key(operator: Operator, record: Recorder, keys_before: int) -> None:
+    now = record("the lines in the list of keys after the plan", operator.keys())
+    with blaming(KEY_MADE_AGAIN, REPOSITORY):
+        assert now <= keys_before, "the plan itself has created a key"
+
+
+@then("the plan would create none")
+def keys_on_demand(makers: Blocks, made: Blocks) -> None:
+    keys = [address for address, block in made.items() if block in makers.values()]
+    with blaming(KEY_MADE_AGAIN, Ref("Block", "", next(iter(keys), ""))):
+        assert keys == []
+
+
+@then("with the repository's settings, TFLint finds a module's violations of these rules")
+def rules_are_enabled(operator: Operator, folder: Path, record: Recorder, datatable: list[list[str]]) -> None:
+    found = {issue.rule for issue in record("the issues of the module", operator.issues_of_sample(folder))}
+    with blaming(LINT_RULE_OFF, Ref("File", "", SETTINGS)):
+        assert [rule for (rule,) in datatable if rule not in found] == []
+
+
+@then("it finds nothing in the repository")
+def repository_is_clean(operator: Operator, record: Recorder) -> None:
+    issues = record("the issues of the repository", operator.issues())
+    with blaming(LINT_ISSUE, Ref("File", "", issues[0].file if issues else "")):
+        assert list(map(str, issues)) == []

@@ -2,18 +2,38 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from dataclasses import dataclass
 from datetime import timedelta
+from http import HTTPStatus
+from typing import TYPE_CHECKING, cast
 
-from pytest_bdd import given, scenarios, then
+import pytest
+from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.recovery import databases
 from clusterspec.probes.secret_stores import external_secrets
 from clusterspec.probes.secret_stores.external_secrets import ExternalSecret
-from clusterspec.steps.planned.rules import NOT_YET_BUILT
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+from clusterspec.provisioning.secret import Secret
+from clusterspec.resources.passwords import PasswordChange, Stored
+from clusterspec.steps.planned.rules import NOT_FROM_VAULT, NOT_YET_BUILT, PASSWORD_NOT_ROTATED
 from clusterspec.steps.vocabulary.record import Recorder, existing
-from clusterspec.steps.vocabulary.subjects import first, first_named
+from clusterspec.steps.vocabulary.rules import SERVICE_NOT_ANSWERING
+from clusterspec.steps.vocabulary.subjects import first
+from clusterspec.steps.wiring import At, InPod, Wait
+
+if TYPE_CHECKING:
+    from clusterspec.inventory.rotation import Rotation
 
 scenarios("planned/rotation.feature")
 
@@ -26,11 +46,14 @@ def of_the_platform(api: Api, record: Recorder) -> tuple[ExternalSecret, ...]:
     return existing("ExternalSecret", record("the ExternalSecrets", found))
 
 
-@then("none of them has a generator")
-def no_generator(synced: tuple[ExternalSecret, ...]) -> None:
-    generated = [f"{secret.namespace}/{secret.name}" for secret in synced if secret.generators]
-    with blaming(NOT_YET_BUILT, first_named("ExternalSecret", generated)):
-        assert generated == []
+@then("each of them has all its values from Vault, and none from a generator")
+def no_generator(api: Api, record: Recorder, synced: tuple[ExternalSecret, ...]) -> None:
+    vaults = [
+        store for store in record("the stores", external_secrets.stores(api)) if store.provider == "vault"
+    ]
+    others = [secret for secret in synced if secret.generators or not any(map(secret.is_from, vaults))]
+    with blaming(NOT_FROM_VAULT, first("ExternalSecret", others)):
+        assert [f"{secret.namespace}/{secret.name}" for secret in others] == []
 
 
 @then("each of them is Ready and refreshed at least once a day")
@@ -40,3 +63,138 @@ def refreshed_daily(synced: tuple[ExternalSecret, ...]) -> None:
     ]
     with blaming(NOT_YET_BUILT, first("ExternalSecret", behind)):
         assert [f"{secret.namespace}/{secret.name}" for secret in behind] == []
+
+
+@dataclass(frozen=True, slots=True)
+class Database:
+    """The database that has its password from a Secret."""
+
+    api: Api
+    in_pod: InPod
+    secret: Ref
+
+    def logins(self) -> list[databases.Login]:
+        """Return one for each running pod. Raises CannotObserve while there is none, as during a restart."""
+        if found := databases.logins_by(self.api, self.secret):
+            return found
+        raise CannotObserve(
+            "the database", self.api.vantage.name, f"no running one has its password from the {self.secret}"
+        )
+
+    def accepts(self, *passwords: Secret) -> dict[str, bool]:
+        """Return for each password, by its fingerprint, whether it opens the database."""
+        login = self.logins()[0]
+        place = self.in_pod(login.namespace, login.pod, login.container)
+        return {str(each): databases.accepts(login, each.reveal().encode(), place) for each in passwords}
+
+
+@dataclass(frozen=True, slots=True)
+class Application:
+    """The application of `[rotation]`, as a node reaches it."""
+
+    api: Api
+    node: Vantage
+    service: Ref
+    path: str
+
+    def answer(self) -> Response | NetworkFailure:
+        """Request its path."""
+        found = kubernetes.service(self.api, self.service.namespace, self.service.name)
+        if found is None or not found.ports:
+            raise CannotObserve("the application", self.api.vantage.name, f"there is no {self.service}")
+        return http.get(self.node, f"http://{found.cluster_ip}:{found.ports[0].port}{self.path}")
+
+
+@pytest.fixture
+def rotation(inventory: Planned) -> Rotation:
+    """`[rotation]`, which the scenario needs."""
+    return cast("Rotation", inventory.rotation)
+
+
+@pytest.fixture
+def copier(api: Api, rotation: Rotation) -> ExternalSecret:
+    """The ExternalSecret with the password."""
+    namespace, _, name = rotation.secret.partition("/")
+    found = [each for each in external_secrets.external_secrets(api, namespace) if each.name == name]
+    return existing("such ExternalSecret", found, Ref("ExternalSecret", namespace, name))[0]
+
+
+@pytest.fixture
+def database(api: Api, in_pod: InPod, copier: ExternalSecret) -> Database:
+    """The database that reads its Secret."""
+    return Database(api, in_pod, Ref("Secret", copier.namespace, copier.target))
+
+
+@pytest.fixture
+def application(api: Api, at_node: At, inventory: Planned, rotation: Rotation) -> Application:
+    """The application that uses this database."""
+    namespace, _, name = rotation.application.partition("/")
+    node = at_node(inventory.workers[0].name)
+    return Application(api, node, Ref("Service", namespace, name), rotation.path)
+
+
+@pytest.fixture
+def change(
+    api: Api,
+    eventually: Wait,
+    copier: ExternalSecret,
+    database: Database,
+    password_change: Callable[[Stored], PasswordChange],
+) -> PasswordChange:
+    """Changes the value in Vault that becomes the database's password."""
+    (login, *_) = eventually(database.logins, lambda _: True, expected="the database runs", timeouts="reload")
+    key = login.key
+    found = [
+        Stored(*store.place(source.path), source.property or key, copier.namespace, copier.name)
+        for store in external_secrets.stores(api)
+        if copier.is_from(store) and (store.provider, store.version) == ("vault", "v2")
+        for source in sorted(copier.sources, key=lambda one: not one.key)
+        if source.key in {key, ""}
+    ]
+    with blaming(NOT_FROM_VAULT, Ref("ExternalSecret", copier.namespace, copier.name)):
+        assert found, f"its key {key} is no unchanged value of a key-value engine of version 2"
+    return password_change(found[0])
+
+
+@pytest.fixture
+def passwords(change: PasswordChange) -> list[Secret]:
+    """The password that Vault has, and then the one that it had before."""
+    return [change.current()]
+
+
+@given("a database accepts the password that Vault has for it")
+@then("in time the database accepts the new password, and refuses the old one")
+@then("in time the database accepts only the old password again")
+def database_follows(eventually: Wait, database: Database, passwords: list[Secret]) -> None:
+    valid, *former = passwords
+    with blaming(PASSWORD_NOT_ROTATED, database.secret):
+        eventually(
+            lambda: database.accepts(*passwords),
+            lambda found: found == {str(each): each is valid for each in passwords},
+            expected=f"the database accepts {valid}" + "".join(f", and refuses {one}" for one in former),
+            timeouts="reload",
+        )
+
+
+@given("its application answers")
+@then("its application answers")
+def application_answers(eventually: Wait, application: Application) -> None:
+    with blaming(SERVICE_NOT_ANSWERING, application.service):
+        eventually(
+            application.answer,
+            lambda answer: isinstance(answer, Response) and answer.status == HTTPStatus.OK,
+            expected=f"the {application.service} answers {application.path} with status 200",
+            timeouts="reload",
+            vantage=application.node.name,
+        )
+
+
+@when("the password changes in Vault")
+def password_changes(change: PasswordChange, passwords: list[Secret]) -> None:
+    passwords.insert(0, change.make())
+
+
+@when("the password is changed back")
+def password_is_changed_back(change: PasswordChange, passwords: list[Secret]) -> None:
+    change.remove()
+    passwords.reverse()

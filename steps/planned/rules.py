@@ -9,3 +9,53 @@ NOT_YET_BUILT = Rule(
     summary="Something that the roadmap plans is not there, or does not work as planned.",
     remediation="Read the feature for what is planned. If it is built already, look at this object.",
 )
+NOT_FROM_VAULT = Rule(
+    "NotFromVault",
+    summary="An ExternalSecret has a value that is not stored in Vault, so it cannot be changed there.",
+    remediation="Store its present value in Vault, and let it read that one.",
+)
+PASSWORD_NOT_ROTATED = Rule(
+    "PasswordNotRotated",
+    summary="A database does not accept the password that Vault has, or still accepts the former one.",
+    remediation="Let the database set its user's password whenever this Secret changes, not only at its first start.",
+)
+IMAGE_NOT_CACHED = Rule(
+    "ImageNotCached",
+    summary="A node has pulled an image of a mirrored registry, and the cache does not have it.",
+    remediation="Compare the node's mirror for this registry with the path of its project in the cache.",
+)
+WRITES_NOT_SHARED = Rule(
+    "WritesNotShared",
+    summary="Pods on two nodes mount one volume, and do not see each other's files.",
+    remediation="Check that the volumes of this class are on a file system that all nodes mount.",
+)
+NOT_SANDBOXED = Rule(
+    "NotSandboxed",
+    summary="A pod of gVisor's RuntimeClass does not start, or runs on the kernel of its node.",
+    remediation="Compare the handler of the class with the runtimes that containerd has on the node.",
+)
+VOLUME_ORPHANED = Rule(
+    "VolumeOrphaned",
+    summary="The hypervisor has a volume that belongs to no PersistentVolume.",
+    remediation="See whether its data is still needed, and why the last destroy has left it.",
+)
+TWO_OWNERS_ACCEPTED = Rule(
+    "TwoOwnersAccepted",
+    summary="The hooks of the repository accept a commit by which two Kustomizations apply the same object.",
+    remediation="Add `clusterspec decisions` to the hooks.",
+)
+KEY_MADE_AGAIN = Rule(
+    "KeyMadeAgain",
+    summary="A plan creates a key for the tailnet, or its apply would, although nothing has changed.",
+    remediation="Create each key in a resource that is replaced only with its machine.",
+)
+LINT_RULE_OFF = Rule(
+    "LintRuleOff",
+    summary="With the repository's settings, TFLint does not report a module that violates a rule.",
+    remediation="Enable the rule in .tflint.hcl.",
+)
+LINT_ISSUE = Rule(
+    "LintIssue",
+    summary="TFLint finds an issue in the repository.",
+    remediation="Correct the file as TFLint's message says.",
+)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 
 from pytest_bdd import given, scenarios, then, when
@@ -9,11 +10,12 @@ from pytest_bdd import given, scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
+from clusterspec.inventory.planned import as_written
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.storage import StorageClass
 from clusterspec.probes.kubernetes import Api, Pod
-from clusterspec.steps.planned.rules import NOT_YET_BUILT
+from clusterspec.steps.planned.rules import NOT_YET_BUILT, WRITES_NOT_SHARED
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
 from clusterspec.steps.wiring import InPod, Scratch, Wait
@@ -21,22 +23,27 @@ from clusterspec.steps.wiring import InPod, Scratch, Wait
 scenarios("planned/shared_volumes.feature")
 
 NAME = "shared"
-FILE = f"/{NAME}/file"
+_SHARING = re.compile(r"nfs|smb|cephfs")
+"""In the name of a provisioner."""
+_ADVICE = "Install a provisioner for NFS, or name the class in storage.shared_class_name."
 
 
-@given("an NFS StorageClass", target_fixture="storage_class")
-def nfs_storage_class(api: Api, record: Recorder) -> StorageClass:
-    found = record("the StorageClasses", storage.classes(api))
-    with blaming(
-        NONE_EXISTS, Ref("StorageClass", "", ""), "Install an NFS provisioner, with a StorageClass."
-    ):
-        assert any("nfs" in storage_class.provisioner for storage_class in found), (
-            "no StorageClass has an NFS provisioner"
-        )
-    return next(storage_class for storage_class in found if "nfs" in storage_class.provisioner)
+@given("a StorageClass for shared volumes", target_fixture="storage_class")
+def sharing_class(api: Api, inventory: Planned, record: Recorder) -> StorageClass:
+    found = _sharing(record("the StorageClasses", storage.classes(api)), inventory)
+    with blaming(NONE_EXISTS, Ref("StorageClass", "", ""), _ADVICE):
+        assert found, "there is no StorageClass for shared volumes"
+    return found[0]
 
 
-@when("a pod on every worker mounts one volume of it", target_fixture="sharers")
+def _sharing(classes: tuple[StorageClass, ...], inventory: Planned) -> list[StorageClass]:
+    written = as_written(inventory).storage
+    if named := written and written.shared_class_name:
+        return [each for each in classes if each.name == named]
+    return [each for each in classes if _SHARING.search(each.provisioner)]
+
+
+@when("pods on two workers mount one volume of it", target_fixture="sharers")
 def pods_mount_volume(
     scratch: Scratch,
     api: Api,
@@ -45,7 +52,7 @@ def pods_mount_volume(
     pod_image: str,
     storage_class: StorageClass,
 ) -> Mapping[str, Pod]:
-    nodes = [node.name for node in inventory.workers]
+    nodes = [inventory.workers[0].name, inventory.workers[1].name]
     scratch.apply(
         "shared_volume.yaml", name=NAME, nodes=nodes, image=pod_image, storage_class=storage_class.name
     )
@@ -54,23 +61,31 @@ def pods_mount_volume(
             lambda: {pod.node: pod for pod in kubernetes.pods(api, scratch.namespace, f"app={NAME}")},
             lambda pods: [name for name in nodes if name in pods and pods[name].ready] == nodes,
             expected=f"a pod with the volume is ready on {', '.join(nodes)}",
-            timeouts="pod_ready",
+            timeouts="volume_mounted",
         )
 
 
-@when("the pod on the first worker writes a file")
-def write_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod]) -> None:
-    pod = sharers[inventory.workers[0].name]
-    done = in_pod(pod.namespace, pod.name).run(["sh", "-c", f"echo {pod.namespace} > {FILE}"])
-    with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
-        assert done.returncode == 0, done
+@when("each of them writes a file")
+def write_files(in_pod: InPod, sharers: Mapping[str, Pod]) -> None:
+    for node, pod in sharers.items():
+        done = in_pod(pod.namespace, pod.name).run(["sh", "-c", f"echo {node} > /{NAME}/{node}.txt"])
+        with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
+            assert done.returncode == 0, done
 
 
-@then("the pod on the second worker reads the same content")
-def read_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod], record: Recorder) -> None:
-    pod = sharers[inventory.workers[1].name]
-    done = record(
-        "the file", in_pod(pod.namespace, pod.name).run(["cat", FILE]), "a pod on the second worker"
-    )
-    with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
-        assert done.stdout.strip() == pod.namespace, done
+@then("in time each of them reads both files")
+def read_files(
+    in_pod: InPod, sharers: Mapping[str, Pod], storage_class: StorageClass, eventually: Wait
+) -> None:
+    # A client of NFS may keep the listing of a folder for half a minute.
+    with blaming(WRITES_NOT_SHARED, Ref("StorageClass", "", storage_class.name)):
+        eventually(
+            lambda: {node: _read(in_pod, pod) for node, pod in sharers.items()},
+            lambda found: all(lines == sorted(sharers) for lines in found.values()),
+            expected=f"each pod reads the files of {' and '.join(sharers)}",
+            timeouts="volume_mounted",
+        )
+
+
+def _read(in_pod: InPod, pod: Pod) -> list[str]:
+    return sorted(in_pod(pod.namespace, pod.name).run(["sh", "-c", f"cat /{NAME}/*.txt"]).stdout.split())

@@ -32,7 +32,7 @@ from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_fin
 from clusterspec.steps.vocabulary.stores import FromVault
 from clusterspec.steps.vocabulary.subjects import blaming_last
 from clusterspec.steps.vocabulary.vault import VaultServers
-from clusterspec.steps.wiring import Scratch, Unhealthy, Wait
+from clusterspec.steps.wiring import SayUnsupported, Scratch, Unhealthy, Wait
 
 scenarios("secrets/external_secrets.feature")
 
@@ -238,23 +238,18 @@ def no_secret_is_created(api: Api, scratch: Scratch) -> None:
 @then(
     parsers.parse("every ExternalSecret with a generator has a refresh interval of at least {hours:d} hours")
 )
-def generated_once(api: Api, record: Recorder, hours: int) -> None:
-    found = record(
-        "the ExternalSecrets with a generator",
-        [secret for secret in _of_the_platform(api) if secret.generators],
-    )
-    regenerated = [
-        secret
-        for secret in existing("ExternalSecret with a generator", found)
-        if secret.refresh and secret.refresh < timedelta(hours=hours)
-    ]
+def generated_once(api: Api, record: Recorder, hours: int, unsupported: SayUnsupported) -> None:
+    found = record("the ExternalSecrets with a generator", _generated(api, unsupported))
+    regenerated = [secret for secret in found if secret.refresh and secret.refresh < timedelta(hours=hours)]
     with blaming(REFRESH_INTERVAL_WRONG, subjects.first("ExternalSecret", regenerated)):
         assert [str(secret) for secret in regenerated] == []
 
 
 @then("no pod is older than a generated Secret that it uses")
-def pods_are_younger(api: Api, record: Recorder) -> None:
-    found = record("the pods with a generated Secret, and when it was generated", _with_generated(api))
+def pods_are_younger(api: Api, record: Recorder, unsupported: SayUnsupported) -> None:
+    found = record(
+        "the pods with a generated Secret, and when it was generated", _with_generated(api, unsupported)
+    )
     older = [
         use
         for use, generated in existing("pod with a generated Secret", found)
@@ -266,11 +261,17 @@ def pods_are_younger(api: Api, record: Recorder) -> None:
         assert [str(use) for use in older] == []
 
 
-def _with_generated(api: Api) -> list[tuple[SecretUse, datetime]]:
+def _generated(api: Api, unsupported: SayUnsupported) -> list[ExternalSecret]:
+    """The roadmap plans to do without generators."""
+    found = [secret for secret in existing("ExternalSecret", _of_the_platform(api)) if secret.generators]
+    return found or unsupported("there is no ExternalSecret with a generator")
+
+
+def _with_generated(api: Api, unsupported: SayUnsupported) -> list[tuple[SecretUse, datetime]]:
     generated = {
         (secret.namespace, secret.target): secret.synced
-        for secret in _of_the_platform(api)
-        if secret.generators and secret.synced
+        for secret in _generated(api, unsupported)
+        if secret.synced
     }
     uses = [(use, generated.get((use.namespace, use.secret))) for use in secrets.uses(api)]
     return [(use, moment) for use, moment in uses if moment]

@@ -23,7 +23,7 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.target import Target
 
-LAYER_00, OPERATOR = "layer 00", "the operator's files"
+LAYER_00, OPERATOR, HYPERVISOR = "layer 00", "the operator's files", "the hypervisor's disks"
 _KEPT = ".before-fault"
 _ELECTED = ("kube-controller-manager", "kube-scheduler")
 _API_BACK = Timeouts(within=60.0, every=0.25)
@@ -98,8 +98,9 @@ def command_line(on: str, program: str, *changes: tuple[str, str], api: bool = F
 class FileMade(FaultKind):
     """A file is replaced, or exists although it should not.
 
-    on: a host, in the words of `faults.hosts`, `LAYER_00` or `OPERATOR`. path: from its root. make: writes the given
-    file; its content may differ each time. restarts: the program of the host to restart; "" for none.
+    on: a host, in the words of `faults.hosts`, `LAYER_00`, `OPERATOR` or `HYPERVISOR`. path: from its root.
+    make: writes the given file; its content may differ each time.
+    restarts: the program of the host to restart; "" for none.
     """
 
     on: str
@@ -120,7 +121,7 @@ class FileMade(FaultKind):
 
     def _where(self, target: Target) -> Iterable[str]:
         lab = reach.lab(target)
-        own = {LAYER_00: lab.persistent, OPERATOR: lab.state}
+        own = {LAYER_00: lab.persistent, OPERATOR: lab.state, HYPERVISOR: lab.workspace / "disks"}
         root = own.get(self.on) or lab.root(hosts.one(target, self.on))
         return (str(root / self.path),)
 

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
@@ -67,6 +68,16 @@ def logins(api: Api) -> list[Login]:
     return [login for pod in running_pods(objects) for login in _of_pod(objects, pod)]
 
 
+def logins_by(api: Api, secret: Ref) -> list[Login]:
+    """Return those that have it from this Secret, which is the only one that is read."""
+    place = f"/api/v1/namespaces/{secret.namespace}"
+    pods = api.list(f"the pods of {secret.namespace}", f"{place}/pods")
+    found = api.get(f"the {secret}", f"{place}/secrets/{secret.name}", optional=True)
+    items = [*({**pod, "kind": "Pod"} for pod in pods), *([found] if found else ())]
+    objects = Objects(items, datetime.now(UTC), {}, namespace=secret.namespace)
+    return [login for pod in running_pods(objects) for login in _of_pod(objects, pod)]
+
+
 def _of_pod(objects: Objects, pod: JsonObject) -> Iterator[Login]:
     images = {
         each["name"]: re.split(r"[:@]", each["image"].rpartition("/")[2])[0]
@@ -93,6 +104,12 @@ def refused(found: Sequence[Login], inside: Callable[[Login], Vantage]) -> list[
             message = f"the database {login.namespace}/{login.pod} rejects its key {login.key}: no client could start"
             findings.append(Finding.of(PASSWORD_REJECTED, login.secret, message, said))
     return findings
+
+
+def accepts(login: Login, password: bytes, place: Vantage) -> bool:
+    """Return whether the database accepts a password now, also one that it has refused before. Raises CannotObserve."""
+    with refusals.expected():
+        return not _refusal(replace(login, password=password), place)
 
 
 def _refusal(login: Login, place: Vantage) -> str:

@@ -4,7 +4,8 @@
 what has the same name:
 
     platform/            files of the platform's repository; a new Kustomization of Flux is listed in the root
-    *.py                 `UNIT` or `UNITS`; `MORE`, further gates of Kustomizations; `variables(lab)`, those of Flux
+    *.py                 `UNIT` or `UNITS`; `MORE`, further gates of Kustomizations; `variables(lab)`, those of Flux;
+                         `completed(inventory, workspace)`, the inventory with keys that name the lab's folders
     manifests/           templates of units
     pins.toml, modules/  further programs
     images/              definitions of images

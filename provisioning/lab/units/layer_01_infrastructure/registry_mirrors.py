@@ -17,14 +17,21 @@ PREFIX = "/docker-hub-proxy"
 """The path in the platform's registry below which it caches the public one."""
 
 
-def mirror(lab: Lab) -> str:
-    """Return the URL of the platform's registry for containerd."""
-    return f"https://{lab.inventory.services['registry'].host}{PREFIX}"
+def mirror(lab: Lab, registry: str = "") -> str:
+    """Return the URL of the platform's registry for containerd. For "quay.example" its path is "/quay-proxy"."""
+    is_first = registry in {"", upstream_registry.name(lab)}
+    prefix = PREFIX if is_first else f"/{registry.partition('.')[0]}-proxy"
+    return f"https://{lab.inventory.services['registry'].host}{prefix}"
 
 
 def start(lab: Lab) -> None:
-    """Write the mirror of each node, with the root certificates for both registries."""
-    registry = upstream_registry.name(lab)
+    """Write the mirrors of each node."""
+    for registry in upstream_registry.names(lab):
+        _write(lab, registry)
+
+
+def _write(lab: Lab, registry: str) -> None:
+    """Write one mirror, with the root certificates for both registries."""
     folder = f"/etc/containerd/certs.d/{registry}"
     trusted = {
         f"{folder}/upstream.pem": upstream_registry.authority(lab).read_text(),
@@ -33,7 +40,7 @@ def start(lab: Lab) -> None:
     hosts = lab.render(
         "registry_mirror.toml",
         registry=registry,
-        mirror=mirror(lab),
+        mirror=mirror(lab, registry),
         upstream_authority=f"{folder}/upstream.pem",
         mirror_authority=f"{folder}/mirror.pem",
     )

@@ -25,10 +25,14 @@ FOLDER = "/var/lib/registry"
 _BUSYBOX = SystemPath("/bin/busybox")
 
 
+def names(lab: Lab) -> tuple[str, ...]:
+    """Return the host names of the registry; the lab's nodes have a mirror for each."""
+    return needed(lab.inventory.registry, "registry").mirrored
+
+
 def name(lab: Lab) -> str:
-    """Return the host name of the registry for which the lab's nodes have a mirror."""
-    (only,) = needed(lab.inventory.registry, "registry").mirrored
-    return only
+    """Return the one that stands for Docker Hub."""
+    return names(lab)[0]
 
 
 def authority(lab: Lab) -> Path:
@@ -46,7 +50,7 @@ def start(lab: Lab) -> None:
     certificates.authority(authority(lab).with_suffix(""), "the lab's authority for public registries")
     server = lab.pki / "registry-upstream"
     if not server.with_suffix(".crt").exists():
-        certificates.sign(authority(lab).with_suffix(""), server, name(lab), serves=(name(lab),))
+        certificates.sign(authority(lab).with_suffix(""), server, name(lab), serves=names(lab))
     files = {
         f"/etc/registry/https.{end}": server.with_suffix(f".{end}").read_text() for end in ("crt", "key")
     }

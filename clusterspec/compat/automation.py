@@ -1,0 +1,79 @@
+"""What scenarios read in a repository's files before they ran its programs."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from typing import TYPE_CHECKING
+
+from clusterspec.jsonobjects import part, parts
+from clusterspec.probes.cluster import resources
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.values import get, maps, walk
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+_KEY = re.compile(r"headscale_pre_auth_key|tailscale_tailnet_key|preauthkeys\s+create")
+_OWNERSHIP = re.compile(r"clusterspec-decisions|owner", re.IGNORECASE)
+_COMMENT = re.compile(r"(?:#|//).*")
+_DISABLED = re.compile(r'rule\s+"(\w+)"\s*\{[^}]*?\benabled\s*=\s*false')
+
+
+def declaring(repo: Repository, resource: str) -> tuple[str, ...]:
+    """The folders with a Terraform resource of this type, sorted."""
+    blocks = (each for each in repo.blocks if each.kind == "resource" and each.labels[:1] == (resource,))
+    return tuple(sorted({posixpath.dirname(each.file) or "." for each in blocks}))
+
+
+def given_tls(repo: Repository) -> tuple[str, ...]:
+    """The Ingresses that are rendered with TLS, and written without it or generated."""
+    return tuple(
+        str(each)
+        for each in repo.objects
+        if each.kind == "Ingress" and each.get("spec", "tls") and not each.template
+        if each.source is None or not get(each.source.body, "spec", "tls")
+    )
+
+
+def ownership_hooks(repo: Repository) -> tuple[str, ...]:
+    """The ids of the pre-commit hooks that look for objects with two owners."""
+    return tuple(
+        str(hook.get("id"))
+        for document in repo.documents
+        if document.file == ".pre-commit-config.yaml"
+        for source in maps(get(document.body, "repos"))
+        for hook in maps(source.get("hooks"))
+        if _OWNERSHIP.search(f"{hook.get('id')} {hook.get('name', '')}")
+    )
+
+
+def tailnet_keys(repo: Repository) -> dict[str, bool]:
+    """For each block that creates a key: whether every plan does, as with an unconditional data source."""
+    return {
+        f"{each} in {each.file}": each.kind == "data" and not {"count", "for_each"} & each.body.keys()
+        for each in repo.blocks
+        if each.kind in {"data", "resource"}
+        if any(_KEY.search(one) for one in each.labels[:1])
+        or any(
+            isinstance(value, str) and "preauthkeys" in value and _KEY.search(value)
+            for _, value in walk(each.body)
+        )
+    }
+
+
+def disabled_lint_rules(repo: Repository) -> tuple[str, ...] | None:
+    """The rules that ``.tflint.hcl`` disables; None without this file."""
+    text = repo.files.glance(".tflint.hcl") if ".tflint.hcl" in repo.files.names else None
+    return None if text is None else tuple(_DISABLED.findall(_COMMENT.sub("", text)))
+
+
+def applied_folders(api: Api) -> tuple[str, ...]:
+    """Return the paths of tofu-controller's Terraform objects that are Ready. Raises CannotObserve."""
+    return tuple(
+        posixpath.normpath(part(item, "spec").get("path") or ".")
+        for kind in resources.served(api, "Terraform.infra.contrib.fluxcd.io")
+        for item in api.list("the Terraform objects", f"{kind.path}/{kind.plural}")
+        for each in parts(item, "status", "conditions")
+        if (each.get("type"), each.get("status")) == ("Ready", "True")
+    )

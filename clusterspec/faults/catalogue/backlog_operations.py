@@ -1,0 +1,190 @@
+"""Faults of the variant `backlog`: rotation, caches, volumes, the sandbox, and what the repository automates."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+
+from clusterspec.faults.catalogue import storage
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import files, kubernetes, process
+from clusterspec.faults.kinds.together import Together
+from clusterspec.provisioning.target import Target
+
+_VARIANT = "backlog"
+_DEPLOYMENTS = "/apis/apps/v1/namespaces/ledger/deployments"
+_NOT_RELOADED = {"metadata": {"annotations": {"reloader.stakater.com/auto": None}}}
+_ROTATES, _ANNOTATED = "planned-password-rotates", "vault-users-ask-for-restart"
+_CACHED, _OFFLINE = "planned-proxy-project", "planned-pulls-without-upstream"
+_QUAY = "/etc/containerd/certs.d/quay.example/hosts.toml"
+_ORPHAN = "pvc-00000000-0000-0000-0000-000000000000_of_an_earlier_cluster"
+
+
+def _in_checkout(path: str, text: str, by: str) -> files.FileMade:
+    """A file of the operator's checkout has another text."""
+    return files.FileMade(files.LAYER_00, f"workspace/platform/{path}", _replacing(text, by))
+
+
+def _replacing(text: str, by: str) -> Callable[[Target, Path], None]:
+    def make(_target: Target, file: Path) -> None:
+        file.write_text(file.read_text().replace(text, by))
+
+    return make
+
+
+DATABASE_KEEPS_PASSWORD = Fault(
+    slug="database_keeps_password",
+    kind=kubernetes.ObjectChanged(f"{_DEPLOYMENTS}/database", _NOT_RELOADED),
+    says="a database is not restarted when its password changes, and so keeps the old one",
+    cause="PasswordNotRotated",
+    object="Secret ledger/database",
+    must_fail=(_ROTATES,),
+    may_fail=(_ANNOTATED,),
+    variant=_VARIANT,
+)
+APPLICATION_KEEPS_PASSWORD = Fault(
+    slug="application_keeps_password",
+    kind=kubernetes.ObjectChanged(f"{_DEPLOYMENTS}/ledger", _NOT_RELOADED),
+    says="an application is not restarted when the password of its database changes",
+    cause="ServiceNotAnswering",
+    object="Service ledger/ledger",
+    must_fail=(_ROTATES,),
+    may_fail=(_ANNOTATED,),
+    variant=_VARIANT,
+)
+SECRET_NOT_FROM_VAULT = Fault(
+    slug="secret_not_from_vault",
+    kind=Together(
+        (
+            kubernetes.ObjectAdded(
+                "/apis/generators.external-secrets.io/v1alpha1/namespaces/ledger/passwords",
+                {
+                    "apiVersion": "generators.external-secrets.io/v1alpha1",
+                    "kind": "Password",
+                    "metadata": {"name": "generated"},
+                    "spec": {"length": 32, "noUpper": False, "allowRepeat": True},
+                },
+            ),
+            kubernetes.ObjectAdded(
+                "/apis/external-secrets.io/v1beta1/namespaces/ledger/externalsecrets",
+                {
+                    "apiVersion": "external-secrets.io/v1beta1",
+                    "kind": "ExternalSecret",
+                    "metadata": {"name": "generated"},
+                    "spec": {
+                        "refreshInterval": "8760h",
+                        "dataFrom": [
+                            {"sourceRef": {"generatorRef": {"kind": "Password", "name": "generated"}}}
+                        ],
+                    },
+                },
+            ),
+        )
+    ),
+    says="an ExternalSecret has its value from a generator, and keeps it for a year",
+    cause="NotFromVault",
+    object="ExternalSecret ledger/generated",
+    must_fail=("planned-secrets-from-vault",),
+    may_fail=("planned-secrets-refreshed-daily", "no-object-beside-git", "no-outdated-generated-secret"),
+    variant=_VARIANT,
+)
+SECRET_REFRESHED_YEARLY = Fault(
+    slug="secret_refreshed_yearly",
+    kind=kubernetes.ObjectChanged(
+        "/apis/external-secrets.io/v1beta1/namespaces/ledger/externalsecrets/database",
+        {"spec": {"refreshInterval": "8760h"}},
+    ),
+    says="a change of a password in Vault would take a year to reach its Secret",
+    cause="NotYetBuilt",
+    object="ExternalSecret ledger/database",
+    must_fail=("planned-secrets-refreshed-daily",),
+    variant=_VARIANT,
+)
+ONE_CACHE_SKIPPED = Fault(
+    slug="one_cache_skipped",
+    kind=files.FileChanged(on="first worker", paths=(_QUAY,), changes=(('"pull", "resolve"', '"push"'),)),
+    says="the first worker pulls the images of one registry past the cache",
+    cause="ImageNotCached",
+    object="Registry quay.example",
+    must_fail=(_CACHED,),
+    may_fail=(_OFFLINE,),
+    variant=_VARIANT,
+)
+CACHE_RESOLVES_NO_TAG = Fault(
+    slug="cache_resolves_no_tag",
+    kind=files.FileChanged(on="second worker", paths=(_QUAY,), changes=((', "resolve"', ""),)),
+    says="the second worker takes the layers of one registry from the cache, but asks the upstream for each tag",
+    cause="ImageNotPulled",
+    object="Image quay.example/*",
+    must_fail=(_OFFLINE,),
+    variant=_VARIANT,
+)
+UPSTREAM_REGISTRIES_DOWN = Fault(
+    slug="upstream_registries_down",
+    kind=process.ProgramInterrupted("registry", "internet"),
+    says="no public registry accepts a connection",
+    cause="ImageNotPulled",
+    object="Image *",
+    must_fail=(_CACHED,),
+    may_fail=(_OFFLINE, "new-image-through-cache", "pulls-without-cache"),
+    variant=_VARIANT,
+)
+SHARED_VOLUMES_UNSHARED = Fault(
+    slug="shared_volumes_unshared",
+    kind=storage.DISKS_UNSHARED.kind,
+    says="the shared volumes are folders that each node has for itself",
+    cause="WritesNotShared",
+    object="StorageClass moving",
+    must_fail=("planned-shared-volume",),
+    may_fail=(*storage.DISKS_UNSHARED.must_fail, *storage.DISKS_UNSHARED.may_fail),
+    variant=_VARIANT,
+)
+SANDBOX_IS_RUNC = Fault(
+    slug="sandbox_is_runc",
+    kind=kubernetes.ObjectChanged(
+        "/apis/node.k8s.io/v1/runtimeclasses/gvisor", {"handler": "runc"}, anew=True
+    ),
+    says="the RuntimeClass gvisor has the ordinary runtime as its handler",
+    cause="NotSandboxed",
+    object="RuntimeClass gvisor",
+    must_fail=("planned-sandbox",),
+    variant=_VARIANT,
+)
+VOLUME_ORPHANED = Fault(
+    slug="volume_orphaned",
+    kind=files.FileMade(files.HYPERVISOR, _ORPHAN, lambda _, file: file.touch()),
+    says="the hypervisor has a volume of an earlier cluster",
+    cause="VolumeOrphaned",
+    object=f"Volume {_ORPHAN}",
+    must_fail=("planned-no-orphaned-volume",),
+    variant=_VARIANT,
+)
+HOOK_IGNORES_VIOLATIONS = Fault(
+    slug="hook_ignores_violations",
+    kind=_in_checkout(".githooks/pre-commit", 'HEAD "$staged"', 'HEAD "$staged" | cat'),
+    says="the hook prints the violations of a commit through a pipe, which hides their status",
+    cause="TwoOwnersAccepted",
+    object="Repository",
+    must_fail=("planned-ownership-hook",),
+    variant=_VARIANT,
+)
+KEYS_REPLACED_ALWAYS = Fault(
+    slug="keys_replaced_always",
+    kind=_in_checkout(
+        "terraform/tailnet-keys/main.tf", "triggers_replace = each.value", "triggers_replace = timestamp()"
+    ),
+    says="every apply would create new keys for the tailnet",
+    cause="KeyMadeAgain",
+    object="Block terraform_data.key*",
+    must_fail=("planned-tailnet-keys-on-demand",),
+    variant=_VARIANT,
+)
+LINT_RULES_DISABLED = Fault(
+    slug="lint_rules_disabled",
+    kind=_in_checkout(".tflint.hcl", 'providers" {\n  enabled = true', 'providers" {\n  enabled = false'),
+    says="the settings of TFLint disable its rules about providers",
+    cause="LintRuleOff",
+    object="File .tflint.hcl",
+    must_fail=("planned-tflint-rules",),
+    variant=_VARIANT,
+)

@@ -1,0 +1,135 @@
+"""Tries the hooks of a repository, by commits in a copy of its files that has neither a remote nor a history."""
+
+from __future__ import annotations
+
+import posixpath
+import shutil
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import yaml
+
+if TYPE_CHECKING:
+    from clusterspec.repository.operator import Operator
+    from clusterspec.repository.reading.flux import FluxKustomization
+    from clusterspec.repository.repository import Repository
+
+FIRST, SECOND = "clusterspec-first", "clusterspec-second"
+_SETTINGS = {
+    "user.name": "clusterspec",
+    "user.email": "clusterspec@example.invalid",
+    "commit.gpgsign": "false",
+}
+_MESSAGE = "test: try the hooks"
+_LAST = 600
+"""Characters of the hooks' output."""
+_FOLDER = """\
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - settings.yaml
+"""
+_CONFIG_MAP = """\
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {name}
+  namespace: default
+data:
+  color: blue
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Commit:
+    """An attempt to commit. said: the end of the hooks' output."""
+
+    accepted: bool
+    said: str
+
+    def __str__(self) -> str:
+        return "accepted" if self.accepted else f"refused: {self.said}"
+
+
+def model(repository: Repository) -> FluxKustomization | None:
+    """Return a Kustomization beside which further ones can be added: it is applied, and has a folder of objects."""
+    above = {each.object.renderer for each in repository.kustomizations}
+    found = (
+        each
+        for each in repository.kustomizations
+        if each.rooted and each.path and each.object.source and "/".join(each.key) not in above
+        if each.object.source.body.get("kind") == "Kustomization"
+    )
+    return min(found, key=lambda each: (each.path or "").count("/"), default=None)
+
+
+@dataclass(frozen=True, slots=True)
+class Copy:
+    """The copy. beside: the model of the two Kustomizations that its commits add. All methods raise CannotObserve."""
+
+    operator: Operator
+    folder: Path
+    beside: FluxKustomization
+
+    def make(self, repository: Repository) -> None:
+        """Copy the files, commit them, and install the hooks."""
+        for name in repository.files.entries:
+            (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy2(repository.root / name, self.folder / name, follow_symlinks=False)
+        self._git("init", "--quiet")
+        for name, value in _SETTINGS.items():
+            self._git("config", name, value)
+        self._git("add", "--all", "--force")
+        # Not even a hook of the user's own settings sees the first commit.
+        self._git("-c", "core.hooksPath=/dev/null", "commit", "--quiet", f"--message={_MESSAGE}")
+        self.operator.require(self.operator.repository.install_hooks, self.folder)
+
+    def add_two(self) -> Commit:
+        """Commit two Kustomizations, each with a ConfigMap of its own."""
+        file = self.beside.object.file
+        files = {file: "\n".join([(self.folder / file).read_text(encoding="utf-8").rstrip(), ""])}
+        for name in (FIRST, SECOND):
+            files[file] += f"---\n{self._kustomization(name)}"
+            files[f"{self._path(name)}/kustomization.yaml"] = _FOLDER
+            files[f"{self._path(name)}/settings.yaml"] = _CONFIG_MAP.format(name=name)
+        return self._commit(files)
+
+    def share_a_name(self) -> Commit:
+        """Commit the name of the first ConfigMap for the second. Nothing else changes that a hook could refuse."""
+        file = f"{self._path(SECOND)}/settings.yaml"
+        return self._commit({file: (self.folder / file).read_text(encoding="utf-8").replace(SECOND, FIRST)})
+
+    def _path(self, name: str) -> str:
+        return posixpath.join(posixpath.dirname(self.beside.path or ""), name)
+
+    def _kustomization(self, name: str) -> str:
+        like = self.beside.object
+        spec = {
+            "interval": "10m",
+            "timeout": "5m",
+            "path": f"./{self._path(name)}",
+            "prune": True,
+            "wait": True,
+            "sourceRef": dict(like.get("spec", "sourceRef", default={})),
+        }
+        metadata = {"name": name, "namespace": like.namespace}
+        document = {"apiVersion": like.api_version, "kind": like.kind, "metadata": metadata, "spec": spec}
+        return yaml.safe_dump(document, sort_keys=False)
+
+    def _commit(self, files: Mapping[str, str]) -> Commit:
+        for name, text in files.items():
+            (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.folder / name).write_text(text, encoding="utf-8")
+        done = self._attempt()
+        # A formatter refuses a commit after it has corrected the files.
+        return self._attempt() if not done.accepted and self._git("diff", "--name-only") else done
+
+    def _attempt(self) -> Commit:
+        self._git("add", "--all")
+        done = self.operator.run(["git", "commit", "--quiet", f"--message={_MESSAGE}"], self.folder)
+        return Commit(done.returncode == 0, (done.stdout + done.stderr).strip()[-_LAST:])
+
+    def _git(self, *words: str) -> str:
+        return self.operator.require(["git", *words], self.folder)

@@ -1,0 +1,132 @@
+"""Runs the repository's own programs as its operator does: TFLint, a plan, and the hooks of Git.
+
+Their output may have secrets, so only what is asked for is returned, and the end of the output of a failure.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from clusterspec.inventory import commands
+from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from clusterspec.inventory.services import Repository
+    from clusterspec.probes.vantage import Completed, Vantage
+
+SETTINGS = ".tflint.hcl"
+_SECONDS = 600.0
+_LAST = 600
+"""Characters of a failed command's output."""
+_IN_FOLDER = ("sh", "-c", 'cd "$0" && exec "$@"')
+_MAKING = {"create", "read", "replace"}
+"""Actions in a plan; a data source that is listed there is read by the apply."""
+_SAMPLE = """\
+terraform {
+  required_providers {
+    null = { source = "hashicorp/null", version = "~> 3.0" }
+  }
+}
+
+resource "random_id" "sample" {
+  byte_length = 8
+}
+"""
+"""A module that declares one provider, and uses another."""
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class Issue:
+    """What TFLint has found. file: from the folder in which it ran."""
+
+    file: str
+    rule: str
+    message: str
+
+    def __str__(self) -> str:
+        return f"{self.file}: {self.rule}: {self.message}"
+
+
+@dataclass(frozen=True, slots=True)
+class Operator:
+    """The operator's shell in the checkout. All methods raise CannotObserve if a program does not do its work."""
+
+    workstation: Vantage
+    repository: Repository
+
+    def run(self, command: Sequence[str], folder: Path | None = None) -> Completed:
+        """Run a command in the checkout's environment; folder: where, if not in the checkout."""
+        root = self.repository.path.absolute()
+        entered = (*_IN_FOLDER, str(root), *self.repository.environment, *_IN_FOLDER, str(folder or root))
+        try:
+            done = self.workstation.run([*entered, *command], timeout=_SECONDS)
+        except CannotObserve as error:  # its text has every word of the command
+            raise CannotObserve(self._shown(command), error.vantage, error.because) from None
+        return replace(done, argv=())
+
+    def require(self, command: Sequence[str], folder: Path | None = None) -> str:
+        """Return the output of a command that must succeed."""
+        done = self.run(command, folder)
+        if done.returncode:
+            raise self._failed(command, done, done.stderr)
+        return done.stdout
+
+    def keys(self) -> int:
+        """Return the number of lines in the list of the tailnet's keys."""
+        return sum(bool(line.strip()) for line in self.require(self.repository.list_keys).splitlines())
+
+    def plan(self) -> dict[str, tuple[str, ...]]:
+        """Plan; return the type and the name of all that the apply would create or read, by its address."""
+        # A variable reaches the tool also through a script.
+        done = self.run(
+            [
+                "sh",
+                "-c",
+                'TF_CLI_ARGS_plan="$TF_CLI_ARGS_plan $0" exec "$@"',
+                "-json -input=false",
+                *self.repository.plan,
+            ]
+        )
+        events = [event for line in done.stdout.splitlines() if (event := parsed(line.encode()))]
+        if done.returncode or not any(event.get("type") == "change_summary" for event in events):
+            errors = "; ".join(
+                str(event.get("@message")) for event in events if event.get("@level") == "error"
+            )
+            raise self._failed(self.repository.plan, done, errors or done.stderr or "it printed no plan")
+        changes = (part(event, "change") for event in events if event.get("type") == "planned_change")
+        made = (part(change, "resource") for change in changes if change.get("action") in _MAKING)
+        return {each["addr"]: (each["resource_type"], each["resource_name"]) for each in made}
+
+    def issues(self) -> list[Issue]:
+        """Return what TFLint finds in the checkout."""
+        return self._lint("--recursive")
+
+    def issues_of_sample(self, folder: Path) -> list[Issue]:
+        """Return what it finds in a module whose providers are not declared as they are used. folder: an empty one."""
+        (folder / "main.tf").write_text(_SAMPLE, encoding="utf-8")
+        return self._lint(f"--chdir={folder}")
+
+    def _lint(self, option: str) -> list[Issue]:
+        settings = self.repository.path.absolute() / SETTINGS
+        given = [f"--config={settings}"] if settings.is_file() else []
+        done = self.run([*self.repository.tflint, *given, "--format=json", option])
+        answer = parsed(done.stdout.encode()) or {}
+        if "issues" not in answer or parts(answer, "errors"):
+            errors = "; ".join(str(each.get("message")) for each in parts(answer, "errors"))
+            raise self._failed(self.repository.tflint, done, errors or done.stderr)
+        return sorted(map(_issue, parts(answer, "issues")))
+
+    def _failed(self, command: Sequence[str], done: Completed, said: str) -> CannotObserve:
+        why = f"it ended with status {done.returncode}: {said.strip()[-_LAST:]}"
+        return CannotObserve(self._shown(command), self.workstation.name, why)
+
+    def _shown(self, command: Sequence[str]) -> str:
+        return f"`{commands.shown(command, self.repository.path)}`"
+
+
+def _issue(found: JsonObject) -> Issue:
+    return Issue(part(found, "range").get("filename", ""), part(found, "rule")["name"], found["message"])

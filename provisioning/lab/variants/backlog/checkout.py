@@ -1,0 +1,42 @@
+"""The operator's checkout as the inventory's `[repository]`, in which scenarios run the lab's programs."""
+
+from __future__ import annotations
+
+import sys
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from clusterspec.inventory.services import Repository
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import needed
+
+if TYPE_CHECKING:
+    from clusterspec.inventory import Strict
+    from clusterspec.provisioning.lab.lab import Lab
+
+FOLDER = "platform"
+_PROGRAMS = "programs"
+
+
+def completed(inventory: Strict, workspace: Path) -> Strict:
+    """Return the inventory with the checkout, whose environment has the lab's programs and clusterspec."""
+    search = f"{workspace / _PROGRAMS}:{Path(sys.executable).parent}"
+    environment = ("sh", "-c", 'PATH="$0:$PATH" exec ./enter "$@"', search)
+    return replace(inventory, repository=Repository(workspace / FOLDER, environment=environment))
+
+
+def having(inventory: Strict, **commands: Any) -> Strict:
+    """Return the inventory with further keys of `[repository]`."""
+    return replace(inventory, repository=replace(needed(inventory.repository, "repository"), **commands))
+
+
+def start(lab: Lab) -> None:
+    """Link the lab's programs to a place that the inventory can name before they are built."""
+    link = lab.workspace / _PROGRAMS
+    if link.resolve() != lab.artifacts.bin.resolve():
+        link.unlink(missing_ok=True)
+        link.symlink_to(lab.artifacts.bin)
+
+
+UNIT: Unit[Lab] = Unit(name="operator_programs", layer=Layer.INFRASTRUCTURE, start=start)

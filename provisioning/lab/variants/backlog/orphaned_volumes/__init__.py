@@ -1,0 +1,1 @@
+"""A destroy removes the volumes that the hypervisor keeps."""

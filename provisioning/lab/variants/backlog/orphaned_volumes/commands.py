@@ -1,0 +1,20 @@
+"""How the operator lists the volumes on the hypervisor."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.variants.backlog import checkout
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.inventory import Strict
+
+
+def completed(inventory: Strict, workspace: Path) -> Strict:
+    """Return the inventory with this command."""
+    command = (str(workspace / checkout.FOLDER / "scripts/cluster-volumes"), "list")
+    return replace(inventory, storage=replace(needed(inventory.storage, "storage"), list_volumes=command))

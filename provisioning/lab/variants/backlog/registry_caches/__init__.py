@@ -1,0 +1,1 @@
+"""A cache for each further public registry."""

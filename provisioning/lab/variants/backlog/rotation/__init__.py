@@ -1,0 +1,1 @@
+"""A database whose password can be changed in Vault."""

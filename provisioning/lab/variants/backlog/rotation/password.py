@@ -1,0 +1,31 @@
+"""The first password of the database."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import outputs
+from clusterspec.provisioning.lab.variants.backlog.vault_secrets import values
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+NAME, PATH = "ledger_password", "ledger/database"
+
+
+def refused(lab: Lab) -> str:
+    """Store it unless Vault has one; return what Vault refused."""
+    if why := values.refused(lab, {PATH: {"password": values.word}}):
+        return why
+    outputs.publish(lab, NAME, {"ledger_secret": PATH})
+    return ""
+
+
+UNIT: Unit[Lab] = Unit(
+    name=NAME,
+    layer=Layer.SERVICES,
+    needs=("vault_configuration",),
+    gate=Gate(refused, expected="Vault has the password of the database", timeouts="secrets"),
+)

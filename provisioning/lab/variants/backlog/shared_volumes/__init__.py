@@ -1,0 +1,1 @@
+"""Volumes that pods on several nodes mount at once."""

@@ -1,0 +1,1 @@
+"""Keys for the tailnet that are created only for a new machine."""

@@ -1,0 +1,64 @@
+"""Apply the root with the keys in the operator's checkout, against Headscale on the VPS."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import shlex
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.variants.backlog import checkout
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.inventory import Strict
+    from clusterspec.provisioning.lab.lab import Lab
+
+ROOT = "terraform/tailnet-keys"
+USER = "machines"
+_CLIENT = "headscale-of-vps"
+"""In the workspace: a script that does what `ssh root@vps headscale` would."""
+_LIST = '"$0" preauthkeys list --user "$(cat "$0.user")"'
+
+
+def completed(inventory: Strict, workspace: Path) -> Strict:
+    """Return the inventory with the commands that plan, and that list the keys."""
+    # The first line is the head of a table.
+    listing = ("sh", "-c", f'keys=$({_LIST}) && echo "$keys" | tail -n +2', str(workspace / _CLIENT))
+    return checkout.having(inventory, plan=("tofu", f"-chdir={ROOT}", "plan"), list_keys=listing)
+
+
+def start(lab: Lab) -> None:
+    """Give each node of this cluster a key, unless it has one."""
+    client, folder = _client(lab), lab.workspace / checkout.FOLDER / ROOT
+    user = _user(lab, client)
+    client.with_suffix(".user").write_text(str(user))
+    cluster = hashlib.sha256((lab.pki / "shared/ca.crt").read_bytes()).hexdigest()[:12]
+    values = {"machines": {host.name: cluster for host in lab.nodes}, "headscale": str(client), "user": user}
+    (folder / "lab.auto.tfvars.json").write_text(json.dumps(values))
+    lab.run(["tofu", f"-chdir={folder}", "init", "-input=false"])
+    lab.run(["tofu", f"-chdir={folder}", "apply", "-input=false", "-auto-approve"])
+
+
+def _client(lab: Lab) -> Path:
+    file = lab.workspace / _CLIENT
+    socket = lab.root("vps") / "run/headscale/headscale.sock"
+    settings = file.with_suffix(".json")
+    settings.write_text(json.dumps({"unix_socket": str(socket), "disable_check_updates": True}))
+    # It needs only the socket, so it gets no network.
+    command = shlex.join(["unshare", "--net", str(lab.artifacts.bin / "headscale"), f"--config={settings}"])
+    file.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
+    file.chmod(0o755)
+    return file
+
+
+def _user(lab: Lab, client: Path) -> int:
+    users = json.loads(lab.run([client, "users", "list", "--output=json"])) or ()
+    found = next((each for each in users if each["name"] == USER), None)
+    return int((found or json.loads(lab.run([client, "users", "create", USER, "--output=json"])))["id"])
+
+
+# Headscale runs since layer 01, by the item `sni` or the variant `tailnet`.
+UNIT: Unit[Lab] = Unit(name="tailnet_keys", layer=Layer.SERVICES, needs=("pki",), start=start)

@@ -1,0 +1,1 @@
+"""TFLint with the rules about providers."""

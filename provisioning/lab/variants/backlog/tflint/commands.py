@@ -1,0 +1,17 @@
+"""How the operator runs TFLint."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.lab.variants.backlog import checkout
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.inventory import Strict
+
+
+def completed(inventory: Strict, _workspace: Path) -> Strict:
+    """Return the inventory with this command."""
+    return checkout.having(inventory, tflint=("tflint",))

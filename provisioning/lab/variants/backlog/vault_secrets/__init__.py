@@ -1,0 +1,1 @@
+"""Every ExternalSecret has its values from Vault."""

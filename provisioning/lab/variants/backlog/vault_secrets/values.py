@@ -1,0 +1,73 @@
+"""The values that generators made. A running cluster's are moved to Vault; for a new one they are drawn."""
+
+from __future__ import annotations
+
+import base64
+import secrets
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.lab.units import credentials
+from clusterspec.provisioning.lab.units.layer_02_services import vault_api, vault_configuration
+from clusterspec.provisioning.lab.units.layer_02_services.vault_configuration import KV
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from clusterspec.provisioning.lab.lab import Lab
+
+    Makers = Mapping[str, Callable[[], str]]
+
+
+def word() -> str:
+    """Return a password of letters and digits, which no command line takes for an option."""
+    return secrets.token_hex(16)
+
+
+def _signing_key() -> str:
+    return f"ed25519 a_lab {base64.b64encode(secrets.token_bytes(32)).decode().rstrip('=')}"
+
+
+SECRETS: Mapping[str, Makers] = {
+    "gitea/gitea-admin-password": {"username": lambda: "gitea-admin", "password": word},
+    "identity/identity-admin": {"username": lambda: "admin", "password": word},
+    "matrix/synapse-macaroon-secret": {"secret": word},
+    "matrix/synapse-registration-secret": {"secret": word},
+    "matrix/synapse-signing-key": {"signing.key": _signing_key},
+}
+"""By their paths in Vault, which are the namespaces and names of their Secrets."""
+
+
+def refused(lab: Lab, wanted: Mapping[str, Makers]) -> str:
+    """Store those that Vault lacks; return what it refused."""
+    vault = vault_api.as_root(lab)
+    try:
+        for path, makers in wanted.items():
+            if vault.get(f"{KV}/data/{path}") is None:
+                data = {key: _present(lab, path, key) or make() for key, make in makers.items()}
+                vault.send("POST", f"{KV}/data/{path}", {"options": {"cas": 0}, "data": data})
+    except vault_api.Refused as refusal:
+        return str(refusal)
+    return ""
+
+
+def _present(lab: Lab, path: str, key: str) -> str:
+    namespace, _, name = path.partition("/")
+    found = credentials.read(lab, name, key, namespace)
+    return found.reveal() if found else ""
+
+
+def _configured(lab: Lab) -> str:
+    """The values come first: Flux applies the store as soon as the lab's own unit has finished."""
+    try:
+        vault_configuration.correct(lab)
+    except vault_api.Refused as refusal:
+        return str(refusal)
+    return refused(lab, SECRETS) or vault_configuration.refused(lab)
+
+
+UNIT = replace(
+    vault_configuration.UNIT,
+    gate=Gate(_configured, expected="Vault has its mounts, its policies and all secrets", timeouts="secrets"),
+)
