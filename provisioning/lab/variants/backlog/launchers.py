@@ -1,0 +1,18 @@
+"""Debian's programs for the user of the VPS, where scenarios run what plays the other side on the internet."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.lab.variants.backlog.programs import on_machine, tree
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+
+def install(lab: Lab, pin: str, program: str) -> None:
+    """Put a program of an `[[unpacked]]` pin into ~/.local/bin of the VPS."""
+    root = on_machine(lab, tree(lab, pin))
+    libraries = f"{root}/usr/lib:{root}/usr/lib/x86_64-linux-gnu:{root}/lib/x86_64-linux-gnu"
+    script = f'#!/bin/sh\nLD_LIBRARY_PATH={libraries} exec {root}/usr/bin/{program} "$@"\n'
+    lab.write("vps", f"/root/.local/bin/{program}", script, mode=0o755)

@@ -1,0 +1,1 @@
+"""One login in front of applications that have none."""

@@ -1,0 +1,32 @@
+"""The client of oauth2-proxy at the identity provider, and its Secrets."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.inventory import RelyingParty
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials, outputs
+from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
+from clusterspec.provisioning.lab.units.layer_03_configuration import relying_parties
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+_NAME = "login"
+
+
+def start(lab: Lab) -> None:
+    """Create or correct the client."""
+    base = f"https://{lab.inventory.host_of(_NAME)}/oauth2"
+    party = RelyingParty(_NAME, f"{base}/start", f"{base}/callback", ("openid", "email", "profile"))
+    secret = credentials.keep(lab, "login-client", "secret", _NAME)
+    credentials.keep(lab, "login-cookie", "secret", _NAME)
+    identity_provider.administration(lab).put_client(relying_parties.client(party, secret))
+    issuer = identity_provider.settings(lab).issuer_of(party.client_id)
+    outputs.publish(lab, UNIT.name, {"login_client_id": party.client_id, "login_issuer": issuer})
+
+
+UNIT: Unit[Lab] = Unit(
+    name="login_client", layer=Layer.CONFIGURATION, needs=("realm", "identity_published"), start=start
+)

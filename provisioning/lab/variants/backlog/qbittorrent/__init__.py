@@ -1,0 +1,1 @@
+"""qBittorrent, which reaches the internet only through a VPN."""

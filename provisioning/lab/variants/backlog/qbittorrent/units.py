@@ -1,0 +1,72 @@
+"""A WireGuard server that stands for a VPN's provider, and the programs for a tracker and a peer."""
+
+from __future__ import annotations
+
+import base64
+from typing import TYPE_CHECKING
+
+from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
+
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials, outputs
+from clusterspec.provisioning.lab.variants.backlog import launchers
+from clusterspec.provisioning.lab.variants.backlog.programs import on_machine, tree
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+_HOST, _PORT, _CUSTOMER = "parent", 51820, "172.31.0.2/32"
+_KEY, _SCRIPT = "/etc/wireguard/server.key", "/etc/wireguard/server.sh"
+
+
+def start(lab: Lab) -> None:
+    """Declare the server; give the cluster its key, and what a provider tells a customer."""
+    kept = lab.root(_HOST) / _KEY.lstrip("/")
+    key = kept.read_text() if kept.exists() else credentials.symmetric_key()
+    customer = credentials.keep(lab, "wireguard", "private-key", "media", make=credentials.symmetric_key)
+    script = lab.render(
+        "vpn_provider.sh",
+        programs=on_machine(lab, tree(lab, "wireguard") / "usr/bin"),
+        port=_PORT,
+        key=_KEY,
+        customer=_CUSTOMER,
+        customer_key=_public(customer.reveal()),
+    )
+    lab.serve(_HOST, "vpn", "/bin/sh", _SCRIPT, files={_KEY: key, _SCRIPT: script})
+    told = {
+        "vpn_address": _CUSTOMER,
+        "vpn_port": str(_PORT),
+        "vpn_public_key": _public(key),
+        "vpn_resolver": str(lab.inventory.lab.resolver),
+        "vpn_server": str(lab.inventory.lab.parent),
+    }
+    outputs.publish(lab, "vpn_provider", told)
+
+
+def _public(private: str) -> str:
+    key = X25519PrivateKey.from_private_bytes(base64.b64decode(private))
+    return base64.b64encode(key.public_key().public_bytes_raw()).decode()
+
+
+def install(lab: Lab) -> None:
+    """Give the VPS a tracker and a second qBittorrent."""
+    launchers.install(lab, "opentracker", "opentracker")
+    launchers.install(lab, "qbittorrent", "qbittorrent-nox")
+
+
+UNITS: tuple[Unit[Lab], ...] = (
+    Unit(
+        name="vpn_provider",
+        layer=Layer.CONFIGURATION,
+        needs=("flux",),
+        start=start,
+        gate=Gate(
+            observe=lambda lab: lab.vantage(_HOST).run(["ip", "route", "show", _CUSTOMER]).stdout,
+            until=bool,
+            expected="the VPN's server has a route to its customer",
+            timeouts="registry",
+        ),
+    ),
+    Unit(name="torrent_programs", layer=Layer.CONFIGURATION, needs=("flux",), start=install),
+)

@@ -1,0 +1,29 @@
+"""The key of Syncthing's API, and the program for the laptop."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials, outputs
+from clusterspec.provisioning.lab.variants.backlog import launchers
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+
+def make_key(lab: Lab) -> None:
+    """Create the Secret, unless it exists."""
+    credentials.keep(lab, "syncthing-api", "key", "syncthing")
+    outputs.publish(lab, "syncthing_key", {})
+
+
+UNITS: tuple[Unit[Lab], ...] = (
+    Unit(name="syncthing_key", layer=Layer.CONFIGURATION, needs=("flux",), start=make_key),
+    Unit(
+        name="syncthing_laptop",
+        layer=Layer.CONFIGURATION,
+        needs=("flux",),
+        start=lambda lab: launchers.install(lab, "syncthing", "syncthing"),
+    ),
+)

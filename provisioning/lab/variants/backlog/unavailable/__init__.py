@@ -1,0 +1,1 @@
+"""Stand-ins for the applications that the lab cannot have."""
