@@ -10,11 +10,9 @@ Feature: A user's account and work come back after a rebuild
   @id:commit-survives-rebuild
   Scenario: The same user signs in to the same account, and clones the same commit
     Given a user's commit was backed up, and the platform was destroyed and bootstrapped since
-    And the new identity provider does not know the user
-    And the new Gitea does not know the user
+    And neither the new identity provider nor the new Gitea knows the user
     When the old cluster's newest backups of the identity provider and of Gitea are restored
     And another bootstrap gives the restored identity provider the new client secrets
-    Then the user has the same subject at the identity provider
-    And Gitea has the user's account
-    And the user signs in to it with the same password
+    Then the identity provider has the user with the same subject, and Gitea the account
+    And the user signs in to Gitea with the same password
     And the user's clone of the private repository has the same commit

@@ -29,18 +29,14 @@ def commit_was_backed_up(gitea_data: GiteaData, record: Recorder) -> Pushed:
     return record("the commit in the old cluster", gitea_data.backed_up())
 
 
-@given("the new Gitea does not know the user")
-def user_is_unknown(gitea_data: GiteaData, pushed: Pushed, record: Recorder) -> None:
-    with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(pushed.url))):
-        assert not record("the new Gitea has the user's account", gitea_data.has_account(pushed.username))
-
-
-@given("the new identity provider does not know the user")
-def provider_lacks_user(
-    identity_data: IdentityData, pushed: Pushed, inventory: Planned, record: Recorder
+@given("neither the new identity provider nor the new Gitea knows the user")
+def user_is_unknown(
+    identity_data: IdentityData, gitea_data: GiteaData, pushed: Pushed, inventory: Planned, record: Recorder
 ) -> None:
     with blaming(DATA_NOT_REBUILT, _provider(inventory)):
         assert record("the user's subject before the restore", identity_data.subject(pushed.username)) is None
+    with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(pushed.url))):
+        assert not record("the new Gitea has the user's account", gitea_data.has_account(pushed.username))
 
 
 def _provider(inventory: Planned) -> Ref:
@@ -59,26 +55,26 @@ def bootstrap_sets_secrets(provider: Provider) -> None:
         provider.build()
 
 
-@then("the user has the same subject at the identity provider", target_fixture="person")
-def user_has_same_subject(identity_data: IdentityData, inventory: Planned, record: Recorder) -> Person:
+@then(
+    "the identity provider has the user with the same subject, and Gitea the account", target_fixture="person"
+)
+def user_is_back(
+    identity_data: IdentityData, gitea_data: GiteaData, inventory: Planned, eventually: Wait, record: Recorder
+) -> Person:
     person, before = identity_data.backed_up()
     with blaming(DATA_NOT_REBUILT, _provider(inventory)):
         assert record("the user's subject", identity_data.subject(person.username)) == before
-    return person
-
-
-@then("Gitea has the user's account")
-def gitea_has_account(gitea_data: GiteaData, pushed: Pushed, eventually: Wait) -> None:
-    with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(pushed.url))):
+    with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(gitea_data.backed_up().url))):
         eventually(
-            lambda: gitea_data.has_account(pushed.username),
+            lambda: gitea_data.has_account(person.username),
             bool,
             expected="the restored Gitea has the user's account",
             timeouts="service_answers",
         )
+    return person
 
 
-@then("the user signs in to it with the same password", target_fixture="visitor")
+@then("the user signs in to Gitea with the same password", target_fixture="visitor")
 def user_signs_in(
     relying_party: GetParty, sign_in: SignIn, person: Person, pushed: Pushed, record: Recorder
 ) -> Walker:

@@ -63,7 +63,7 @@ NOT_TO_BE_BROKEN = {
         "what would be left over must not be left over by the proof either; tests/lab/kill proves the sweep"
     ),
     "commit-backed-up": "a fault would have to outlive the rebuild; backup_store_full makes such a run fail",
-    "commit-survives-rebuild": "likewise; its first steps show that without the restore the user is unknown",
+    "commit-survives-rebuild": "likewise; its second step shows that without the restore the user is unknown",
     "layers-complete-in-order": (
         "it is judged from the record of a build, before a fault can be there; tests/unit/provisioning has the order"
     ),
