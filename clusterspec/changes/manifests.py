@@ -133,10 +133,32 @@ def _of_file(checkout: Checkout, commit: Commit, file: str, inputs: Inputs, chan
     if before is None or after is None:
         return Touch.PERHAPS
     if posixpath.basename(file) in KUSTOMIZATIONS:
+        if _lists_anew_or_no_more(checkout, commit, file, inputs, changed):
+            return Touch.YES
         return _of_kustomization(next(iter(before), {}), next(iter(after), {}), changed)
     differing = [manifest for manifest in (*before, *after) if (manifest in before) != (manifest in after)]
     namespaces = inputs.namespaces.get(file, {""})
     return max((_of_manifest(manifest, namespaces, changed) for manifest in differing), default=Touch.NO)
+
+
+def _lists_anew_or_no_more(
+    checkout: Checkout, commit: Commit, kustomization: str, inputs: Inputs, changed: Difference
+) -> bool:
+    """Whether a kustomization leads to a new object only since the commit, or to a removed one only until it."""
+
+    def leads_to_it(side: str) -> bool:
+        files = Inputs(checkout, posixpath.dirname(kustomization), [side]).namespaces
+        return any(
+            _of_manifest(manifest, inputs.namespaces[file], changed) is Touch.YES
+            for file in files.keys() & inputs.namespaces.keys()
+            for manifest in checkout.manifests(side, file) or ()
+        )
+
+    if changed.action == "changed":
+        return False
+    sides = (commit.parents[0], commit.id)
+    having, lacking = sides if changed.action == "removed" else sides[::-1]
+    return leads_to_it(having) and not leads_to_it(lacking)
 
 
 def _of_manifest(manifest: JsonObject, namespaces: set[str], changed: Difference) -> Touch:

@@ -98,6 +98,18 @@ def test_the_commit_is_found_among_harmless_ones_and_its_command_reverts_it(repo
     assert repository.git("diff", f"{bad}^", "--", *files) == ""
 
 
+@pytest.mark.parametrize(("resources", "is_named"), [(["blog.yaml"], True), (["../base/web.yaml"], False)])
+def test_a_pruned_object_is_laid_on_the_commit_that_no_longer_lists_it(repository, resources, is_named):
+    repository.harmless(1)
+    unlisting = repository.commit("Tidy", {"apps/kustomization.yaml": kustomization(resources=resources)})
+    repository.commit("Explain", {"apps/README.md": "more"})
+    after = shop(repository.git("rev-parse", "HEAD"))
+    del after[str(WEB)]
+    (pruned,) = (one for one in differences(shop(repository.first), after) if one.object == WEB)
+    found = changes.blame(pruned, repository.folder)
+    assert (found.commit and found.commit.id) == (unlisting if is_named else None)
+
+
 def test_the_file_of_a_generator_makes_its_configmap(repository):
     bad = repository.commit("More workers", {"apps/app.ini": "workers = 5"})
     repository.harmless(1)
