@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
 
@@ -19,7 +18,6 @@ from clusterspec.repository.hooks import Commit, Copy
 from clusterspec.repository.operator import SETTINGS, Operator
 from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
-from clusterspec.resources import process_locks
 from clusterspec.steps.planned.rules import KEY_MADE_AGAIN, LINT_ISSUE, LINT_RULE_OFF, TWO_OWNERS_ACCEPTED
 from clusterspec.steps.vocabulary.record import Recorder, existing
 
@@ -31,7 +29,6 @@ scenarios("planned/repository.feature")
 
 FROM = "the repository"
 REPOSITORY = Ref("Repository", "", "")
-_COPIES = "copies"
 Blocks = dict[str, tuple[str, ...]]
 """The type and the name of Terraform's blocks, by a text for each."""
 
@@ -43,27 +40,17 @@ def operator(workstation: Vantage, inventory: Planned) -> Operator:
 
 
 @pytest.fixture
-def folder(nonce: str) -> Iterator[Path]:
-    """An empty folder. Those of killed runs are removed, with their processes."""
-    for left in process_locks.dead(_COPIES):
-        process_locks.remove(left)
-    with process_locks.folder(_COPIES, nonce) as made:
-        (made / "files").mkdir()
-        yield made / "files"
-
-
-@pytest.fixture
-def written(operator: Operator, folder: Path) -> Repository:
+def written(operator: Operator, empty_folder: Path) -> Repository:
     """All that the checkout has, but its documents."""
-    return read(operator.repository.path.absolute(), folder.parent, kinds=("yaml", "rendered", "hcl"))
+    return read(operator.repository.path.absolute(), empty_folder.parent, kinds=("yaml", "rendered", "hcl"))
 
 
 @given("a copy of the repository with its hooks", target_fixture="copy")
-def copy_with_hooks(operator: Operator, written: Repository, folder: Path) -> Copy:
+def copy_with_hooks(operator: Operator, written: Repository, empty_folder: Path) -> Copy:
     beside = existing(
         "Kustomization of Flux with a folder of the repository", hooks.model(written), REPOSITORY
     )
-    (copy := Copy(operator, folder, cast("FluxKustomization", beside))).make(written)
+    (copy := Copy(operator, empty_folder, cast("FluxKustomization", beside))).make(written)
     return copy
 
 
@@ -117,8 +104,12 @@ def keys_on_demand(makers: Blocks, made: Blocks) -> None:
 
 
 @then("with the repository's settings, TFLint finds a module's violations of these rules")
-def rules_are_enabled(operator: Operator, folder: Path, record: Recorder, datatable: list[list[str]]) -> None:
-    found = {issue.rule for issue in record("the issues of the module", operator.issues_of_sample(folder))}
+def rules_are_enabled(
+    operator: Operator, empty_folder: Path, record: Recorder, datatable: list[list[str]]
+) -> None:
+    found = {
+        issue.rule for issue in record("the issues of the module", operator.issues_of_sample(empty_folder))
+    }
     with blaming(LINT_RULE_OFF, Ref("File", "", SETTINGS)):
         assert [rule for (rule,) in datatable if rule not in found] == []
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import timedelta
 from http import HTTPStatus
@@ -24,12 +23,11 @@ from clusterspec.probes.secret_stores.external_secrets import ExternalSecret
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
-from clusterspec.provisioning.secret import Secret
-from clusterspec.resources.passwords import PasswordChange, Stored
 from clusterspec.steps.planned.rules import NOT_FROM_VAULT, NOT_YET_BUILT, PASSWORD_NOT_ROTATED
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.rules import SERVICE_NOT_ANSWERING
 from clusterspec.steps.vocabulary.subjects import first
+from clusterspec.steps.vocabulary.vault import ChangePassword, Password, PasswordChange
 from clusterspec.steps.wiring import At, InPod, Wait
 
 if TYPE_CHECKING:
@@ -75,13 +73,13 @@ class Database:
 
     def logins(self) -> list[databases.Login]:
         """Return one for each running pod. Raises CannotObserve while there is none, as during a restart."""
-        if found := databases.logins_by(self.api, self.secret):
+        if found := databases.logins_by(self.api, self.secret.namespace, self.secret.name):
             return found
         raise CannotObserve(
             "the database", self.api.vantage.name, f"no running one has its password from the {self.secret}"
         )
 
-    def accepts(self, *passwords: Secret) -> dict[str, bool]:
+    def accepts(self, *passwords: Password) -> dict[str, bool]:
         """Return for each password, by its fingerprint, whether it opens the database."""
         login = self.logins()[0]
         place = self.in_pod(login.namespace, login.pod, login.container)
@@ -139,13 +137,13 @@ def change(
     eventually: Wait,
     copier: ExternalSecret,
     database: Database,
-    password_change: Callable[[Stored], PasswordChange],
+    password_change: ChangePassword,
 ) -> PasswordChange:
     """Changes the value in Vault that becomes the database's password."""
     (login, *_) = eventually(database.logins, lambda _: True, expected="the database runs", timeouts="reload")
     key = login.key
     found = [
-        Stored(*store.place(source.path), source.property or key, copier.namespace, copier.name)
+        (*store.place(source.path), source.property or key)
         for store in external_secrets.stores(api)
         if copier.is_from(store) and (store.provider, store.version) == ("vault", "v2")
         for source in sorted(copier.sources, key=lambda one: not one.key)
@@ -153,11 +151,11 @@ def change(
     ]
     with blaming(NOT_FROM_VAULT, Ref("ExternalSecret", copier.namespace, copier.name)):
         assert found, f"its key {key} is no unchanged value of a key-value engine of version 2"
-    return password_change(found[0])
+    return password_change(*found[0], copier.namespace, copier.name)
 
 
 @pytest.fixture
-def passwords(change: PasswordChange) -> list[Secret]:
+def passwords(change: PasswordChange) -> list[Password]:
     """The password that Vault has, and then the one that it had before."""
     return [change.current()]
 
@@ -165,7 +163,7 @@ def passwords(change: PasswordChange) -> list[Secret]:
 @given("a database accepts the password that Vault has for it")
 @then("in time the database accepts the new password, and refuses the old one")
 @then("in time the database accepts only the old password again")
-def database_follows(eventually: Wait, database: Database, passwords: list[Secret]) -> None:
+def database_follows(eventually: Wait, database: Database, passwords: list[Password]) -> None:
     valid, *former = passwords
     with blaming(PASSWORD_NOT_ROTATED, database.secret):
         eventually(
@@ -190,11 +188,11 @@ def application_answers(eventually: Wait, application: Application) -> None:
 
 
 @when("the password changes in Vault")
-def password_changes(change: PasswordChange, passwords: list[Secret]) -> None:
+def password_changes(change: PasswordChange, passwords: list[Password]) -> None:
     passwords.insert(0, change.make())
 
 
 @when("the password is changed back")
-def password_is_changed_back(change: PasswordChange, passwords: list[Secret]) -> None:
+def password_is_changed_back(change: PasswordChange, passwords: list[Password]) -> None:
     change.remove()
     passwords.reverse()

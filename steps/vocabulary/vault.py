@@ -57,6 +57,26 @@ class ScratchKv(Protocol):
         ...
 
 
+class Password(Protocol):
+    """A secret value; as text it is only a name and a fingerprint."""
+
+    def reveal(self) -> str:
+        """Return the value."""
+        ...
+
+
+class PasswordChange(Protocol):
+    """One of the platform's passwords in Vault. `make` writes a new one, and `remove` the former one again."""
+
+    def current(self) -> Password: ...
+    def make(self) -> Password: ...
+    def remove(self) -> None: ...
+
+
+ChangePassword = Callable[[str, str, str, str, str], PasswordChange]
+"""Takes the mount, the path and the property in Vault, and the namespace and the name of its ExternalSecret."""
+
+
 @dataclass(frozen=True, slots=True)
 class Cluster:
     """The state that each server reports, and the Raft peers that the active server lists."""

@@ -148,3 +148,18 @@ def test_no_hook_and_no_plan_runs_without_consent(owner):
 def test_without_their_commands_they_need_no_consent(owner):
     owner.commands.clear()
     assert {verdict for verdict, _ in owner.run(HOOK, KEYS, LINT).values()} == {"unsupported"}
+
+
+def test_a_destroy_removes_the_volumes_of_the_cluster_and_no_others(owner):
+    """A resource without a provider stands for the lab's network, which the layer destroys last."""
+    override = owner.checkout / "terraform/01-infrastructure/volumes_override.tf"
+    (root := owner.checkout / "terraform/network").mkdir()
+    (root / override.name).write_text(override.read_text().replace("lab_network", "terraform_data"))
+    (root / "main.tf").write_text('resource "terraform_data" "this" {}\n')
+    for name in ("pvc-1_ledger_database/data", "another-machine"):
+        (owner.folder / "disks" / name).mkdir(parents=True)
+    tofu = f"./enter tofu -chdir={root}"
+    owner.shell(f"{tofu} apply -auto-approve && [ $(scripts/cluster-volumes list) = pvc-1_ledger_database ]")
+    owner.shell(f"{tofu} destroy -auto-approve")
+    assert [each.name for each in (owner.folder / "disks").iterdir()] == ["another-machine"]
+    owner.shell(f"{tofu} apply -auto-approve && {tofu} destroy -auto-approve")

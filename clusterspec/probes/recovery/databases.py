@@ -68,13 +68,13 @@ def logins(api: Api) -> list[Login]:
     return [login for pod in running_pods(objects) for login in _of_pod(objects, pod)]
 
 
-def logins_by(api: Api, secret: Ref) -> list[Login]:
+def logins_by(api: Api, namespace: str, secret: str) -> list[Login]:
     """Return those that have it from this Secret, which is the only one that is read."""
-    place = f"/api/v1/namespaces/{secret.namespace}"
-    pods = api.list(f"the pods of {secret.namespace}", f"{place}/pods")
-    found = api.get(f"the {secret}", f"{place}/secrets/{secret.name}", optional=True)
+    place = f"/api/v1/namespaces/{namespace}"
+    pods = api.list(f"the pods of {namespace}", f"{place}/pods")
+    found = api.get(f"the Secret {namespace}/{secret}", f"{place}/secrets/{secret}", optional=True)
     items = [*({**pod, "kind": "Pod"} for pod in pods), *([found] if found else ())]
-    objects = Objects(items, datetime.now(UTC), {}, namespace=secret.namespace)
+    objects = Objects(items, datetime.now(UTC), {}, namespace=namespace)
     return [login for pod in running_pods(objects) for login in _of_pod(objects, pod)]
 
 

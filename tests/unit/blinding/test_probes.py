@@ -66,6 +66,7 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
         "lists by `snapshots.take`, and only after a refusal",
         "test_recovery.py",
     ),
+    "probes.recovery.databases.accepts": ("reads the status of the database's client", "test_recovery.py"),
     "probes.recovery.images.unpullable": (
         "lists by `snapshots.take`, and only what a template needs",
         "test_recovery.py",

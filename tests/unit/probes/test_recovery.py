@@ -268,6 +268,8 @@ def test_the_password_of_a_database_is_on_no_command_line():
     assert named(databases.refused(logins, refusal)) == ["Secret shop/login: PasswordRejected"]
     assert [("canary" in str(argv), stdin) for argv, stdin in ran] == [(False, b"canary")]
     assert databases.refused(logins, place("1")) == []
+    assert databases.accepts(logins[0], b"another", place("1")(logins[0]))
+    assert not databases.accepts(logins[0], b"another", refusal(logins[0]))
     with pytest.raises(CannotObserve):
         databases.refused(logins, place("", 127))
     assert databases.logins(api_of(secret("login", p="x"), *workload(container={"env": [variable]}))) == []

@@ -1,0 +1,73 @@
+"""A password that a scenario has changed in Vault is changed back, also after a killed run."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.secret_stores import vault
+from clusterspec.resources.passwords import PasswordChange, Stored
+from clusterspec.resources.run import Run
+
+BEFORE = {"password": "the old one", "user": "ledger"}
+
+
+class Engine:
+    """One secret of a key-value engine, with its versions."""
+
+    def __init__(self):
+        self.versions, self.refreshes = [dict(BEFORE)], []
+
+    def read_secret_version(self, **_):
+        return {"data": {"data": dict(self.versions[-1]), "metadata": {"version": len(self.versions)}}}
+
+    def create_or_update_secret(self, secret, cas, **_):
+        assert cas == len(self.versions)
+        self.versions.append(secret)
+
+
+@pytest.fixture
+def engine(monkeypatch):
+    made = Engine()
+    client = SimpleNamespace(secrets=SimpleNamespace(kv=SimpleNamespace(v2=made)))
+    monkeypatch.setattr(vault, "ask", lambda _client, question: question(client))
+    monkeypatch.setattr(PasswordChange, "_refresh", lambda _self, mark: made.refreshes.append(mark))
+    return made
+
+
+def change(nonce, *, others_ended=True):
+    servers = SimpleNamespace(client=lambda: None, place=SimpleNamespace(name="a node"))
+    run = Run(f"run-{nonce}", is_over=lambda _: others_ended)
+    return PasswordChange(servers, Stored("kv", "ledger/database", "password", "ledger", "database"), run)
+
+
+def test_it_is_changed_back_once(engine):
+    made = change("aaaaaa")
+    assert made.make().reveal() == engine.versions[-1]["password"] != BEFORE["password"]
+    made.remove()
+    made.remove()
+    assert (engine.versions[2:], engine.refreshes[1:]) == ([BEFORE], [None])
+
+
+def test_the_next_run_changes_back_what_a_killed_one_has_left(engine):
+    change("aaaaaa").make()
+    assert len(list(change("bbbbbb").sweep())) == 1
+    assert engine.versions[-1] == BEFORE
+
+
+def test_the_password_of_a_living_run_is_neither_swept_nor_changed(engine):
+    change("aaaaaa").make()
+    other = change("bbbbbb", others_ended=False)
+    assert list(other.sweep()) == []
+    with pytest.raises(CannotObserve, match="another run"):
+        other.make()
+    assert len(engine.versions) == 2
+
+
+def test_a_password_that_the_owner_has_set_since_remains(engine):
+    made = change("aaaaaa")
+    made.make()
+    engine.versions.append({**engine.versions[-1], "password": "the owner's"})
+    made.remove()
+    assert list(change("bbbbbb").sweep()) == []
+    assert engine.versions[-1]["password"] == "the owner's"
