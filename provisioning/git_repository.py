@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import tempfile
-from collections.abc import Mapping
-from contextlib import ExitStack
+from collections.abc import Callable, Generator, Mapping
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from clusterspec.inventory import Inventory, LeftOut
@@ -19,6 +19,7 @@ KEY, KNOWN_HOSTS, TOKEN = "git-key", "git-known-hosts", "git-token"
 """The credentials for the Git server."""
 PUSH = "git-push"
 """Another key or token for pushes, as a deploy key may only fetch."""
+_AS_IS = "surrogateescape"
 _COMMIT = (
     *("-c", "user.name=clusterspec", "-c", "user.email=clusterspec@localhost", "-c", "commit.gpgsign=false"),
     *("commit", "--quiet", "--allow-empty", "--message=Test of clusterspec"),
@@ -65,6 +66,37 @@ def push(vantage: Vantage, remote: Remote, branch: str, files: Mapping[str, str]
         target = f"+HEAD:refs/heads/{branch}"
         _push(vantage, remote, folder, target)
         return _git(vantage, remote, "-C", folder, "rev-parse", "HEAD")
+
+
+def read(vantage: Vantage, remote: Remote, branch: str, folder: str) -> dict[str, str]:
+    """Return the path and the text of each file below a folder of a branch. Raises CannotObserve."""
+    with _clone(vantage, remote, branch) as clone:
+        paths = _git(vantage, remote, "-C", clone, "ls-tree", "-rz", "--name-only", "HEAD", "--", folder)
+        # From Git, and not from the checkout, in which a link may lead anywhere.
+        return {
+            path: _git(vantage, remote, "-C", clone, "show", f"HEAD:{path}") + "\n"
+            for path in filter(None, paths.split("\0"))
+        }
+
+
+def edit(vantage: Vantage, remote: Remote, branch: str, path: str, change: Callable[[str], str]) -> None:
+    """Add a commit that changes one file to a branch, whose history stays. Raises CannotObserve."""
+    with _clone(vantage, remote, branch) as clone:
+        file = Path(clone, path).resolve()
+        if not file.is_relative_to(Path(clone).resolve()) or not file.is_file():
+            raise CannotObserve(f"{path} on {branch}", vantage.name, "the branch has no such file")
+        file.write_bytes(change(file.read_bytes().decode(errors=_AS_IS)).encode(errors=_AS_IS))
+        _git(vantage, remote, "-C", clone, *_COMMIT, "--all")
+        _push(vantage, remote, clone, f"HEAD:refs/heads/{branch}")
+
+
+@contextmanager
+def _clone(vantage: Vantage, remote: Remote, branch: str) -> Generator[str]:
+    with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
+        words = ("clone", "--quiet", "--depth=1", f"--branch={branch}", remote.url, folder)
+        if (done := git.run(vantage, remote, *words, timeout=60.0)).returncode:
+            raise CannotObserve(f"the branch {branch} of {remote.url}", vantage.name, git.said(done))
+        yield folder
 
 
 def remove(vantage: Vantage, remote: Remote, branch: str) -> None:

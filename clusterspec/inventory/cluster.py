@@ -78,8 +78,6 @@ class Cluster(Table):
     planned: tuple[kinds.Text, ...] = ()
     """what is not built on this cluster yet: scenarios by their id, feature (`"platform/backups"`) or chapter. They run
     in their profile, and are *planned* instead of red; the report says when one passes"""
-    built: tuple[kinds.Text, ...] = ()
-    """the reverse: scenarios with the tag `@planned` that must pass on this cluster. They keep their profile"""
     variants: tuple[kinds.Label, ...] = ()
     """only in the lab: its [variants](../docs/lab.md#variants), such as `"owner"`"""
     roadmap: kinds.Roadmap | None = None
@@ -101,6 +99,8 @@ class Cluster(Table):
     failure_domains: tuple[kinds.Word, ...] = ()
     """labels of nodes, such as `"topology.kubernetes.io/zone"`: workloads and data must also
     [survive the loss](../docs/risks.md#what-if-a-zone-is-lost) of any one value of each"""
+    built: tuple[kinds.Text, ...] = ()
+    """the reverse of `planned`: scenarios tagged `@planned` that must pass on this cluster. They keep their profile"""
 
 
 @dataclass(frozen=True, slots=True)

@@ -38,6 +38,13 @@ class Dns(Table):
     """external-dns' `--txt-owner-id`, which its ownership TXT records contain"""
     api_service: kinds.Label = "powerdns-api"
     """the Service of PowerDNS' API, in the namespace of `[services.powerdns]`"""
+    direct_zone: kinds.Domain | None = None
+    """a zone that external-dns writes by the API of the VPS' name server. This key and the next two are the roadmap's
+    ways to faster names; each may be `cluster.domain`"""
+    hosted_zone: kinds.Domain | None = None
+    """a zone that external-dns writes at `parent_server`, without the VPS"""
+    short_refresh_zone: kinds.Domain | None = None
+    """a zone that the VPS transfers after a refresh of at most ten minutes"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -284,6 +291,13 @@ class Gitops(Table):
     unowned: tuple[kinds.Text, ...] = ()
     """objects that may exist, or be changed, outside Git: patterns such as `"ConfigMap kube-system/*"` or
     `"Namespace default"`, in which `*` stands for any characters"""
+    https_component: kinds.Text | None = None
+    """the folder of a Kustomize component, from the top of the repository, that publishes a Service with HTTPS"""
+    website_branch: kinds.Text | None = None
+    """the branch with the website of `dns.parent`. A scenario may commit a comment to `website_page` there, and removes
+    it by a second commit"""
+    website_page: kinds.Text = "index.html"
+    """the file of that website's front page, from the top of the repository"""
 
 
 @dataclass(frozen=True, slots=True)

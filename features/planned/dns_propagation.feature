@@ -1,19 +1,26 @@
 @planned
-Feature: New host names resolve at once
+@needs:dns @needs:ingress @needs:internet @needs:node.resolvers @needs:vantages.vps.address
+Feature: New host names become public sooner
+  Each scenario measures one way, from the creation of an Ingress to the answer of a public resolver.
+
   When this fails, a new website is unreachable until the next SOA refresh.
-  Not covered: authentication of the updates.
+  Not covered: a resolver that was asked for the name before it existed; changed and removed names.
 
   @id:planned-vps-direct-updates
-  @needs:probe @needs:vantages.vps.tailnet_address @needs:workers=1
-  Scenario: The VPS accepts updates of the zone
-    Then from a pod the API of the VPS' name server is reachable at its tailnet address
+  @needs:dns.direct_zone
+  Scenario: external-dns writes to the VPS
+    Given the public internet does not reach the API of the VPS' name server
+    When an Ingress is created in the zone that is written at the VPS
+    Then its name is public in time
 
   @id:planned-parent-answers
-  @needs:dns @needs:services.test-app @needs:vantages.vps.address @needs:vips.dns
-  Scenario: The parent zone has the cluster's names
-    Then from the public internet the parent zone has the test website's address
+  @needs:dns.hosted_zone @needs:dns.parent_server
+  Scenario: external-dns writes to the provider of the parent zone
+    When an Ingress is created in the zone that is written at the provider
+    Then its name is public in time
 
   @id:planned-short-refresh
-  @needs:cluster.domain @needs:vantages.vps.address @needs:vips.dns
+  @needs:dns.short_refresh_zone
   Scenario: The VPS asks for changes every few minutes
-    Then the SOA at the VPS has a refresh of 5 to 10 minutes
+    When an Ingress is created in a zone that the VPS refreshes within 10 minutes
+    Then its name is public in time

@@ -37,9 +37,3 @@ Feature: The planned services answer from the public internet
       | Prowlarr      |
       | Bazarr        |
       | Paperless-ngx |
-
-  @id:planned-own-website
-  @needs:dns @needs:vips.ingress
-  Scenario: The cluster serves the website of the parent domain
-    Then the public internet gets the ingress controller's certificate for the parent domain
-    And "https://{dns.parent}/" answers from the public internet

@@ -1,5 +1,5 @@
 @planned
-@needs:probe @needs:workers=1 @needs:without=traces
+@needs:probe @needs:workers=1
 Feature: The platform collects traces
   When this fails, requests cannot be followed across services.
   Not covered: queries for the span.

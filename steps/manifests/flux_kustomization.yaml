@@ -9,6 +9,9 @@ spec:
   path: {{ path }}
   targetNamespace: {{ namespace }}
   dependsOn: [{% if needs %}{name: {{ needs }}}{% endif %}]
+{% if domain | default("") %}
+  postBuild: {substitute: {domain: {{ domain }}}}
+{% endif %}
   prune: true
   wait: true
   interval: {{ interval }}

@@ -1,58 +1,112 @@
-"""New host names resolve at once."""
+"""New host names become public sooner."""
 
 from __future__ import annotations
 
-from pytest_bdd import parsers, scenarios, then
+from collections.abc import Callable
+from dataclasses import dataclass
+
+import pytest
+from pytest_bdd import given, parsers, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
-from clusterspec.probes.nameservers import dns
+from clusterspec.probes.nameservers import dns, serials
+from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.powerdns import API_PORT
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
-from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.planned.rules import NOT_YET_BUILT
-from clusterspec.steps.vocabulary.names import Names, given_only
+from clusterspec.steps.vocabulary.names import Table, given_only
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
-from clusterspec.steps.wiring import At
+from clusterspec.steps.wiring import Scratch, Wait
 
 scenarios("planned/dns_propagation.feature")
 
 
-@then("from a pod the API of the VPS' name server is reachable at its tailnet address")
-def vps_accepts_updates(pod_on: At, inventory: Planned, record: Recorder) -> None:
-    pod, address = pod_on(inventory.workers[0].name), inventory.address_of("vps", "tailnet_address")
-    outcome = record("the API of the VPS' name server", tcp.connect(pod, address, API_PORT, timeout=3.0), pod)
+@dataclass(frozen=True, slots=True)
+class NewName:
+    """The host of a new Ingress. server: the public name server of its zone. refresh: how far that may lag, in s."""
+
+    host: str
+    zone: str
+    server: str
+    refresh: float = 0.0
+
+
+Create = Callable[[str, str, float], NewName]
+
+
+@pytest.fixture
+def create_name(scratch: Scratch, inventory: Planned) -> Create:
+    """``create_name(zone, server, refresh)``: an Ingress with a unique host in that zone."""
+
+    def create(zone: str, server: str, refresh: float) -> NewName:
+        host = f"new-{scratch.host_label}.{zone}"
+        scratch.apply("names.yaml", name="new", class_name=inventory.ingress.class_name, hosts=[host])
+        return NewName(host, zone, server, refresh)
+
+    return create
+
+
+@given("the public internet does not reach the API of the VPS' name server")
+def api_is_private(internet: Vantage, inventory: Planned, record: Recorder) -> None:
+    address = inventory.address_of("vps")
+    outcome = record("the API of the VPS' name server", tcp.connect(internet, address, API_PORT), internet)
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
-        assert isinstance(outcome, Connected), str(outcome)
+        assert not isinstance(outcome, Connected), str(outcome)
 
 
-@then("from the public internet the parent zone has the test website's address")
-def parent_zone_has_the_address(
-    internet: Vantage, inventory: Planned, names: Names, record: Recorder
-) -> None:
-    server, host = _parent(inventory), inventory.services["test-app"].host or names.domain
+@when("an Ingress is created in the zone that is written at the VPS", target_fixture="new_name")
+def name_at_vps(create_name: Create, inventory: Planned) -> NewName:
+    return create_name(str(inventory.dns.direct_zone), inventory.address_of("vps"), 0.0)
+
+
+@when("an Ingress is created in the zone that is written at the provider", target_fixture="new_name")
+def name_at_provider(create_name: Create, inventory: Planned) -> NewName:
+    return create_name(str(inventory.dns.hosted_zone), str(inventory.dns.parent_server), 0.0)
+
+
+@when(
+    parsers.parse("an Ingress is created in a zone that the VPS refreshes within {most:d} minutes"),
+    target_fixture="new_name",
+)
+def name_by_refresh(
+    create_name: Create, internet: Vantage, inventory: Planned, record: Recorder, most: int
+) -> NewName:
+    zone, vps = str(inventory.dns.short_refresh_zone), inventory.address_of("vps")
     answer = record(
-        f"{host} at the parent zone", dns.query(internet, server, host, "A", recurse=False), internet
+        f"the SOA of {zone} at the VPS", dns.query(internet, vps, zone, "SOA", recurse=False), internet
     )
-    with blaming(UNEXPECTED_DNS_ANSWER, Ref("Host", "", host)):
-        assert given_only(answer, names.vps), str(answer)
+    found = serials.soa(answer)
+    with blaming(NOT_YET_BUILT, Ref("Zone", "", zone)):
+        assert found is not None and found.refresh <= most * 60, str(answer)  # noqa: PT018 - one claim
+    return create_name(zone, vps, found.refresh)
 
 
-@then(parsers.parse("the SOA at the VPS has a refresh of {least:d} to {most:d} minutes"))
-def refresh_is_short(names: Names, record: Recorder, least: int, most: int) -> None:
-    found = record("the SOA at the VPS", names.soa(names.at_vps), names.internet)
-    with blaming(NOT_YET_BUILT, names.zone):
-        assert least * 60 <= found.refresh <= most * 60, str(found)
-
-
-def _parent(inventory: Planned) -> str:
-    """Return the address of a name server of the parent zone."""
-    if inventory.dns.parent_server is None:
-        raise CannotObserve(
-            "the parent zone", "the public internet", "the inventory has no name server of it"
+@then("its name is public in time")
+def name_is_public(
+    eventually: Wait, internet: Vantage, inventory: Planned, timeouts: Table, new_name: NewName
+) -> None:
+    vps, lag = (
+        inventory.address_of("vps"),
+        new_name.refresh and new_name.refresh + timeouts["zone_transfer"].within,
+    )
+    with blaming(UNEXPECTED_DNS_ANSWER, Ref("Zone", "", new_name.zone)):
+        eventually(
+            lambda: _publicly(internet, str(inventory.node.resolvers[0]), new_name, vps),
+            lambda answer: given_only(answer, vps),
+            expected=f"{new_name.server} and a public resolver have the VPS' address for {new_name.host}",
+            timeouts=Timeouts(within=timeouts["record_written"].within + lag, every=1.0),
+            vantage=internet.name,
         )
-    return str(inventory.dns.parent_server)
+
+
+def _publicly(internet: Vantage, resolver: str, name: NewName, address: str) -> Answer | NetworkFailure:
+    """The resolver is asked last, since it would remember that the name does not exist."""
+    answer = dns.query(internet, name.server, name.host, "A", recurse=False)
+    return dns.query(internet, resolver, name.host, "A") if given_only(answer, address) else answer

@@ -151,10 +151,13 @@ class OwnFlux:
         needs: str = "",
         timeout: timedelta = _WORK,
         retry: timedelta = INTERVAL,
+        *,
+        domain: str = "",
     ) -> None:
-        """Create a Kustomization. retry: the pause after a failure."""
+        """Create a Kustomization. retry: the pause after a failure. domain: the value of `${domain}`."""
         space, source = self.place(source)
         about = {"name": name, "source": source, "source_namespace": space, "path": path, "needs": needs}
+        about["domain"] = domain
         lasts = {"interval": _written(INTERVAL), "timeout": _written(timeout), "retry": _written(retry)}
         self.scratch.apply("flux_kustomization.yaml", namespace=self.scratch.namespace, **about, **lasts)
 

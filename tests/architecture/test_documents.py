@@ -36,13 +36,16 @@ def test_no_package_but_those_of_faults_and_causes_names_a_scenario() -> None:
     )
     # They declare the scenarios that a check decides without running them.
     declaring = {"clusterspec/health/scenarios/definitions.py", "clusterspec/websites/promises.py"}
+    # An item of the backlog lists those that it has built.
+    written = words(others)
+    declaring |= {name for name in written if name.endswith("/variant.toml")}
     ids = {
         found
         for path in features()
         for found in re.findall(r"@id:([\w-]+)", path.read_text(encoding="utf-8"))
     }
     assert {
-        name: found & ids for name, found in words(others).items() if name not in declaring and found & ids
+        name: found & ids for name, found in written.items() if name not in declaring and found & ids
     } == {}
 
 

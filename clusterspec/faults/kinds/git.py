@@ -1,16 +1,17 @@
-"""An additional branch in the platform's Git repository, with manifests that Flux shall apply."""
+"""Changes of the platform's Git repository: a further branch with manifests for Flux, or a commit."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from contextlib import ExitStack
+from collections.abc import Generator, Iterable, Mapping
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 
 from clusterspec.faults import reach
-from clusterspec.faults.kinds.base import FaultKind
+from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.faults.words import filled
 from clusterspec.inventory import LeftOut
 from clusterspec.probes.gitops import git
+from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning import git_repository
 from clusterspec.provisioning.gates import Gate
@@ -64,3 +65,33 @@ class BranchPushed(FaultKind):
         with ExitStack() as stack:
             remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
             return bool(git.branches(target.vantages["workstation"], remote, self.branch))
+
+
+@dataclass(frozen=True, slots=True)
+class TextCommitted(Change):
+    """A commit on the lab's own branch replaces a text in a file, and another one restores the file."""
+
+    path: str
+    text: str
+    by: str
+
+    def _where(self, target: Target) -> Iterable[str]:
+        return (filled(target, self.path),)
+
+    def _read(self, target: Target, place: str) -> str:
+        with _branch(target) as branch:
+            return git_repository.read(*branch, place)[place]
+
+    def _alter(self, _target: Target, _place: str, saved: str) -> str:
+        return saved.replace(self.text, self.by)
+
+    def _write(self, target: Target, place: str, value: str) -> None:
+        with _branch(target) as branch:
+            git_repository.edit(*branch, place, lambda _: value)
+
+
+@contextmanager
+def _branch(target: Target) -> Generator[tuple[Vantage, git.Remote, str]]:
+    with ExitStack() as stack:
+        remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
+        yield target.vantages["workstation"], remote, filled(target, "{gitops.branch}")

@@ -133,6 +133,31 @@ class SerialReset(ZoneChanged):
         return not serials.newer(before, now) and self._settled(target, place)
 
 
+@dataclass(frozen=True, slots=True)
+class RefreshChanged(Change):
+    """The SOA of another zone has this refresh interval, in seconds, on the primary and on the VPS."""
+
+    zone: str
+    seconds: int
+
+    def _where(self, target: Target) -> Iterable[str]:
+        return (filled(target, self.zone),)
+
+    def _read(self, target: Target, place: str) -> str:
+        (soa,) = _records(target, place, "@", "SOA")["values"]
+        return soa.split()[3]
+
+    def _alter(self, _target: Target, _place: str, _saved: str) -> str:
+        return str(self.seconds)
+
+    def _write(self, target: Target, place: str, value: str) -> None:
+        found = _records(target, place, "@", "SOA")
+        server, mailbox, number, _, *timers = found["values"][0].split()
+        soa = " ".join((server, mailbox, str(int(number) + 1), value, *timers))
+        run(target, CLUSTER, "pdnsutil", "replace-rrset", place, "@", "SOA", found["ttl"], soa)
+        run(target, VPS, "pdns_control", "retrieve", place)
+
+
 def _rrset(what: str) -> tuple[str, ...]:
     """Return the name and the type of a set of records; empty for another property."""
     return tuple(what.split()) if " " in what else ()

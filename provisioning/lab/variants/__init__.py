@@ -55,8 +55,6 @@ class Variant:
     description: str
     inventory: Mapping[str, Any] = field(default_factory=dict[str, Any])
     """Keys that the lab's inventory gets. An array of tables is appended."""
-    inventory_with: Mapping[str, Any] = field(default_factory=dict[str, Any])
-    """Further keys, by the name of another variant with which it is combined."""
     without_keys: Iterable[str] = ()
     """Keys that it loses, such as `identity.allowed_group`."""
     without_files: Iterable[str] = ()
@@ -67,15 +65,17 @@ class Variant:
     """For each the product that it stands for, and the reason."""
     without_stand_ins: Iterable[str] = ()
     """Those of the lab that this variant replaces by the product."""
-    takes: Iterable[str] = ()
-    """Pins, images and folders of `platform/k8s` of other variants, by name: "gateway/oauth2-proxy"."""
-    built: Iterable[str] = ()
-    """Planned scenarios that must pass with it. They are added to `cluster.built`."""
     standalone: bool = False
     images: Iterable[str] = ()
     """Of a standalone variant: the lab's images that it needs besides its own."""
     grown_from: str = ""
     """Of a standalone variant: another one, whose pins, images and templates it has too."""
+    inventory_with: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    """Further keys, by the name of another variant with which it is combined."""
+    takes: Iterable[str] = ()
+    """Pins, images and folders of `platform/k8s` of other variants, by name: "gateway/oauth2-proxy"."""
+    built: Iterable[str] = ()
+    """Planned scenarios that must pass with it. They are added to `cluster.built`."""
 
     @property
     def name(self) -> str:

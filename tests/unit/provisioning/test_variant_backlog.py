@@ -14,7 +14,7 @@ __all__ = ["_cache"]
 
 
 def test_each_built_scenario_exists_and_has_a_fault():
-    faults = [fault for fault in FAULTS.values() if fault.variant in {"backlog", "monitoring"}]
+    faults = [fault for fault in FAULTS.values() if fault.variant == "backlog"]
     for word in load(composition.inventory(["backlog"])).cluster.built:
         named = [name for name in SCENARIOS if selects(word, name)]
         assert named, word
@@ -23,8 +23,15 @@ def test_each_built_scenario_exists_and_has_a_fault():
 
 def test_it_can_be_combined():
     chosen = ["tailnet", "monitoring", "backlog"]
-    assert load(composition.inventory(chosen)).tailnet
+    found = load(composition.inventory(chosen))
+    assert found.tailnet.control.removeprefix("https://") in found.vps.own_sites
     assert plan(discovery.discover(chosen))
     programs = [one.name for one in pins.load(variants=chosen).modules]
     assert len(programs) == len({*programs})
     assert definitions.load(variants=chosen)
+
+
+def test_only_what_an_item_adds_may_fail():
+    optional = {unit.name for unit in discovery.discover(["backlog"]) if unit.optional}
+    assert {"website", "website_outside"} <= optional
+    assert optional.isdisjoint(unit.name for unit in discovery.discover())

@@ -1,5 +1,6 @@
 server_url: {{ url }}
-listen_addr: {{ lab.inventory.lab.vps_public }}:{{ port }}
+{# Without a port of its own, it is behind the VPS' proxy. -#}
+listen_addr: {{ "%s:%d" % (lab.inventory.lab.vps_public, port) if port else "127.0.0.1:8443" }}
 metrics_listen_addr: 127.0.0.1:9090
 grpc_listen_addr: 127.0.0.1:50443
 unix_socket: /run/headscale/headscale.sock

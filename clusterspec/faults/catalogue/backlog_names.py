@@ -1,0 +1,100 @@
+"""Faults of the backlog's names, websites and traces."""
+
+from __future__ import annotations
+
+from clusterspec.faults.catalogue import observability
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import files, git, network, zones
+from clusterspec.faults.kinds.kubernetes import ObjectChanged
+
+_VPS = "Host {vantages.vps.address}"
+_SOURCES = "/apis/source.toolkit.fluxcd.io/v1/namespaces/{gitops.namespace}/gitrepositories"
+
+VPS_API_CLOSED = Fault(
+    slug="vps_api_closed",
+    kind=network.NetworkChanged(
+        "vps", "iptables filter INPUT -s 100.64.0.0/10 -p tcp --dport 8081 -j REJECT"
+    ),
+    says="the VPS refuses the tailnet's connections to the API of its name server",
+    cause="UnexpectedDnsAnswer",
+    object="Zone {dns.direct_zone}",
+    must_fail=("planned-vps-direct-updates",),
+    variant="backlog",
+)
+PROVIDER_API_CLOSED = Fault(
+    slug="provider_api_closed",
+    kind=network.NetworkChanged("parent", "iptables filter INPUT -p tcp --dport 8081 -j REJECT"),
+    says="the provider of the parent zone refuses connections to its API",
+    cause="UnexpectedDnsAnswer",
+    object="Zone {dns.hosted_zone}",
+    must_fail=("planned-parent-answers",),
+    variant="backlog",
+)
+SHORT_REFRESH_LOST = Fault(
+    slug="short_refresh_lost",
+    kind=zones.RefreshChanged("{dns.short_refresh_zone}", 10800),
+    says="the zone with the short refresh interval has one of three hours again",
+    cause="NotYetBuilt",
+    object="Zone {dns.short_refresh_zone}",
+    must_fail=("planned-short-refresh",),
+    variant="backlog",
+)
+HEADSCALE_ON_ITS_OWN_PORT = Fault(
+    slug="headscale_on_its_own_port",
+    kind=files.FileChanged(
+        "vps",
+        ("/etc/headscale/config.yaml",),
+        ((r"127\.0\.0\.1:8443", "0.0.0.0:8443"),),
+        restarts="headscale",
+    ),
+    says="Headscale also listens on the public address of the VPS",
+    cause="NotYetBuilt",
+    object=_VPS,
+    must_fail=("planned-one-tls-port",),
+    variant="backlog",
+)
+WEBSITE_STAYS_ON_VPS = Fault(
+    slug="website_stays_on_vps",
+    kind=files.FileChanged(
+        "vps",
+        ("/etc/nginx/names.d/{dns.parent}.conf",),
+        ((" cluster;", " own_sites;"),),
+        restarts="{vps.proxy}",
+    ),
+    says="the VPS answers for the parent domain itself",
+    cause="UnexpectedCertificate",
+    object="Host {dns.parent}",
+    must_fail=("planned-own-website",),
+    may_fail=("planned-website-follows-git",),
+    variant="backlog",
+)
+WEBSITE_SOURCE_SUSPENDED = Fault(
+    slug="website_source_suspended",
+    kind=ObjectChanged(f"{_SOURCES}/website-pages", {"spec": {"suspend": True}}),
+    says="Flux does not fetch the pages of the website",
+    cause="UnexpectedAnswer",
+    object="Host {dns.parent}",
+    must_fail=("planned-website-follows-git",),
+    variant="backlog",
+)
+COMPONENT_WITHOUT_ISSUER = Fault(
+    slug="component_without_issuer",
+    kind=git.TextCommitted(
+        "{gitops.https_component}/ingress.yaml", "cert-manager.io/cluster-issuer", "issuer"
+    ),
+    says="the component's Ingress asks for no certificate",
+    cause="UnexpectedAnswer",
+    object="Host line-*",
+    must_fail=("planned-https-transformer",),
+    variant="backlog",
+)
+COLLECTOR_PORT_CLOSED = Fault(
+    slug="collector_port_closed",
+    kind=observability.OTLP_PORT_CLOSED.kind,
+    says=observability.OTLP_PORT_CLOSED.says,
+    cause="NotYetBuilt",
+    object="Service {of metrics}/jaeger",
+    must_fail=("planned-tracing",),
+    may_fail=("span-found",),
+    variant="backlog",
+)

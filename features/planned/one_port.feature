@@ -1,0 +1,12 @@
+@planned
+Feature: The VPS routes all its services by SNI
+  When this fails, a service needs a port of its own, which the networks of hotels and offices block.
+  Not covered: UDP, such as Headscale's STUN; a client that joins the tailnet.
+
+  @id:planned-one-tls-port
+  @needs:acme @needs:dns @needs:internet @needs:services.test-app.host @needs:vantages.vps.address @needs:vps.own_sites
+  Scenario: The VPS offers TLS on one port, also for the tailnet's control server
+    Given the VPS runs Headscale
+    Then on port 443 of the VPS, one of its own names is Headscale's
+    And the test website answers the public internet there too
+    And no other port of the VPS offers TLS to the public internet

@@ -1,0 +1,1 @@
+"""Faster names: external-dns writes to the VPS' name server, by its API."""

@@ -1,0 +1,57 @@
+"""The VPS' name server has a zone of its own, and an API that only the tailnet reaches."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab import network
+from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.units import outputs
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import vps_name_server
+from clusterspec.provisioning.lab.variants.backlog import servers
+from clusterspec.provisioning.lab.variants.backlog.hosted_zone import provider
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+
+def start(lab: Lab) -> None:
+    """Create the zone and its delegation, and open the API."""
+    name, host = needed(lab.dns.direct_zone, "dns"), vps_name_server.HOST
+    servers.zone(lab, host, name, servers.head(name, lab.dns.nameservers))
+    provider.add(lab, ((name, "NS", server) for server in lab.dns.nameservers))
+    port = f"-p tcp --dport {lab.front.metrics_port}"
+    _rule(lab, host, "filter", f"INPUT -d {lab.inventory.lab.vps_public} {port} -j REJECT")
+    if not lab.inventory.tailnet:
+        # With Tailscale, too, a pod's packets arrive from an address of the tailnet.
+        _rule(lab, "gateway", "nat", f"POSTROUTING -o tailnet0 {port} -j MASQUERADE")
+    # It has one address only, and the metrics are read on loopback.
+    settings = {"webserver-address": "0.0.0.0", "webserver-allow-from": "127.0.0.0/8,100.64.0.0/10"}  # noqa: S104
+    servers.open_api(lab, host, "external-dns-vps", settings)
+    url = f"http://{lab.inventory.lab.vps_tailnet}:{lab.front.metrics_port}"
+    outputs.publish(lab, "vps-api", {"direct_zone": name, "vps_api": url})
+
+
+def _rule(lab: Lab, host: str, table: str, rule: str) -> None:
+    space = network.namespace(lab.name, host)
+    try:
+        network.within(space, ["iptables", "-t", table, "-C", *rule.split()])
+    except OSError:
+        network.within(space, ["iptables", "-t", table, "-A", *rule.split()])
+
+
+UNIT: Unit[Lab] = Unit(
+    name="vps_api",
+    layer=Layer.SERVICES,
+    needs=("vps_name_server", "parent_zone_api"),
+    on=vps_name_server.HOST,
+    start=start,
+    gate=Gate(
+        observe=vps_name_server.answers,
+        until=bool,
+        expected="the VPS' DNS server answers again",
+        timeouts="name_server",
+    ),
+)

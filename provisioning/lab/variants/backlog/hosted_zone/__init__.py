@@ -1,0 +1,1 @@
+"""Faster names: external-dns writes to the parent zone, at its provider."""

@@ -1,0 +1,62 @@
+"""The server of the parent zone, which stands for Route 53, keeps that zone in a database and has an API."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab import topology
+from clusterspec.provisioning.lab.units import outputs
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import parent_zone
+from clusterspec.provisioning.lab.variants.backlog import servers
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+_OTHER_ZONES = "/etc/powerdns/other_zones.conf"
+
+
+def add(lab: Lab, records: Iterable[servers.Record]) -> None:
+    """Give the parent zone these records."""
+    servers.zone(lab, parent_zone.HOST, lab.dns.parent, records)
+
+
+def start(lab: Lab) -> None:
+    """Copy the zone into the database, and leave only the other zones to their files."""
+    name, host = lab.dns.parent, parent_zone.HOST
+    written = (line.split() for line in parent_zone.zone(lab, name))
+    records = ((owner.rstrip("."), kind, content.rstrip(".")) for owner, _, kind, content in written)
+    add(lab, (*servers.head(name, [parent_zone.SERVER.rstrip(".")]), *records))
+    zones = (lab.root(host) / "etc/powerdns/named.conf").read_text().splitlines(keepends=True)
+    lab.write(host, _OTHER_ZONES, "".join(line for line in zones if f'"{name}"' not in line))
+    settings = {
+        "launch": "gsqlite3,bind",
+        "bind-config": _OTHER_ZONES,
+        "gsqlite3-database": servers.DATABASE,
+        "gsqlite3-pragma-synchronous": 0,
+        # The two backends number their zones alike.
+        "zone-cache-refresh-interval": 0,
+        "webserver-address": lab.inventory.lab.parent,
+        "webserver-allow-from": topology.GATEWAY_PUBLIC,
+    }
+    servers.open_api(lab, host, "external-dns-parent", settings)
+    outputs.publish(
+        lab, "parent-zone-api", {"parent_domain": name, "parent_server": str(lab.inventory.lab.parent)}
+    )
+
+
+UNIT: Unit[Lab] = Unit(
+    name="parent_zone_api",
+    layer=Layer.SERVICES,
+    needs=("parent_zone", "flux"),
+    on=parent_zone.HOST,
+    start=start,
+    gate=Gate(
+        observe=parent_zone.delegated,
+        until=bool,
+        expected="the parent zone still delegates to the cluster's name servers",
+        timeouts="name_server",
+    ),
+)

@@ -1,0 +1,1 @@
+"""One line gives an application HTTPS."""

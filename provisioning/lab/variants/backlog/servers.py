@@ -1,0 +1,69 @@
+"""What items add to the name servers and to the proxy outside the cluster."""
+
+from __future__ import annotations
+
+import contextlib
+import sqlite3
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.lab import supervisor
+from clusterspec.provisioning.lab.artifacts import system
+from clusterspec.provisioning.lab.units import credentials
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import parent_zone, vps_name_server, vps_proxy
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+Record = tuple[str, str, str]
+"""Name, type and content; names have no final dot."""
+DATABASE = "/var/lib/powerdns/pdns.sqlite3"
+
+
+def zone(lab: Lab, host: str, name: str, records: Iterable[Record] = (), primary: str = "") -> None:
+    """Add a zone and these records to a host's PowerDNS, unless it has them. primary: of a secondary zone."""
+    file = lab.root(host) / DATABASE.lstrip("/")
+    file.parent.mkdir(parents=True, exist_ok=True)
+    with contextlib.closing(sqlite3.connect(file, timeout=30)) as database, database:
+        if not database.execute("SELECT 1 FROM sqlite_master").fetchone():
+            schema = system.file(lab.artifacts.system, vps_name_server.SCHEMA).read_text()
+            database.executescript(f"BEGIN; {schema}; COMMIT;")
+        database.execute(
+            "INSERT OR IGNORE INTO domains (name, type, master) VALUES (?, ?, ?)",
+            (name, "SLAVE" if primary else "NATIVE", primary),
+        )
+        database.executemany(
+            "INSERT INTO records (domain_id, name, type, content, ttl) SELECT id, ?3, ?4, ?5, ?2 FROM domains "
+            "WHERE name = ?1 AND NOT EXISTS "
+            "(SELECT 1 FROM records WHERE name = ?3 AND type = ?4 AND (content = ?5 OR type = 'SOA'))",
+            [(name, parent_zone.TTL, *record) for record in records],
+        )
+
+
+def head(name: str, servers: Iterable[str]) -> list[Record]:
+    """Return the SOA and the NS records of a zone that is transferred to no other server."""
+    records = [(name, "NS", server) for server in servers]
+    return [(name, "SOA", f"{records[0][2]} hostmaster.{name} 1 3600 600 604800 5"), *records]
+
+
+def open_api(lab: Lab, host: str, client: str, settings: Mapping[str, object]) -> None:
+    """Switch on the API of a host's PowerDNS. client: the external-dns that gets its key, in a Secret of that name."""
+    key = credentials.keep(lab, client, "api-key", "external-dns")
+    uncached = dict.fromkeys(("cache-ttl", "query-cache-ttl", "negquery-cache-ttl"), 0)
+    every = {"api": "yes", "api-key": key.reveal(), "webserver": "yes", **uncached, **settings}
+    text = "".join(f"{name}={value}\n" for name, value in every.items())
+    _configure(lab, host, "pdns", "/etc/powerdns/pdns.d/api.conf", text, "-r")
+
+
+def route(lab: Lab, name: str, to: str) -> None:
+    """Let the VPS pass TLS for this name on to an address, or to the upstream `cluster`."""
+    _configure(
+        lab, vps_proxy.HOST, lab.front.proxy, f"/etc/nginx/names.d/{name}.conf", f"{name} {to};\n", "-h"
+    )
+
+
+def _configure(lab: Lab, host: str, program: str, path: str, text: str, order: str) -> None:
+    file = lab.root(host) / path.lstrip("/")
+    if not file.exists() or file.read_text() != text:
+        lab.write(host, path, text, mode=0o600)
+        supervisor.order(lab.root(host), program, order)

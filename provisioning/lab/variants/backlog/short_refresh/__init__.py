@@ -1,0 +1,1 @@
+"""Faster names: the VPS asks the primary for changes every five minutes."""

@@ -1,0 +1,49 @@
+"""A second zone on the primary, of which the VPS is a secondary too."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.nameservers import dns
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import vps_name_server
+from clusterspec.provisioning.lab.units.layer_02_services import powerdns_api, zone
+from clusterspec.provisioning.lab.variants.backlog import servers
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+REFRESH, RETRY = 300, 60
+
+
+def start(lab: Lab) -> None:
+    """Create the zone on both servers. They are those of the zone above, so it needs no delegation."""
+    name, server = needed(lab.dns.short_refresh_zone, "dns"), powerdns_api.connect(lab)
+    if server.get(f"zones/{name}.") is None:
+        hosts = tuple(f"{one}." for one in lab.dns.nameservers)
+        soa = (
+            f"{hosts[0]} hostmaster.{name}. 1 {REFRESH} {RETRY} {powerdns_api.EXPIRE} {powerdns_api.MINIMUM}"
+        )
+        records = list(zone.differing(None, {(f"{name}.", "SOA"): (soa,), (f"{name}.", "NS"): hosts}))
+        server.send(
+            "POST", "zones", {"name": f"{name}.", "nameservers": [], "rrsets": records, **zone.SETTINGS}
+        )
+    servers.zone(lab, vps_name_server.HOST, name, primary=str(lab.inventory.vips.dns))
+
+
+def transferred(lab: Lab) -> tuple[str, ...]:
+    """Return the zone's SOA at the VPS."""
+    name, server = needed(lab.dns.short_refresh_zone, "dns"), str(lab.inventory.lab.vps_public)
+    answer = dns.query(lab.vantage("internet"), server, name, "SOA", recurse=False)
+    return answer.data("SOA") if isinstance(answer, dns.Answer) else ()
+
+
+UNIT: Unit[Lab] = Unit(
+    name="short_refresh_zone",
+    layer=Layer.CONFIGURATION,
+    needs=("zone", "vps_name_server"),
+    start=start,
+    gate=Gate(observe=transferred, until=bool, expected="the VPS has the zone", timeouts="workload"),
+)

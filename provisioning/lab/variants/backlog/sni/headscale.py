@@ -1,0 +1,44 @@
+"""Headscale on loopback, to which the VPS' proxy passes its name. With the variant `tailnet`, it is that one's."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.web import http
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units.layer_01_infrastructure.vps_proxy import HOST
+from clusterspec.provisioning.lab.variants.backlog import programs, servers
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+ADDRESS = "127.0.0.1:8443"
+
+
+def start(lab: Lab) -> None:
+    """Route its name, and declare the server."""
+    name = lab.front.own_sites[-1]
+    servers.route(lab, name, ADDRESS)
+    if not lab.inventory.tailnet:
+        program = programs.on_machine(lab, lab.artifacts.bin / "headscale")
+        files = {"/etc/headscale/config.yaml": lab.render("sni/headscale.yaml", name=name, address=ADDRESS)}
+        command = f"mkdir -p /var/lib/headscale && exec {program} serve"
+        lab.serve(HOST, "headscale", "/bin/sh", "-c", command, files=files)
+
+
+UNIT: Unit[Lab] = Unit(
+    name="headscale_by_sni",
+    layer=Layer.INFRASTRUCTURE,
+    needs=("vps_proxy", "public_resolver"),
+    on=HOST,
+    start=start,
+    gate=Gate(
+        observe=lambda lab: http.get(
+            lab.vantage("internet"), f"https://{lab.front.own_sites[-1]}/health", verify=False, timeout=3.0
+        ),
+        until=lambda answer: isinstance(answer, http.Response) and "pass" in answer.text,
+        expected="Headscale answers the public internet on port 443",
+        timeouts="name_server",
+    ),
+)

@@ -1,0 +1,1 @@
+"""The personal website, at the parent domain."""

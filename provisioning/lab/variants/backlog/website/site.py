@@ -1,0 +1,44 @@
+"""What the website needs outside the cluster: its branch, its name at the VPS, and an alias for its challenges."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.gitops.git import Remote
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.provisioning import git_repository
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
+from clusterspec.provisioning.lab.variants.backlog import servers
+from clusterspec.provisioning.lab.variants.backlog.hosted_zone import provider
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+PAGES = Path(__file__).with_name("pages")
+
+
+def start(lab: Lab) -> None:
+    """Make them. An existing branch stays as it is."""
+    name, repository = lab.dns.parent, git_server.repository(lab)
+    branch = needed(needed(lab.inventory.gitops, "gitops").website_branch, "gitops")
+    if not (repository / "refs/heads" / branch).exists():
+        files = {file.name: file.read_text() for file in PAGES.iterdir()}
+        git_repository.push(LocalVantage("this machine"), Remote(str(repository)), branch, files)
+    servers.route(lab, name, "cluster")
+    provider.add(lab, [(f"_acme-challenge.{name}", "CNAME", f"_acme-website.{lab.inventory.cluster.domain}")])
+
+
+def variables(_lab: Lab) -> dict[str, str]:
+    """Return the URL of the repository."""
+    return {"website_repository": git_server.url()}
+
+
+UNIT: Unit[Lab] = Unit(
+    name="website_outside",
+    layer=Layer.SERVICES,
+    needs=("repository", "vps_proxy", "parent_zone_api"),
+    start=start,
+)

@@ -1,0 +1,73 @@
+"""The VPS routes all its services by SNI."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+
+from pytest_bdd import given, scenarios, then
+
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes.network import listening
+from clusterspec.probes.network.pinned import Pinned
+from clusterspec.probes.pki import tls
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+from clusterspec.steps.planned.rules import NOT_YET_BUILT
+from clusterspec.steps.vocabulary.certificates import PORT
+from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
+from clusterspec.steps.vocabulary.websites import request_https
+
+scenarios("planned/one_port.feature")
+
+_KEY = "/key?v=106"
+"""The first request of a Tailscale client. The number is its capability version."""
+
+
+@given("the VPS runs Headscale")
+def runs_headscale(vps: Vantage, record: Recorder) -> None:
+    with blaming(NOT_YET_BUILT, Ref("VPS", "", "")):
+        assert record("Headscale runs", "headscale" in listening.programs(vps), vps), (
+            "the VPS runs no Headscale"
+        )
+
+
+@then("on port 443 of the VPS, one of its own names is Headscale's")
+def headscale_answers(internet: Vantage, inventory: Planned, record: Recorder) -> None:
+    address = inventory.address_of("vps")
+    # Nothing is sent that needs protection, and other scenarios judge the certificates.
+    asked = {
+        site: http.get(Pinned(internet, address), f"https://{site}{_KEY}", verify=False)
+        for site in inventory.vps.own_sites
+    }
+    answers = record(f"{_KEY} of each name", asked, internet).values()
+    with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
+        assert any(isinstance(one, Response) and '"publicKey":"mkey:' in one.text for one in answers), (
+            f"none of {', '.join(asked)} answers with the key of a control server"
+        )
+
+
+@then("the test website answers the public internet there too")
+def website_answers(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
+    host, at_vps = inventory.host_of("test-app"), Pinned(internet, inventory.address_of("vps"))
+    answer = record(f"https://{host}", request_https(at_vps, host, acme.chosen.roots), internet)
+    with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
+        assert isinstance(answer, Response) and answer.status == HTTPStatus.OK, str(answer)  # noqa: PT018 - one claim
+
+
+@then("no other port of the VPS offers TLS to the public internet")
+def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Recorder) -> None:
+    address, ports = inventory.address_of("vps"), record("the listening ports", listening.ports(vps), vps)
+    asked = ((port, site) for port in ports if port != PORT for site in inventory.vps.own_sites)
+    shown = {
+        f"{site}:{port}": tls.handshake(internet, address, port, site, timeout=3.0) for port, site in asked
+    }
+    others = [
+        at for at, one in record("the handshakes", shown, internet).items() if isinstance(one, Handshake)
+    ]
+    with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
+        assert not others, f"TLS is offered at {', '.join(others)}"

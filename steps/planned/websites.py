@@ -1,0 +1,150 @@
+"""A commit publishes a website."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+
+import yaml
+from pytest_bdd import given, scenarios, then, when
+
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes.gitops.git import Remote
+from clusterspec.probes.pki import tls
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.probes.web.http import Response
+from clusterspec.provisioning import git_repository
+from clusterspec.steps.vocabulary.certificates import PORT
+from clusterspec.steps.vocabulary.flux import OwnFlux
+from clusterspec.steps.vocabulary.names import Table
+from clusterspec.steps.vocabulary.pods import StartGreeters
+from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER, UNEXPECTED_CERTIFICATE
+from clusterspec.steps.vocabulary.websites import request_https
+from clusterspec.steps.wiring import GitBranch, Scratch, Wait
+
+scenarios("planned/websites.feature")
+
+_COMMENT = re.compile(r"<!-- clusterspec [\w-]+ -->\n")
+_FOLDER = "clusterspec-application"
+
+
+@then("the public internet gets the ingress controller's certificate for the parent domain")
+def own_website_is_in_cluster(
+    workstation: Vantage, internet: Vantage, inventory: Planned, acme: Acme, record: Recorder
+) -> None:
+    host, roots = inventory.dns.parent, acme.chosen.roots
+    shown = {
+        "at the ingress VIP": tls.handshake(workstation, str(inventory.vips.ingress), PORT, host, roots),
+        "in public": tls.handshake(internet, host, PORT, host, roots),
+    }
+    with blaming(UNEXPECTED_CERTIFICATE, Ref("Host", "", host)):
+        assert _same(*record(f"the certificates of {host}", shown).values()), "; ".join(
+            f"{place}: {handshake}" for place, handshake in shown.items()
+        )
+
+
+def _same(inside: object, outside: object) -> bool:
+    if not isinstance(inside, Handshake) or not isinstance(outside, Handshake):
+        return False
+    return inside.verified and inside.fingerprints[0] == outside.fingerprints[0]
+
+
+@when("a commit adds a comment to its front page", target_fixture="comment")
+def comment_is_committed(
+    workstation: Vantage, inventory: Planned, git_push_remote: Remote, scratch: Scratch
+) -> Iterator[str]:
+    def end_with(text: str) -> None:
+        # The comment of a killed run goes too.
+        place = str(inventory.gitops.website_branch), inventory.gitops.website_page
+        git_repository.edit(workstation, git_push_remote, *place, lambda page: _COMMENT.sub("", page) + text)
+
+    end_with(comment := f"<!-- clusterspec {scratch.host_label} -->\n")
+    yield comment.strip()
+    end_with("")
+
+
+@then("the public internet gets the page with that comment in time")
+def page_has_comment(
+    eventually: Wait, internet: Vantage, inventory: Planned, acme: Acme, comment: str
+) -> None:
+    _await_text(eventually, internet, acme, inventory.dns.parent, comment, "reload")
+
+
+@dataclass(frozen=True, slots=True)
+class Application:
+    """The files of a branch, the name of its Service, and the text by which its pod answers."""
+
+    files: Mapping[str, str]
+    name: str
+    answer: str
+
+
+def _kustomization(*lines: str) -> dict[str, str]:
+    return {
+        f"{_FOLDER}/kustomization.yaml": "".join(
+            f"{line}\n" for line in ("resources: [service.yaml]", *lines)
+        )
+    }
+
+
+@given("an application in Git that has a Service and no Ingress", target_fixture="application")
+def application_in_git(
+    workstation: Vantage,
+    inventory: Planned,
+    own_flux: OwnFlux,
+    git_branch: GitBranch,
+    start_greeters: StartGreeters,
+) -> Application:
+    component, scratch = str(inventory.gitops.https_component), own_flux.scratch
+    files = git_repository.read(workstation, own_flux.git_remote, own_flux.platform.branch, component)
+    existing(f"folder {component}", files, Ref("Folder", "", component))
+    name, greeters = f"line-{scratch.host_label}", start_greeters([inventory.workers[0].name])
+    spec = {"selector": {"app": greeters.service}, "ports": [{"port": 80, "targetPort": 8080}]}
+    service = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": name}, "spec": spec}
+    files |= {f"{_FOLDER}/service.yaml": yaml.safe_dump(service), **_kustomization()}
+    git_branch.push(files)
+    own_flux.source(_FOLDER, git_branch.name)
+    own_flux.kustomization(_FOLDER, _FOLDER, f"./{_FOLDER}", domain=inventory.cluster.domain)
+    return Application(files, name, scratch.namespace)
+
+
+@when("a commit adds the line with the platform's component to its kustomization")
+def line_is_committed(inventory: Planned, git_branch: GitBranch, application: Application) -> None:
+    git_branch.push(
+        {**application.files, **_kustomization(f"components: [../{inventory.gitops.https_component}]")}
+    )
+
+
+@then("the application answers the public internet with a trusted certificate in time")
+def application_is_public(
+    eventually: Wait,
+    internet: Vantage,
+    inventory: Planned,
+    acme: Acme,
+    timeouts: Table,
+    application: Application,
+) -> None:
+    # Its name and its challenge each reach the VPS after a refresh at the latest.
+    issued = timeouts["certificate_issued"]
+    bound = replace(issued, within=issued.within + inventory.dns.refresh, every=2.0)
+    host = f"{application.name}.{inventory.cluster.domain}"
+    _await_text(eventually, internet, acme, host, application.answer, bound)
+
+
+def _await_text(
+    eventually: Wait, internet: Vantage, acme: Acme, host: str, text: str, timeouts: str | Timeouts
+) -> None:
+    with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
+        eventually(
+            lambda: request_https(internet, host, acme.chosen.roots),
+            lambda answer: isinstance(answer, Response) and text in answer.text,
+            expected=f"https://{host} has the text {text}",
+            timeouts=timeouts,
+            vantage=internet.name,
+        )
