@@ -6,6 +6,10 @@ import base64
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec
+
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab import certificates
 from clusterspec.provisioning.lab.units import rollout
@@ -19,17 +23,19 @@ NAMESPACE, SERVICE = "cnpg-system", "barman-cloud"
 
 def install(lab: Lab) -> None:
     """Apply the plugin's operator, with the certificates by which it and CloudNativePG know each other."""
-    pairs = {"server": _pair(lab, "server", SERVICE), "client": _pair(lab, "client")}
+    pairs = {side: _pair(lab, side) for side in ("server", "client")}
     sidecar = _encoded(lab.artifacts.images["barman-cloud-sidecar"].encode())
     lab.apply(lab.kustomize(SERVICE, SERVICE, namespace=NAMESPACE, certificates=pairs, sidecar=sidecar))
 
 
-def _pair(lab: Lab, side: str, *serves: str) -> dict[str, str]:
-    """Return the data of a Secret. Each side trusts exactly the other's certificate, so the authority is not in it."""
-    authority, target = lab.pki / SERVICE / "ca", lab.pki / SERVICE / side
+def _pair(lab: Lab, side: str) -> dict[str, str]:
+    """Return the data of a Secret. Each side takes the other's certificate as its authority, so it signs itself."""
+    target = lab.pki / SERVICE / side
     if not target.with_suffix(".crt").exists():
-        certificates.authority(authority, SERVICE)
-        certificates.sign(authority, target, f"{SERVICE}-{side}", serves=serves)
+        key, name = ec.generate_private_key(ec.SECP256R1()), certificates.named(f"{SERVICE}-{side}")
+        names = x509.SubjectAlternativeName([x509.DNSName(SERVICE)])
+        begun = certificates.begun(name, name, key).add_extension(names, critical=False)
+        certificates.write(target, begun.sign(key, hashes.SHA256()), key)
     return {f"tls{end}": _encoded(target.with_suffix(end).read_bytes()) for end in (".crt", ".key")}
 
 

@@ -5,9 +5,14 @@ resources:
   - certificates.yaml
 patches:
   - target: {group: cert-manager.io}
-    patch: "{$patch: delete, apiVersion: cert-manager.io/v1, kind: Any, metadata: {name: any}}"
+    patch: |
+      $patch: delete
+      apiVersion: cert-manager.io/v1
+      kind: Any
+      metadata: {name: any}
   - target: {kind: Secret, name: plugin-barman-cloud-.*}
-    patch: "[{op: replace, path: /data/SIDECAR_IMAGE, value: {{ sidecar }}}]"
+    patch: |
+      - {op: replace, path: /data/SIDECAR_IMAGE, value: "{{ sidecar }}"}
   - target: {kind: Deployment}
     patch: |
       apiVersion: apps/v1

@@ -7,4 +7,5 @@ resources:
   - operator.yaml
 patches:
   - target: {kind: ClusterRole, name: manager-role}
-    patch: "[{op: replace, path: /metadata/name, value: k8up-manager}]"
+    patch: |
+      - {op: replace, path: /metadata/name, value: k8up-manager}
