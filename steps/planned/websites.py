@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 import yaml
@@ -16,7 +16,6 @@ from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web.http import Response
 from clusterspec.provisioning import git_repository
 from clusterspec.steps.vocabulary.certificates import PORT
@@ -73,7 +72,15 @@ def comment_is_committed(
 def page_has_comment(
     eventually: Wait, internet: Vantage, inventory: Planned, acme: Acme, comment: str
 ) -> None:
-    _await_text(eventually, internet, acme, inventory.dns.parent, comment, "reload")
+    host = inventory.dns.parent
+    with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
+        eventually(
+            lambda: request_https(internet, host, acme.chosen.roots),
+            _has(comment),
+            expected=f"https://{host} has the text {comment}",
+            timeouts="reload",
+            vantage=internet.name,
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,17 +141,15 @@ def application_is_public(
     issued = timeouts["certificate_issued"]
     bound = replace(issued, within=issued.within + inventory.dns.refresh, every=2.0)
     host = f"{application.name}.{inventory.cluster.domain}"
-    _await_text(eventually, internet, acme, host, application.answer, bound)
-
-
-def _await_text(
-    eventually: Wait, internet: Vantage, acme: Acme, host: str, text: str, timeouts: str | Timeouts
-) -> None:
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
         eventually(
             lambda: request_https(internet, host, acme.chosen.roots),
-            lambda answer: isinstance(answer, Response) and text in answer.text,
-            expected=f"https://{host} has the text {text}",
-            timeouts=timeouts,
+            _has(application.answer),
+            expected=f"https://{host} has the text {application.answer}",
+            timeouts=bound,
             vantage=internet.name,
         )
+
+
+def _has(text: str) -> Callable[[object], bool]:
+    return lambda answer: isinstance(answer, Response) and text in answer.text
