@@ -12,6 +12,7 @@ from clusterspec.diagnosis.request_rules import ERROR_ANSWER, NO_CONNECTION, TAR
 from clusterspec.diagnosis.website_rules import DEFAULT_PAGE, FAILS_SOMETIMES, REDIRECT_LOOP
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health import Snapshot
 from clusterspec.health.fields import desired
 from clusterspec.health.ingress.hosts import Path, PublishedHost
@@ -194,24 +195,34 @@ def _of_error(survey: Survey, failure: FailedRequest, answer: Answer) -> Iterato
     elif pod and not direct and _has_status(answer, HTTPStatus.BAD_GATEWAY):
         message = f"its ready pods do not answer by HTTP at its targetPort {pod.endpoint.port}"
         yield with_way(Finding.of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
-    elif doubtful := requests.suspects(snapshot, failure):
-        is_filtered = direct is not None and failure.symptom == "timeout"
-        guards = {guard.object for guard in path.logins if guard.object != path.route}
-        for cause in doubtful:
-            is_policy = cause.object.kind == "NetworkPolicy"
-            is_of_login = direct is not None and not guards.isdisjoint(
-                link.subject for link in cause.path[:-1]
-            )
-            suspect = not (is_filtered if is_policy else is_of_login)
-            yield with_way(replace(cause, suspect=suspect).quoting(*evidence), failure)
+    elif doubtful := list(_suspects(snapshot, failure, pod_answers=direct is not None)):
+        yield from (with_way(cause.quoting(*evidence), failure) for cause in doubtful)
     else:
         although = f", although its pod answers {described(direct)}" if direct else ""
         cause = Finding.of(rule, path.route, f"{failure.url} gives {failure.seen}{although}", *evidence)
         if direct or not path.backends:
             advice = "Check its filters and annotations, and read the log of its controller."
+            if direct and _has_status(answer, HTTPStatus.BAD_GATEWAY):
+                advice = (
+                    f"The pod was asked at its loopback: make sure that it listens on every address. {advice}"
+                )
             yield with_way(replace(cause, remediation=advice), failure)
         else:
             yield with_way(replace(cause, suspect=True), failure)
+
+
+def _suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answers: bool) -> Iterator[Finding]:
+    """Yield what may break a request. A pod that answers by itself confirms some of it, and clears some."""
+    path = failure.path
+    guards = {guard.object for guard in path.logins if guard.object != path.route}
+    for cause in requests.suspects(snapshot, failure):
+        if cause.object.kind == "NetworkPolicy":
+            yield replace(cause, suspect=not (pod_answers and failure.symptom == "timeout"))
+        elif pod_answers and not guards.isdisjoint(link.subject for link in cause.path[:-1]):
+            yield replace(cause, suspect=False)
+        # Any word of the proxy's settings may read like the name of a Service.
+        elif not (pod_answers and cause.rule is NOT_FOUND and cause.object.kind == "Service"):
+            yield replace(cause, suspect=True)
 
 
 def _has_status(answer: Answer, status: int) -> bool:

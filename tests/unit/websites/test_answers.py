@@ -184,6 +184,17 @@ def test_closed_target_port_is_named(world):
     assert said(world.outcome(ANSWER, *SITE)) == ["Service shop/wiki: TargetPortClosed"]
 
 
+@pytest.mark.parametrize(("pod", "cause"), [(None, "Service shop/web"), (wiki, "HTTPRoute shop/wiki")])
+def test_a_pod_that_answers_clears_the_absent_service_that_a_setting_names(world, pod, cause):
+    world.proxy(always(502))
+    if pod:
+        world.pod(pod)
+    objects = backend()
+    objects[1]["spec"]["template"]["spec"]["containers"][0]["args"] = ["--peer=http://web"]
+    (found,) = world.outcome(ANSWER, gateway(), route(), *objects).findings
+    assert (found.object, "listens on every address" in found.remediation) == (cause, bool(pod))
+
+
 def test_login_server_without_pods_is_named(world):
     world.proxy(always(500))
     login = middleware("door", forwardAuth={"address": "http://door.shop.svc/"})
