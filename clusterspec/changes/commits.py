@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shlex
+from collections.abc import Container
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -46,10 +47,13 @@ class Blame:
         return f"within {revisions}"
 
 
-def blame(changed: Difference, checkout: Checkout | Path | None = None) -> Blame:
+def blame(
+    changed: Difference, checkout: Checkout | Path | None = None, *, cleared: Container[Commit] = ()
+) -> Blame:
     """Return the commit of a change if the checkout shows it, and otherwise its range.
 
     checkout: any folder; one that lacks the two revisions is as good as none.
+    cleared: commits that are known not to have made it.
     """
     if changed.range is None or changed.revisions is None:
         return Blame(revert=_rollback(changed))
@@ -60,14 +64,18 @@ def blame(changed: Difference, checkout: Checkout | Path | None = None) -> Blame
     if checkout is not None:
         with suppress(GitFailed):
             history = Checkout(checkout) if isinstance(checkout, Path) else checkout
-            return _in_checkout(history, history.commits(after, until), changed, changed.revisions[1].path)
+            commits = history.commits(after, until)
+            return _in_checkout(history, commits, changed, changed.revisions[1].path, cleared)
     return whole
 
 
-def _in_checkout(checkout: Checkout, commits: list[Commit], changed: Difference, folder: str) -> Blame:
+def _in_checkout(
+    checkout: Checkout, commits: list[Commit], changed: Difference, folder: str, cleared: Container[Commit]
+) -> Blame:
     if len(commits) > _MOST_COMMITS:
         return Blame(changed.range)
     touches = _touches(checkout, commits, changed, folder)
+    touches |= {commit: Touch.NO for commit in commits if commit in cleared}
     certain = [commit for commit in commits if touches[commit] is Touch.YES]
     candidates = tuple(certain or [commit for commit in commits if touches[commit] is Touch.PERHAPS])
     if not candidates:

@@ -9,10 +9,8 @@ from clusterspec.changes import commits, diff, fields, paths
 from clusterspec.changes.checkout import Checkout, Commit, GitFailed
 from clusterspec.changes.commits import Blame
 from clusterspec.changes.key import Key
-from clusterspec.changes.model import Difference, Fingerprint
-from clusterspec.changes.suspect_fields import (
-    relevant,
-)
+from clusterspec.changes.model import Difference, Field, Fingerprint
+from clusterspec.changes.suspect_fields import is_inert, relevant
 from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, table
@@ -92,14 +90,27 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
         return found
     try:
         written = [(commit, _written(checkout, commit, changed.object)) for commit in found.candidates]
+        marking = {commit for commit, own in written if _only_marks(checkout, commit, changed, own)}
     except GitFailed:
         return found
+    active = [field for field in changed.fields if not is_inert(changed, field)]
     if not all(own for _, own in written):
-        return found
-    last = (next((commit for commit, own in written if field.path in own), None) for field in changed.fields)
+        return commits.blame(changed, checkout, cleared=marking) if active and marking else found
+    last = (
+        next((commit for commit, own in written if field.path in own), None)
+        for field in active or changed.fields
+    )
     # A field that no commit has written is a default of the API.
     writers = tuple(dict.fromkeys(filter(None, last)))
     return _of_commits(found.range, writers, is_known=len(writers) == 1) if writers else found
+
+
+def _only_marks(checkout: Checkout, commit: Commit, changed: Difference, written: set[str]) -> bool:
+    """Whether it has written only inert fields of the object, and changed no file but plain manifests."""
+    if not (written and all(is_inert(changed, Field(path, "changed")) for path in written)):
+        return False
+    read = (checkout.manifests(commit.id, file) for file in commit.files)
+    return all(found and all(table(one, "metadata").get("name") for one in found) for found in read)
 
 
 def _written(checkout: Checkout, commit: Commit, ref: Ref) -> set[str]:

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import shlex
 import subprocess
+from dataclasses import replace
 
 import pytest
 import yaml
 
 from clusterspec import changes
+from clusterspec.changes import origin
+from clusterspec.changes.model import Field
 from tests.unit.changes.objects import WEB, by_name, container, differences, made, shop, write
 
 
@@ -116,6 +119,31 @@ def test_the_file_of_a_generator_makes_its_configmap(repository):
     after = shop(repository.git("rev-parse", "HEAD"))
     write(after["ConfigMap shop/web"])["data"]["app.ini"] = "workers = 5"
     assert changes.blame(differences(shop(repository.first), after)[0], repository.folder).commit.id == bad
+
+
+@pytest.mark.parametrize(("also", "is_named"), [({}, True), ({"apps/app.ini": "workers = 6"}, False)])
+def test_a_commit_that_only_sets_a_label_is_no_rival_of_a_generator(repository, also, is_named):
+    labelled = {**yaml.safe_load(deployment("web")), "metadata": {"name": "web", "labels": {"team": "shop"}}}
+    repository.commit("Name a team", {"base/web.yaml": yaml.safe_dump(labelled), **also})
+    bad = repository.commit("More workers", {"apps/app.ini": "workers = 5"})
+    volume = Field(
+        "spec.template.spec.volumes[web].configMap.name", "changed", "web-796k65k49d", "web-627kf4m9b4"
+    )
+    changed = replace(repository.new_image(), fields=(Field("metadata.labels.team", "added"), volume))
+    found = origin.blame_of([changed], changes.Checkout(repository.folder))
+    assert (found.commit and found.commit.id) == (bad if is_named else None)
+
+
+def test_of_two_commits_to_one_manifest_the_one_that_only_sets_a_label_is_not_named(repository):
+    bad = repository.commit("Update the shop", {"base/web.yaml": deployment("web", "app:2")})
+    labelled = {
+        **yaml.safe_load(deployment("web", "app:2")),
+        "metadata": {"name": "web", "labels": {"team": "shop"}},
+    }
+    repository.commit("Name a team", {"base/web.yaml": yaml.safe_dump(labelled)})
+    fields = (Field("metadata.labels.team", "added"), Field("spec.image", "changed"))
+    changed = replace(repository.new_image(), fields=fields)
+    assert origin.blame_of([changed], changes.Checkout(repository.folder)).commit.id == bad
 
 
 def test_what_a_chart_renders_is_laid_on_the_commit_of_its_release(repository):
