@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import importlib
+import inspect
 import pkgutil
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
@@ -79,5 +80,5 @@ def _below(package: str, name: str) -> Iterator[Any]:
     folders = importlib.import_module(package).__path__
     for found in sorted(pkgutil.iter_modules(folders), key=lambda one: one.name):
         module = importlib.import_module(f"{package}.{found.name}")
-        if hasattr(module, name):
+        if hasattr(module, name) and not inspect.ismodule(getattr(module, name)):  # not one that it imports
             yield getattr(module, name)
