@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from base64 import b64encode
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import timedelta
 from pathlib import Path
 
@@ -13,6 +13,7 @@ from clusterspec.drills import questions
 from clusterspec.drills.comparison import questions as comparisons
 from clusterspec.drills.comparison.result import Comparison, Scope
 from clusterspec.drills.drill import Drill
+from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.sentences import Sentence, quoted
@@ -136,9 +137,9 @@ def _scope(sentence: Sentence, excepted: str | None, strict: str | None = None) 
     return Scope(tuple(filter(None, patterns)), is_strict=bool(strict))
 
 
-def _judge(drill: Drill, record: Recorder, comparison: Comparison) -> None:
+def _recorded(drill: Drill, record: Recorder, comparison: Comparison) -> Sequence[Finding]:
     record(f"the {comparison.noun} of the copy", str(comparison))
-    no_findings(comparison.findings(drill))
+    return comparison.findings(drill)
 
 
 def _authorization(
@@ -171,7 +172,7 @@ def has_files(
 
     Then the copy has the files of the original, also those that its backup excludes, except "/data/thumbnails, *.log".
     """
-    _judge(drill, record, comparisons.files(drill, _scope(sentence, excepted, strict)))
+    no_findings(_recorded(drill, record, comparisons.files(drill, _scope(sentence, excepted, strict))))
 
 
 @then(
@@ -195,10 +196,12 @@ def has_rows(
     Then the copy has the rows of the original in the SQLite file "/data/wiki.db".
     """
     scope = _scope(sentence, excepted, strict)
-    _judge(
-        drill,
-        record,
-        comparisons.rows(drill, scope, sentence.text(database or ""), sentence.text(file or "")),
+    no_findings(
+        _recorded(
+            drill,
+            record,
+            comparisons.rows(drill, scope, sentence.text(database or ""), sentence.text(file or "")),
+        )
     )
 
 
@@ -220,7 +223,9 @@ def serves_repositories(
     Then the copy serves every repository of the original with its last commit, with the password "git" of "root".
     """
     headers = _authorization(sentence, credential, scheme, secret, user)
-    _judge(drill, record, comparisons.repositories(drill, _scope(sentence, excepted), headers))
+    no_findings(
+        _recorded(drill, record, comparisons.repositories(drill, _scope(sentence, excepted), headers))
+    )
 
 
 @then(
@@ -246,4 +251,4 @@ def page_lists(
     Then the page "/api/notes" of the copy lists every "id" of the original, dated by "added", with the token "notes".
     """
     headers = _authorization(sentence, credential, scheme, secret, user)
-    _judge(drill, record, comparisons.items(drill, sentence.text(path), name, date, headers))
+    no_findings(_recorded(drill, record, comparisons.items(drill, sentence.text(path), name, date, headers)))
