@@ -25,3 +25,5 @@ class Drills(Table):
     """Gitea's claim, if its files have a backup: the platform's drill then restores it"""
     powerdns: kinds.Namespaced | None = None
     """the claim of PowerDNS' database, if that has a backup: the platform's drill then restores it"""
+    identity_provider: kinds.Namespaced | None = None
+    """the claim of Keycloak's embedded database, if that has a backup: the platform's drill then restores it"""

@@ -186,6 +186,16 @@ def test_a_transaction_that_was_open_during_the_dump_is_no_loss(pair):
     assert "1 of 4 rows of" in str(result.doubts)
 
 
+def test_a_table_that_is_dropped_while_it_is_read_hides_no_other(pair, monkeypatch):
+    pair.compared("")
+    server = SERVERS[pair.engine](pair.shells[0], "a server")
+    columns = server.columns("shop")
+    pair.ask("drop table notes")
+    monkeypatch.setattr(type(server), "columns", lambda *_: columns)
+    counts = {name.rpartition(".")[2]: table.count for name, table in server.tables("shop", 0).items()}
+    assert (counts["notes"], counts["tags"]) == (None, 1)
+
+
 class Gitea:
     """It keeps everything in one folder."""
 

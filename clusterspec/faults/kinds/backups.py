@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
+from clusterspec.drills.comparison.starts import MARGIN_SECONDS
 from clusterspec.faults import reach
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.kubernetes import CONFLICT, NOT_FOUND, get, send
@@ -112,6 +113,23 @@ class BackupRun(OfBackup):
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
         return get(target, _job_path(place)) is None
+
+
+@dataclass(frozen=True, slots=True)
+class TimePassed(FaultKind):
+    """What earlier parts have written is now old enough that a drill expects it in the next backup."""
+
+    def _inject(self, _target: Target, _place: str, _saved: None) -> None:
+        # Times of files and Jobs are whole seconds.
+        eventually(
+            lambda: True, bool, expected="time passes", timeouts=Timeouts(60.0, hold=MARGIN_SECONDS + 3)
+        )
+
+    def _revert(self, _target: Target, _place: str, _saved: None) -> None:
+        return
+
+    def _is_reverted(self, _target: Target, _place: str, _saved: None) -> bool:
+        return True
 
 
 @dataclass(frozen=True, slots=True)

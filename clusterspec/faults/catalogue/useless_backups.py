@@ -1,0 +1,117 @@
+"""Backups that succeed, can be restored, and lack something: the ways that people report after a failed restore."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import backups, kubernetes
+from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
+from clusterspec.faults.kinds.products import AddedToGitea
+from clusterspec.faults.kinds.together import Together
+
+_WORK = "a-users-work"
+_OF_GITEA = "CronJob {services.gitea.namespace}/gitea-backup"
+_OF_POWERDNS = "CronJob {services.powerdns.namespace}/powerdns-backup"
+_SECOND_RUN = "bootstrap/second_run"
+
+
+def _command(containers: str, pattern: str, becomes: str) -> Mapping[str, Any]:
+    return {containers: {EACH: {"command": TextReplaced(((pattern, becomes),))}}}
+
+
+def _run(service: str, pod: Mapping[str, Any], *before: AddedToGitea) -> Together:
+    cron_job = f"{kubernetes.beside(service, 'batch/v1 cronjobs')}/{service}-backup"
+    return Together(
+        (backups.RepositoryKept(cron_job), *before, backups.TimePassed(), backups.BackupRun(cron_job, pod))
+    )
+
+
+def _of_gitea(pod: Mapping[str, Any], *, has_commit: bool = True) -> Together:
+    repository = {"name": _WORK, "private": True, "auto_init": has_commit}
+    return _run("gitea", pod, AddedToGitea("/user/repos", repository, f"/repos/ADMINISTRATOR/{_WORK}"))
+
+
+def _of_powerdns(option: str) -> Together:
+    return _run(
+        "powerdns", _command("initContainers", "--single-transaction", f"--single-transaction {option}")
+    )
+
+
+EXCLUSION_TOO_WIDE = Fault(
+    slug="exclusion_too_wide",
+    kind=_of_gitea(_command("containers", "--host=gitea", "--host=gitea '--exclude=*.git'")),
+    says="the last backup of Gitea has excluded *.git, and with it every repository",
+    cause="BackupLacksFiles",
+    object=_OF_GITEA,
+    must_fail=("gitea-restore",),
+    may_fail=(_SECOND_RUN,),
+)
+BACKUP_ERROR_IGNORED = Fault(
+    slug="backup_error_ignored",
+    kind=_of_gitea(_command("containers", r"restic backup /data (.*)$", r"restic backup /moved \1 || true")),
+    says="the last backup of Gitea has stored nothing, and its script has ignored the error",
+    cause="BackupLacksFiles",
+    object=_OF_GITEA,
+    must_fail=("gitea-restore",),
+    may_fail=(_SECOND_RUN,),
+)
+SQLITE_WITHOUT_LOG = Fault(
+    slug="sqlite_without_log",
+    kind=_of_gitea({"containers": {EACH: {"volumeMounts": Also(({"name": "copy", "mountPath": "/copy"},))}}}),
+    says="the last backup of Gitea has the file of its database without the write-ahead log",
+    cause="BackupLacksRows",
+    object=_OF_GITEA,
+    must_fail=("gitea-restore",),
+    may_fail=(_SECOND_RUN,),
+)
+SQLITE_CUT_SHORT = Fault(
+    slug="sqlite_cut_short",
+    kind=_of_gitea(
+        _command("initContainers", r"(/copy/gitea\.db')$", r"\1; truncate -s 262144 /copy/gitea.db")
+    ),
+    says="the last backup of Gitea has only the beginning of its database, as after a full scratch disk",
+    cause="BackupInconsistent",
+    object=_OF_GITEA,
+    must_fail=("gitea-restore",),
+    may_fail=(_SECOND_RUN,),
+)
+EMPTY_FOLDERS_DROPPED = Fault(
+    slug="empty_folders_dropped",
+    kind=_of_gitea(
+        _command("containers", "--host=gitea", f"--host=gitea --exclude={_WORK}.git/refs"), has_commit=False
+    ),
+    says="the last backup of Gitea lacks the empty folders of a repository, as a copy in a bucket does",
+    cause="BackupLacksItems",
+    object=_OF_GITEA,
+    must_fail=("gitea-restore",),
+    may_fail=(_SECOND_RUN,),
+)
+DUMP_WITHOUT_ROWS = Fault(
+    slug="dump_without_rows",
+    kind=_of_powerdns("--no-data"),
+    says="the last dump of PowerDNS' database has only its schema",
+    cause="BackupLacksRows",
+    object=_OF_POWERDNS,
+    must_fail=("powerdns-restore",),
+    may_fail=(_SECOND_RUN,),
+)
+DUMP_WITHOUT_TABLE = Fault(
+    slug="dump_without_table",
+    kind=_of_powerdns("--ignore-table=pdns.domains"),
+    says="the last dump of PowerDNS' database has left out the table of the zones",
+    cause="BackupLacksRows",
+    object=_OF_POWERDNS,
+    must_fail=("powerdns-restore",),
+    may_fail=(_SECOND_RUN,),
+)
+DATABASE_FOLDER_EXCLUDED = Fault(
+    slug="database_folder_excluded",
+    kind=_run("identity", _command("containers", "--host=identity", "--host=identity --exclude=/data/h2")),
+    says="the last backup of the identity provider has left out the folder of its database",
+    cause="BackupLacksFiles",
+    object="CronJob {services.identity.namespace}/identity-backup",
+    must_fail=("identity-provider-restore",),
+    may_fail=(_SECOND_RUN,),
+)
