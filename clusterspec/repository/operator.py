@@ -5,6 +5,7 @@ Their output may have secrets, so only what is asked for is returned, and the en
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -13,6 +14,7 @@ from typing import TYPE_CHECKING
 from clusterspec.inventory import commands
 from clusterspec.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.repository.reading import files
 
 if TYPE_CHECKING:
     from clusterspec.inventory.services import Repository
@@ -102,8 +104,10 @@ class Operator:
         return {each["addr"]: (each["resource_type"], each["resource_name"]) for each in made}
 
     def issues(self) -> list[Issue]:
-        """Return what TFLint finds in the checkout."""
-        return self._lint("--recursive")
+        """Return what TFLint finds in the checkout. With `--recursive` it would start anew in every other folder too."""
+        names = files.discover(self.repository.path.absolute()).ending(".tf")
+        folders = sorted({posixpath.dirname(name) or "." for name in names})
+        return [issue for folder in folders for issue in self._lint(f"--chdir={folder}")]
 
     def issues_of_sample(self, folder: Path) -> list[Issue]:
         """Return what it finds in a module whose providers are not declared as they are used. folder: an empty one."""

@@ -1,4 +1,4 @@
-"""Install runsc and its shim on the nodes, where `manifests/containerd_runtimes.toml` expects them."""
+"""Install runsc on the nodes, for `manifests/containerd_runtimes.toml`. Its shim is among the lab's programs."""
 
 from __future__ import annotations
 
@@ -10,10 +10,9 @@ from clusterspec.provisioning.lab.variants.backlog import programs
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
-FOLDER = "opt/gvisor"
-SHIM = "containerd-shim-runsc-v1"
+RUNSC = "/opt/gvisor/runsc"
 SETTINGS = f"""\
-binary_name = "/{FOLDER}/runsc"
+binary_name = "{RUNSC}"
 
 # Sockets of the node's kernel, in the pod's network namespace. With a recent kernel, Debian's runsc takes every network
 # namespace for the node's own, and does not start its own network stack.
@@ -23,15 +22,14 @@ network = "host"
 
 
 def start(lab: Lab) -> None:
-    """Link the programs, and write the shim's settings."""
-    built = {"runsc": programs.tree(lab, "runsc") / "usr/bin/runsc", SHIM: lab.artifacts.bin / SHIM}
+    """Link the program, and write the shim's settings."""
+    program = programs.on_machine(lab, programs.tree(lab, "runsc") / "usr/bin/runsc")
     for host in lab.nodes:
         lab.write(host.name, "/etc/containerd/runsc.toml", SETTINGS)
-        (lab.root(host.name) / FOLDER).mkdir(exist_ok=True)
-        for name, program in built.items():
-            link = lab.root(host.name) / FOLDER / name
-            link.unlink(missing_ok=True)
-            link.symlink_to(programs.on_machine(lab, program))
+        link = lab.root(host.name) / RUNSC.lstrip("/")
+        link.parent.mkdir(exist_ok=True)
+        link.unlink(missing_ok=True)
+        link.symlink_to(program)
 
 
 UNIT: Unit[Lab] = Unit(name="runsc", layer=Layer.INFRASTRUCTURE, needs=("machines",), on="nodes", start=start)
