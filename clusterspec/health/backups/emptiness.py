@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.objects import of_kind, text_at, time_at, uid_of
+from clusterspec.health.backups.velero import uploaded_bytes
 from clusterspec.health.fields import created, is_alive, labels, template
 from clusterspec.health.scheduling.node_fit import claims_of, volume_of
 from clusterspec.health.snapshot import Snapshot
@@ -138,15 +139,8 @@ def _of_velero(snapshot: Snapshot, uid: str) -> Iterator[_Look]:
         for ref, item in of_kind(snapshot, ("velero.io", kind)).items():
             if labels(item).get("velero.io/pvc-uid") == uid and text_at(item, "status.phase") == "Completed":
                 yield _Look(
-                    time_at(item, "status.startTimestamp") or created(item), ref, _uploaded_bytes(item)
+                    time_at(item, "status.startTimestamp") or created(item), ref, uploaded_bytes(item)
                 )
-
-
-def _uploaded_bytes(upload: JsonObject) -> int | None:
-    if "was empty" in text_at(upload, "status.message"):
-        return 0
-    total = table(upload, "status", "progress").get("totalBytes")
-    return total if isinstance(total, int) and total else None
 
 
 def _of_volsync(snapshot: Snapshot, claim: Ref) -> Iterator[_Look]:

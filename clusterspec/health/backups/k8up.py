@@ -18,6 +18,8 @@ from clusterspec.health.backups.objects import (
     by_plan,
     last_write,
     of_kind,
+    other_password,
+    runs_of,
     text_at,
     texts_at,
     time_at,
@@ -35,6 +37,7 @@ from clusterspec.text import counted
 _GROUP = "k8up.io"
 _BACKUP = (_GROUP, "Backup")
 _WISH, _ARGUMENTS, _COMMAND = "k8up.io/backup", "k8up.io/backup-restic-args", "k8up.io/backupcommand"
+_BACKENDS = ("spec.backup.backend", "spec.backend")
 _FILTERED = "what the filters of its restic let pass"
 _GO_TRUE = frozenset({"1", "t", "T", "true", "TRUE", "True"})
 """What ``strconv.ParseBool`` takes for true."""
@@ -47,7 +50,9 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
         if spec := table(item, "spec", "backup"):
             data = _selected(snapshot, ref.namespace, spec)
             own = runs.pop((ref.namespace, ref.name), ())
-            yield _with_evidence(snapshot, backup_of(snapshot, ref, data, _BACKUP, own))
+            backup = _with_evidence(snapshot, backup_of(snapshot, ref, data, _BACKUP, own))
+            history = spec.get("successfulJobsHistoryLimit", spec.get("keepJobs"))
+            yield _without_history(snapshot, backup) if history == 0 else backup
     for ref in (ref for refs in runs.values() for ref in refs):
         data = _selected(snapshot, ref.namespace, table(snapshot.get(ref), "spec"))
         yield _with_evidence(snapshot, backup_of(snapshot, ref, data, runs=[ref]))
@@ -113,7 +118,10 @@ def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
         for run in backup.succeeded
         for claim, why, _ in _unread(snapshot, run)
     }
-    copied = [replace(copy, doubt=doubts.get(copy.data, "")) for copy in copied]
+    copied = [
+        replace(copy, doubt=doubts.get(copy.data) or _other_password(snapshot, copy.run, copy))
+        for copy in copied
+    ]
     in_last = {copy.data for copy in copied if copy.run == last.object}
     lacking = [
         claim
@@ -138,6 +146,37 @@ def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
         doubt = f"only a Job or a Snapshot shows whether {last.object} has it, and there is none"
         copied += (replace(last.copy_of(claim), doubt=doubt) for claim in lacking)
     return replace(backup, copied=(*copied, *_dumped(snapshot, last)), left_out=tuple(left_out))
+
+
+def _other_password(snapshot: Snapshot, of: Ref, copy: Copied) -> str:
+    """of: a Backup, or a Schedule."""
+    name, key = (
+        text_at(snapshot.get(of), *(f"{backend}.repoPasswordSecretRef.{field}" for backend in _BACKENDS))
+        for field in ("name", "key")
+    )
+    return other_password(snapshot, Ref("Secret", of.namespace, name), key, copy)
+
+
+def _without_history(snapshot: Snapshot, backup: Backup) -> Backup:
+    """Each Backup is deleted as soon as it has succeeded, so only the Snapshots tell of it."""
+    schedule, namespace = snapshot.get(backup.plan), backup.plan.namespace
+    if not snapshot.knows("Snapshot", namespace):
+        return replace(backup, last_success=backup.last_success or None)
+    present = runs_of(snapshot, (ref for ref in of_kind(snapshot, _BACKUP) if ref.namespace == namespace))
+    is_local = any(values_at(schedule, f"{backend}.local") for backend in _BACKENDS)
+    copied: list[Copied] = []
+    for ref, item in snapshot.derived(_snapshots).get(namespace, {}).items():
+        date = time_at(item, "spec.date")
+        if date >= created(schedule) and not any(
+            run.started <= date <= (run.ended or date) for run in present
+        ):
+            for copy in _of_snapshot(snapshot, Run(ref, "succeeded", date, date), item):
+                local = f"{backup.plan} writes to a folder, and no Job shows whether that outlasts its pod"
+                copied.append(
+                    replace(copy, doubt=local if is_local else _other_password(snapshot, backup.plan, copy))
+                )
+    last = max((backup.last_success or "", *(copy.ended for copy in copied)))
+    return replace(backup, copied=(*backup.copied, *copied), last_success=last)
 
 
 def incomplete(snapshot: Snapshot, every: Iterable[Backup]) -> Iterator[Finding]:
@@ -220,18 +259,22 @@ def _mounted(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
 
 def _in_snapshots(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     """For a run whose Jobs were deleted."""
-    for item in snapshot.derived(_snapshots).get(run.object.namespace, ()):
+    for item in snapshot.derived(_snapshots).get(run.object.namespace, {}).values():
         if run.started <= time_at(item, "spec.date") <= run.ended:
-            for path in texts_at(item, "spec.paths"):
-                claim = Ref(CLAIM, run.object.namespace, path.removeprefix("/data/"))
-                part = _FILTERED if _ARGUMENTS in _annotations(snapshot.get(claim)) else ""
-                yield replace(run.copy_of(claim), part=part)
+            yield from _of_snapshot(snapshot, run, item)
 
 
-def _snapshots(snapshot: Snapshot) -> dict[str, list[JsonObject]]:
-    found = defaultdict[str, list[JsonObject]](list)
+def _of_snapshot(snapshot: Snapshot, run: Run, item: JsonObject) -> Iterator[Copied]:
+    for path in texts_at(item, "spec.paths"):
+        claim = Ref(CLAIM, run.object.namespace, path.removeprefix("/data/"))
+        part = _FILTERED if _ARGUMENTS in _annotations(snapshot.get(claim)) else ""
+        yield replace(run.copy_of(claim), part=part)
+
+
+def _snapshots(snapshot: Snapshot) -> dict[str, dict[Ref, JsonObject]]:
+    found = defaultdict[str, dict[Ref, JsonObject]](dict)
     for ref, item in of_kind(snapshot, (_GROUP, "Snapshot")).items():
-        found[ref.namespace].append(item)
+        found[ref.namespace][ref] = item
     return found
 
 

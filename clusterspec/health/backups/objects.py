@@ -122,6 +122,16 @@ def by_own_word(snapshot: Snapshot, plan: Ref, data: Ref, last: str, field: str)
     return Copied(data, plan, last, last, doubt=doubt if is_changed else "")
 
 
+def other_password(snapshot: Snapshot, secret: Ref, key: str, copied: Copied) -> str:
+    """Return why today's password of a repository may not open a copy; "" if nothing shows that."""
+    item = snapshot.get(secret)
+    written = max(created(item), *(last_write(item, f"{field}.{key}") for field in ("data", "stringData")))
+    doubt = (
+        f"{secret} was written after {copied.run}, and may no longer open its copy; the next run will tell"
+    )
+    return doubt if written > copied.ended else ""
+
+
 def needs_of(snapshot: Snapshot, ref: Ref) -> Iterator[Needed]:
     """Yield the destinations and credentials that an object names, and those that these name."""
     item = snapshot.get(ref)

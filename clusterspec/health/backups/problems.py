@@ -341,7 +341,15 @@ def _against_promise(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
         return
     limit_seconds = min(ages)
     newest = max((copied.ended for _, copied in stored.whole_copies), default="")
-    if snapshot.age(newest) <= limit_seconds or _may_be_kept(snapshot, stored, limit_seconds):
+    if snapshot.age(newest) <= limit_seconds:
+        return
+    if _may_be_kept(snapshot, stored, limit_seconds):
+        # What is wrong with the copy of a CronJob is a warning already.
+        if any(copied.doubt and plan.kind != "CronJob" for plan, copied in stored.copies.items()):
+            message = f"a backup is promised, and may not bring it back: {stored.doubt}"
+            yield Finding.of(
+                BACKUP_PROMISE_BROKEN, stored.ref, message, remediation="", level="warning", latent=True
+            )
         return
     parts = [copied.part for copied in stored.copies.values() if copied.part]
     if newest:

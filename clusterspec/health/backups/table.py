@@ -120,6 +120,14 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
         or not involved.isdisjoint((finding.object, *finding.needed_by))
         or (finding.check == "backups" and not involved.isdisjoint(finding.related))
     ]
+    # A run that has this data whole has failed for other data.
+    of_others = {
+        run.object
+        for backup, copied in stored.whole_copies
+        for run in backup.runs
+        if run.state == "failed" and run.object == copied.run
+    }
+    problems = [finding for finding in own if finding.level == "problem" and finding.object not in of_others]
     users = snapshot.derived(Users).workloads.get(stored.ref, {})
     copiers = {*stored.destination_of, *(backup.plan for backup in stored.backups)}
     drills = [drilled for drilled in snapshot.expectations.drills if str(stored.ref) in drilled.data]
@@ -138,7 +146,7 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
         tuple(f"{user.kind} {user.name}" for user in users if user not in copiers),
         text_at(item, "status.capacity.storage", "spec.resources.requests.storage", "spec.storage.size"),
         _replicas(snapshot, stored),
-        _state(stored, copies, [finding for finding in own if finding.level == "problem"]),
+        _state(stored, copies, problems, is_begun=_is_begun_by_hand(snapshot, stored)),
         copies,
         tuple(f"{finding.object}: {finding.reason}" for finding in own),
         (*_notes(stored), *failed),
@@ -180,7 +188,17 @@ def _copy(snapshot: Snapshot, stored: Data, backup: Backup) -> Copy:
     )
 
 
-def _state(stored: Data, copies: Sequence[Copy], problems: Sequence[Finding]) -> State:
+def _is_begun_by_hand(snapshot: Snapshot, stored: Data) -> bool:
+    """Whether somebody has made the first copy of a new schedule, and has not waited for the night."""
+    return any(
+        plan.tool == single.tool and single.is_one_run and copied.started >= created(snapshot.get(plan.plan))
+        for plan in stored.plans
+        if not (plan.runs or plan.last_success or plan.is_suspended)
+        for single, copied in stored.whole_copies
+    )
+
+
+def _state(stored: Data, copies: Sequence[Copy], problems: Sequence[Finding], *, is_begun: bool) -> State:
     # A database has its data on each of its instances.
     if stored.claims and {finding.object for finding in problems if finding.rule in _LOST}.issuperset(
         stored.claims
@@ -191,7 +209,7 @@ def _state(stored: Data, copies: Sequence[Copy], problems: Sequence[Finding]) ->
     active = [copy for copy in copies if copy.schedule and not copy.suspended]
     whole = [copy for copy in copies if copy.last_success and not copy.part]
     states: dict[State, object] = {
-        "backed up": any(copy in active for copy in whole),
+        "backed up": is_begun or any(copy in active for copy in whole),
         "unknown": stored.guess
         or any(copy.last_success is None for copy in active)
         or (stored.doubt and not active),

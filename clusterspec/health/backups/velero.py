@@ -6,7 +6,7 @@ pkg/podvolume/backupper.go and pkg/backup/actions/csi/pvc_action.go, v1.18.3.
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import Literal
@@ -22,6 +22,7 @@ from clusterspec.health.backups.objects import (
     named,
     needing,
     of_kind,
+    other_password,
     runs_of,
     text_at,
     texts_at,
@@ -35,6 +36,9 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 
 _GROUP = "velero.io"
 _BACKUP, _LOCATION = (_GROUP, "Backup"), (_GROUP, "BackupStorageLocation")
+_BY_SNAPSHOTS = "snapshots"
+"""The `Backup.method` of all but the node agent."""
+_UPLOADS = ("PodVolumeBackup", "DataUpload")
 _SNAPSHOT_COUNTS = (
     "volumeSnapshotsCompleted",
     "csiVolumeSnapshotsCompleted",
@@ -93,7 +97,8 @@ def _retention_seconds(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> 
 def _by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator[Backup]:
     last = next(reversed(backup.succeeded), None)
     copied = [copy for run in backup.succeeded for copy in _uploaded(snapshot, run)]
-    in_last = {copy.data for copy in copied if last and copy.run == last.object}
+    copied += (copy for run in backup.runs for copy in _despite_errors(snapshot, run))
+    in_last = {copy.data for copy in copied if last is None or copy.started >= last.started}
     ever = {copy.data for copy in copied}
     of_last = snapshot.get(last.object) if last else {}
     # The server has written its own defaults into the spec of the run.
@@ -112,12 +117,14 @@ def _by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator
                 left_out += _left_out(snapshot, last, claim, ever)
             elif is_selected and claim in ever and _was_to_be_moved(snapshot, settings, last, claim):
                 left_out.append(_as_earlier_runs(last, claim))
+    backup = replace(backup, method=_BY_SNAPSHOTS if settings.get("snapshotMoveData") else "")
     yield replace(backup, data=tuple(claims.pop("files", ())), copied=tuple(copied), left_out=tuple(left_out))
     for method, data in claims.items():
         yield replace(
             backup,
             data=tuple(data),
             is_snapshot=method == "snapshot",
+            method=_BY_SNAPSHOTS if method == "snapshot" else backup.method,
             only_objects=method == "objects",
             is_unreadable=method == "unknown",
         )
@@ -178,7 +185,7 @@ def _uploaded(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
             continue
         doubt = ""
         volume = snapshot.get(volume_of(snapshot, claim))
-        if "was empty" in text_at(upload, "status.message"):
+        if uploaded_bytes(upload) == 0:
             doubt = f"{run.object} found it empty, and has stored nothing"
         elif upload["kind"] == "PodVolumeBackup" and (
             selection.excludes_volumes(spec) or selection.is_excluded(volume)
@@ -188,22 +195,72 @@ def _uploaded(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
                 f"{run.object} lacks its PersistentVolume, so a restored claim gets no new one; try a restore"
             )
         uid = labels(upload).get("velero.io/pvc-uid", "")
-        yield replace(_copy_by(snapshot, run, claim), uid=uid, doubt=doubt, store=location)
+        copy = replace(_copy_by(snapshot, run, claim), uid=uid, store=location)
+        password = Ref("Secret", run.object.namespace, "velero-repo-credentials")
+        yield replace(copy, doubt=doubt or other_password(snapshot, password, "repository-password", copy))
+
+
+def uploaded_bytes(upload: JsonObject) -> int | None:
+    """Return the size of a completed upload; None if it does not say.
+
+    Only restic calls a volume empty. Kopia takes a snapshot of it, and its size of 0 is left out of the progress.
+    """
+    status = table(upload, "status")
+    is_blank = (
+        status.get("snapshotID") and status.get("progress") == {} and not status.get("incrementalBytes")
+    )
+    if is_blank or "was empty" in text_at(upload, "status.message"):
+        return 0
+    total = table(status, "progress").get("totalBytes")
+    return total if isinstance(total, int) and total else None
+
+
+def _despite_errors(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
+    """Yield the copies of a run that has failed in part, if all its errors are of other claims.
+
+    Velero only counts them: one for each failed upload or hook. Any other may have cost a claim its pod, without
+    which its files do not return: pkg/backup/backup.go.
+    """
+    item = snapshot.get(run.object)
+    if text_at(item, "status.phase") != "PartiallyFailed":
+        return
+    hooks = table(item, "status", "hookStatus").get("hooksFailed", 0)
+    uploads = snapshot.derived(_failed_uploads)[run.object.namespace, run.object.name]
+    if not 0 < table(item, "status").get("errors", 0) <= uploads + hooks:
+        return
+    for copy in _uploaded(snapshot, run):
+        if not (hooks and selection.may_have_hooks(snapshot, table(item, "spec"), copy.data)):
+            yield copy
+
+
+def _run_of(snapshot: Snapshot, upload: Ref) -> tuple[str, str]:
+    """Return its namespace and its name. A label has only the beginning of a long name."""
+    above = owner(snapshot, upload)
+    return upload.namespace, above.name if above else labels(snapshot.get(upload)).get(
+        "velero.io/backup-name", ""
+    )
+
+
+def _failed_uploads(snapshot: Snapshot) -> Counter[tuple[str, str]]:
+    return Counter(
+        _run_of(snapshot, ref)
+        for kind in _UPLOADS
+        for ref, item in of_kind(snapshot, (_GROUP, kind)).items()
+        if text_at(item, "status.phase") in {"Failed", "Canceled"}
+    )
 
 
 def _uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, JsonObject]]]:
     """Return the completed uploads of present claims, by the namespace and the name of their run."""
     by_uid = {uid_of(claim): ref for ref, claim in snapshot.of(CLAIM).items() if uid_of(claim)}
     found = defaultdict[tuple[str, str], list[tuple[Ref, JsonObject]]](list)
-    for kind in ("PodVolumeBackup", "DataUpload"):
+    for kind in _UPLOADS:
         for run in runs_of(snapshot, of_kind(snapshot, (_GROUP, kind))):
-            item, above = snapshot.get(run.object), owner(snapshot, run.object)
-            # A label has only the beginning of a long name.
-            name = above.name if above else labels(item).get("velero.io/backup-name", "")
+            item = snapshot.get(run.object)
             moved = Ref(CLAIM, text_at(item, "spec.sourceNamespace"), text_at(item, "spec.sourcePVC"))
             uid = labels(item).get("velero.io/pvc-uid")
             if claim := by_uid.get(uid) if uid else moved:
-                found[run.object.namespace, name].append((claim, item))
+                found[_run_of(snapshot, run.object)].append((claim, item))
     return found
 
 

@@ -37,6 +37,17 @@ def asks_for_files(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool | N
     return None if None in wishes else any(wishes)
 
 
+def may_have_hooks(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool:
+    """Whether a run may have executed a command in a pod of a claim, such as one that writes a dump."""
+    pods = [*map(snapshot.get, snapshot.derived(Users).pods.get(claim, ()))]
+    by_run = any(
+        _is_included(hook, "Namespaces", claim.namespace)
+        for hook in tables(table(spec, "hooks").get("resources"))
+    )
+    keys = (key for pod in pods for key in table(pod, "metadata", "annotations"))
+    return by_run or not pods or any("hook.backup.velero.io/" in key for key in keys)
+
+
 def _fits(names: Sequence[str], patterns: Sequence[str]) -> bool:
     return any(fnmatchcase(name, pattern.lower()) for name in names for pattern in patterns)
 

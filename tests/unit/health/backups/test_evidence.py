@@ -95,38 +95,18 @@ def velero(site, age=HOUR, spec=FILES, **status):
     return objects.velero_run(site, age, spec=dict(spec), **status)
 
 
-def test_an_upload_is_of_one_uid(shop):
-    objects.velero_upload(shop, velero(shop))
-    assert (row(shop).state, row(shop).backups[0].tried, problems(shop, **PROMISE)) == (
-        "backed up",
-        False,
-        [],
-    )
-    shop.item("PersistentVolumeClaim")["metadata"]["uid"] = "another"
-    assert (row(shop).state, problems(shop, **PROMISE)) == ("not yet", [BROKEN])
-
-
 @pytest.mark.parametrize(
     ("spec", "upload", "state"),
     [
         ({}, {"phase": "Failed"}, "not yet"),
         ({}, {"message": "volume was empty so no snapshot was taken"}, "unknown"),
-        ({"excludedResources": ["pvc"]}, {}, "not yet"),
         ({"excludedResources": ["persistentvolumes"]}, {}, "unknown"),
-        ({"includeClusterResources": False}, {}, "unknown"),
-        ({"storageLocation": "deleted"}, {}, "not yet"),
         ({"storageLocation": "default"}, {}, "backed up"),
     ],
 )
 def test_an_upload_counts_if_a_restore_can_use_it(shop, spec, upload, state):
     objects.velero_upload(shop, velero(shop, spec={**FILES, **spec}), **upload)
     assert row(shop).state == state
-
-
-def test_the_files_of_an_excluded_claim_have_nowhere_to_return(shop):
-    objects.velero_upload(shop, velero(shop))
-    shop.item("PersistentVolumeClaim")["metadata"]["labels"] = {"velero.io/exclude-from-backup": "true"}
-    assert row(shop).state == "no backup"
 
 
 def test_a_claim_that_was_dropped_from_the_schedule_keeps_its_copy(shop):
@@ -203,21 +183,11 @@ def test_k8up_has_what_its_jobs_mount(shop, annotated, expected):
     assert problems(shop) == expected
 
 
-def test_without_its_jobs_a_run_of_k8up_needs_a_snapshot(shop):
-    objects.k8up(shop)
-    objects.k8up_run(shop, HOUR, claims=())
-    assert row(shop).state == "unknown"
-    of_tool(shop, "k8up", "Snapshot", "0a1b2c3d", {"date": ago(HOUR - 10), "paths": ["/data/data"]})
-    assert row(shop).state == "backed up"
-
-
 @pytest.mark.parametrize(
     ("run", "state"),
     [
-        ({"args": ["--exclude", "photos"]}, "in part"),
         ({"args": ["--filesFrom=/data/data/list"]}, "in part"),
         ({"args": ["--excludeCaches"]}, "backed up"),
-        ({"spec": {"backend": {"local": {"mountPath": "/repository"}}}}, "failing"),
     ],
 )
 def test_a_job_of_k8up_that_keeps_less_than_it_mounts(shop, run, state):

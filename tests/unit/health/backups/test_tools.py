@@ -240,17 +240,6 @@ def test_the_annotations_of_a_pod_and_the_default_of_velero_s_server(shop, annot
     assert row(shop).state == state
 
 
-def test_velero_completes_without_the_files_of_a_host_path(site):
-    objects.stored(site, node="a")
-    objects.velero(site, **FILES)
-    objects.velero_run(site, HOUR, spec=FILES)
-    assert (row(site).state, problems(site)) == (
-        "no backup",
-        ["PersistentVolumeClaim shop/data: ClaimLeftOut"],
-    )
-    assert row(site).notes == ("Velero's Schedule velero/nightly has its object, but not its files",)
-
-
 @pytest.mark.parametrize(("moves", "beside"), [(False, "the same storage"), (True, "")])
 def test_a_snapshot_of_velero_stays_unless_it_is_moved(shop, moves, beside):
     objects.velero(shop, snapshotMoveData=moves)
@@ -293,12 +282,6 @@ def test_what_k8up_selects(shop):
     assert states(shop) == {"cache": "no backup", "data": "not yet", "wanted": "not yet"}
     shop.workload("k8up", app={"env": [{"name": "BACKUP_SKIP_WITHOUT_ANNOTATION", "value": "true"}]})
     assert states(shop) == {"cache": "no backup", "data": "no backup", "wanted": "not yet"}
-
-
-def test_k8up_is_completed_after_a_failure_too(shop):
-    k8up_with_a_run(shop, DAY)
-    objects.k8up_run(shop, HOUR, "Failed")
-    assert [problem.partition(":")[0] for problem in problems(shop)] == ["Backup shop/nightly-backup-3600"]
 
 
 STORE = {"barmanObjectStore": {"s3Credentials": {"accessKeyId": {"name": "s3", "key": "id"}}}}

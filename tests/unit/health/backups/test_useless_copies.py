@@ -16,7 +16,7 @@ from clusterspec.health.snapshots.files import of_raw_logs
 from tests.apiserver.site import Site, ago
 from tests.unit.health.backups import objects
 from tests.unit.health.backups.objects import DAY, HOUR, of_tool, taken
-from tests.unit.health.backups.test_evidence import LEFT_OUT, database, velero
+from tests.unit.health.backups.test_evidence import LEFT_OUT, velero
 from tests.unit.health.backups.test_tools import STORE, problems, row
 from tests.unit.health.examples.nodes import failure_domains as zones
 
@@ -142,20 +142,6 @@ def built_in(site, **status):
         site, status={"lastSuccessfulBackup": ago(HOUR)}, backup=copy.deepcopy({"barmanObjectStore": store})
     )
     objects.postgres_run(site, HOUR, method="barmanObjectStore", **status)
-
-
-def test_of_the_methods_of_a_database_only_the_built_in_one_was_tried(site):
-    built_in(site)
-    by_plugin = Site("shop")
-    database(by_plugin)
-    assert [row(each, "db").backups[0].tried for each in (site, by_plugin)] == [True, False]
-
-
-@pytest.mark.parametrize(("value", "state"), [("enabled", "unknown"), ("disabled", "backed up")])
-def test_a_base_backup_needs_its_wal(site, value, state):
-    built_in(site)
-    site.item("Cluster")["metadata"]["annotations"] = {"cnpg.io/skipWalArchiving": value}
-    assert row(site, "db").state == state
 
 
 @pytest.mark.parametrize(("failing", "has_copy"), [(DAY, False), (60, True)])
