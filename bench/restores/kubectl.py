@@ -125,7 +125,7 @@ class Kubectl:
             connection.sock.settimeout(PATIENCE_SECONDS)
             connection.sock.connect(str(self._proxy))
             connection.request(
-                method, path, body and json.dumps(body), {"Content-Type": f"application/{kind}"}
+                method, path, json.dumps(body) if body else None, {"Content-Type": f"application/{kind}"}
             )
             with connection.getresponse() as response:
                 status, text = response.status, response.read().decode()

@@ -63,7 +63,9 @@ def _back_up(story: Story, database: str, *, by_plugin: bool = True) -> None:
 
     def has_ended() -> bool:
         runs = story.kubectl.list("backups.cnpg", story.namespace)
-        return any(at(run, "status.phase") in {"completed", "failed"} for run in runs)
+        return any(
+            at(run, "status.phase") in {"completed", "failed", "invalid backup definition"} for run in runs
+        )
 
     wait(f"the run of {story.namespace} has ended", has_ended)
     archived = "select count(*) from pg_ls_archive_statusdir() where name like '%.ready'"

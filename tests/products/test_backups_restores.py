@@ -1,0 +1,26 @@
+"""The table of backups against real restores, by bench/restores. RECORD=1 renews what the quick tests read."""
+
+import os
+import subprocess
+import sys
+
+import pytest
+
+from tests import shared_lab as labs
+from tests.products.backups_lab import LAB
+
+pytestmark = pytest.mark.usefixtures("backups_lab")
+
+
+def test_what_is_backed_up_returns_and_nearly_all_that_returns_is_backed_up():
+    options = [f"--out={LAB.reports / 'restores'}", *["--record"] * bool(os.environ.get("RECORD"))]
+    done = subprocess.run(
+        [sys.executable, "-m", "bench.restores", *options],
+        cwd=labs.ROOT,
+        env={**os.environ, "CLUSTERSPEC_LAB_NAME": LAB.name},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert "backed up, and the marker does not return: 0\n" in done.stdout
