@@ -14,9 +14,8 @@ Feature: The registry caches images of every public registry
 
   @id:planned-pulls-without-upstream @disruptive @touches:registry
   @needs:vantages.internet.namespace
-  Scenario: A second node pulls these images while the upstream registries are down
-    When pods on the first worker use these images
-    Then the pods run, and the cache has these images
+  Scenario: The second pull needs no upstream registry
+    Given these images were pulled once through the cache, with all their layers
     When the upstream registries are down
     And pods on the second worker use these images
     Then the pods run, and the cache has these images

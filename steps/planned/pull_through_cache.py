@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from functools import partial
+from http import HTTPStatus
+
 from pytest_bdd import given, parsers, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
@@ -11,6 +14,8 @@ from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.network import tcp
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
 from clusterspec.probes.workloads import workload_images
 from clusterspec.steps.planned.rules import IMAGE_NOT_CACHED, NOT_YET_BUILT
 from clusterspec.steps.vocabulary import places
@@ -26,6 +31,9 @@ scenarios("planned/pull_through_cache.feature")
 
 FAULT = "upstream_registries_down"
 """The fault of the catalogue that stops the lab's public registries."""
+_MANIFESTS = (
+    "application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.v2+json"
+)
 Pullers = dict[str, Image]
 """The image of each pod, by the pod's name."""
 
@@ -48,6 +56,34 @@ def _unseen(inventory: Planned, api: Api, cache: Cache) -> list[Image]:
         cache.first_without([image for image in left if image.registry == upstream])
         for upstream in inventory.registry.mirrored
     ]
+
+
+@given("these images were pulled once through the cache, with all their layers")
+def pulled_once(cache: Cache, images: list[Image]) -> None:
+    # Not by a node, which leaves out the layers that it has from other images.
+    for image in images:
+        answer = _pull(cache, image)
+        with blaming(IMAGE_NOT_PULLED, Ref("Image", "", image.reference)):
+            assert _is_ok(answer), answer
+
+
+def _pull(cache: Cache, image: Image) -> Response | NetworkFailure:
+    """Request the manifest and each blob; return the first answer that is no success, or else the manifest."""
+    endpoint = next(mirror.endpoints[0] for mirror in cache.mirrors if mirror.registry == image.registry)
+    get = partial(http.get, cache.workstation, verify=cache.roots, headers={"Accept": _MANIFESTS})
+    place = f"{endpoint}/v2/{image.name}"
+    manifest = get(f"{place}/manifests/{image.reference.rpartition(':')[2]}")
+    if not isinstance(manifest, Response) or not _is_ok(manifest):
+        return manifest
+    blobs = (
+        get(f"{place}/blobs/{one['digest']}")
+        for one in (manifest.json()["config"], *manifest.json()["layers"])
+    )
+    return next((answer for answer in blobs if not _is_ok(answer)), manifest)
+
+
+def _is_ok(answer: Response | NetworkFailure) -> bool:
+    return isinstance(answer, Response) and answer.status == HTTPStatus.OK
 
 
 @when(parsers.re("pods on (?P<where>the .+) use these images"), target_fixture="pullers")
