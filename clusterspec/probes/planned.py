@@ -8,6 +8,7 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
 
@@ -17,6 +18,7 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import Vantage
+    from clusterspec.probes.workloads.products import Running
 
 _OK = 200
 OTLP_PORT = 4318
@@ -35,39 +37,71 @@ class Answered:
         return f"HTTP {self.status}, {'as itself' if self.itself else 'as something else'}: {self.start}"
 
 
+_PING = b'"status":"OK"'
 MARKS = {
     "ActivityWatch": ("/", b"<title>ActivityWatch"),
-    "Bazarr": ("/", b"<title>Bazarr"),
+    "Bazarr": ("/api/system/ping", _PING),  # bazarr/api/system/ping.py
     "Bazel Remote Cache": ("/status", b'"NumFiles"'),
-    "Guacamole": ("/guacamole/", b"guacamole"),
-    "InvenTree": ("/api/", b'"InvenTree"'),
-    "Jellyfin": ("/System/Info/Public", b'"Jellyfin Server"'),
-    "Overseerr": ("/api/v1/status", b'"commitTag"'),
-    "Paperless-ngx": ("/accounts/login/", b"Paperless-ngx"),
-    "Prowlarr": ("/", b"<title>Prowlarr"),
-    "Radarr": ("/", b"<title>Radarr"),
-    "Sonarr": ("/", b"<title>Sonarr"),
-    "Syncthing": ("/", b"<title>Syncthing"),
+    "Guacamole": ("/guacamole/api/languages", b'"en":"English"'),  # LanguageRESTService.java
+    "InvenTree": ("/api/", b'"server":"InvenTree"'),  # InfoView in InvenTree/api.py
+    "Jellyfin": ("/System/Info/Public", b'"Jellyfin Server"'),  # SystemController.cs
+    "Overseerr": ("/api/v1/status", b'"commitTag"'),  # server/routes/index.ts
+    "Paperless-ngx": ("/accounts/login/", b"Paperless-ngx"),  # templates/account/login.html
+    "Prowlarr": ("/ping", _PING),  # PingController.cs, which reads the database
+    "Radarr": ("/ping", _PING),
+    "Sonarr": ("/ping", _PING),
+    "Syncthing": ("/", b'ng-app="syncthing"'),
     "qBittorrent": ("/", b"qBittorrent"),
 }
-"""The path to request from each product, and the text that identifies its answer."""
+"""The path that each product answers without a login, and a text in that answer; white space does not count."""
+PORTS = {
+    "ActivityWatch": 5600,
+    "Bazarr": 6767,
+    "Guacamole": 8080,
+    "InvenTree": 8000,
+    "Jellyfin": 8096,
+    "Overseerr": 5055,
+    "Paperless-ngx": 8000,
+    "Prowlarr": 9696,
+    "Radarr": 7878,
+    "Sonarr": 8989,
+    "Syncthing": 8384,
+    "qBittorrent": 8080,
+}
+"""The default port of each product's pages."""
 LOGINS = {"Jellyfin": "/sso/OID/start/{provider}", "Paperless-ngx": "/accounts/oidc/{provider}/login/"}
 """Where a login begins: Jellyfin's plugin for SSO, and django-allauth with a login on GET. The other products rely on
 forward authentication, so it begins at "/"."""
 
 
+def inside(api: Api, pod: Running, name: str) -> tuple[Vantage, int]:
+    """Return the loopback of a product's pod, where no proxy asks for a login, and the port of its pages."""
+    return Forwarded(api, pod.namespace, pod.name), pod.container(name).port or PORTS[name]
+
+
 def product(
-    vantage: Vantage, host: str, name: str, roots: Path | None, *, timeout: float = 10.0
+    vantage: Vantage,
+    host: str,
+    name: str,
+    roots: Path | None,
+    *,
+    timeout: float = 10.0,
+    port: int | None = None,
 ) -> Answered | NetworkFailure:
-    """Request the path of a product in `MARKS` over HTTPS. roots: the trusted CA certificates; None: the machine's."""
-    reply = http.get(vantage, f"https://{host}{MARKS[name][0]}", verify=roots, timeout=timeout)
+    """Request the path of a product in `MARKS` over HTTPS. roots: the trusted CA certificates; None: the machine's.
+
+    port: request it by HTTP at this port of the vantage point instead, as the ingress controller would.
+    """
+    origin = f"https://{host}" if port is None else f"http://localhost:{port}"
+    reply = http.get(vantage, origin + MARKS[name][0], verify=roots, headers={"Host": host}, timeout=timeout)
     return reply if isinstance(reply, NetworkFailure) else answered(reply.status, reply.body, name)
 
 
 def answered(status: int, body: bytes, name: str) -> Answered:
     """Return whether an answer is one of this product."""
     start = " ".join(body[:120].decode(errors="replace").split())
-    return Answered(status, status == _OK and MARKS[name][1] in body, start)
+    marked = b"".join(MARKS[name][1].split()) in b"".join(body.split())
+    return Answered(status, status == _OK and marked, start)
 
 
 def send_span(

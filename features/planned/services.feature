@@ -1,31 +1,27 @@
 @planned
-@needs:acme @needs:internet
-Feature: The planned services answer from the public internet
-  When this fails, users see an error page or a certificate warning.
+Feature: The planned services work, and ask the public internet for a login
+  When this fails, users see an error page or a certificate warning, or strangers see the service.
   Not covered: the end of a login, stored data.
 
   @id:planned-service
-  Scenario Outline: <service> (<what for>) is reachable
-    Then from the public internet <service> answers over HTTPS as itself
+  Scenario Outline: <service> (<what for>) is healthy
+    Given the ready pods of <service>
+    Then inside its pod <service> answers as itself
 
     Examples:
-      | service            | what for                |
-      | Jellyfin           | media streaming         |
-      | Radarr             | films                   |
-      | Sonarr             | series                  |
-      | Prowlarr           | indexers                |
-      | Bazarr             | subtitles               |
-      | Overseerr          | requests for media      |
-      | qBittorrent        | torrents                |
-      | InvenTree          | inventory               |
-      | Syncthing          | file synchronisation    |
-      | Bazel Remote Cache | distributed build cache |
-      | Guacamole          | remote desktops         |
-      | Paperless-ngx      | documents               |
-      | ActivityWatch      | how time is spent       |
+      | service       | what for           |
+      | Jellyfin      | media streaming    |
+      | Radarr        | films              |
+      | Sonarr        | series             |
+      | Prowlarr      | indexers           |
+      | Bazarr        | subtitles          |
+      | Overseerr     | requests for media |
+      | InvenTree     | inventory          |
+      | Guacamole     | remote desktops    |
+      | Paperless-ngx | documents          |
 
   @id:planned-service-login
-  @needs:services.identity.host
+  @needs:acme @needs:internet @needs:services.identity.host
   Scenario Outline: <service> sends its visitors to the identity provider
     Then from the public internet a login to <service> leads to the identity provider
 
@@ -36,4 +32,9 @@ Feature: The planned services answer from the public internet
       | Sonarr        |
       | Prowlarr      |
       | Bazarr        |
+      | Overseerr     |
+      | InvenTree     |
+      | Guacamole     |
       | Paperless-ngx |
+      | qBittorrent   |
+      | Syncthing     |

@@ -1,17 +1,7 @@
 @planned
-Feature: The planned workloads run with what they need
-  When this fails, films stutter, downloads reveal the home address, or files are copied between volumes.
-  Not covered: playing a film, the VPN's exit address, a remote desktop, the work of an agent, the files in Google Drive.
-
-  @id:planned-transcoding
-  Scenario: Jellyfin has a graphics device
-    Given the ready pods of Jellyfin
-    Then each of them has a graphics device
-
-  @id:planned-torrents-by-vpn
-  Scenario: qBittorrent shares its network with a VPN client
-    Given the ready pods of qBittorrent
-    Then each of them also runs Gluetun
+Feature: The planned workloads have their volumes
+  When this fails, files are copied between volumes, or settings are lost with a pod.
+  Not covered: what the programs do with the files.
 
   @id:planned-shared-media
   Scenario Outline: <writer> and <reader> share their files
@@ -34,21 +24,3 @@ Feature: The planned workloads run with what they need
       | service  |
       | Prowlarr |
       | Bazarr   |
-
-  @id:planned-remote-access
-  Scenario: authentik's outpost for remote desktops runs
-    Then the RAC outpost has a ready pod
-
-  @id:planned-drive-backup
-  Scenario: Google Drive is copied to a volume
-    Given the ready pods of the Google Drive client
-    Then each of them has a persistent volume
-
-  @id:planned-operator
-  Scenario Outline: The operator of <kind> has a ready object
-    Then an object of the kind <kind> exists, and all of them are Ready
-
-    Examples:
-      | kind                     |
-      | Agent.kagent.dev         |
-      | CephCluster.ceph.rook.io |

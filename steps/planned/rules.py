@@ -4,6 +4,31 @@ from __future__ import annotations
 
 from clusterspec.findings.rule import Rule
 
+APPLICATION_UNHEALTHY = Rule(
+    "ApplicationUnhealthy",
+    summary="A ready pod does not answer at its application's own path for health or version as that application does.",
+    remediation="Read the pod's log.",
+)
+DATA_NOT_STORED = Rule(
+    "DataNotStored",
+    summary="An application does not take what a scenario gives it, or does not return it.",
+    remediation="Read its log, and see whether it can write to its volume.",
+)
+FILE_LOST = Rule(
+    "FileLost",
+    summary="An application had a file, and has lost it with its pod or with the file's original.",
+    remediation="Keep its data on a persistent volume; give a backup by `rclone sync` a `--backup-dir`.",
+)
+OPEN_TO_STRANGERS = Rule(
+    "DataOpenToStrangers",
+    summary="A client without a login reads or writes an application's data.",
+    remediation="Require a login, at the application or at its Ingress.",
+)
+TUNNEL_BYPASSED = Rule(
+    "TunnelBypassed",
+    summary="A pod with a VPN reaches the internet, or resolves public names, without it.",
+    remediation="Let its firewall drop all but the tunnel, and give it a resolver inside the tunnel.",
+)
 NOT_YET_BUILT = Rule(
     "NotYetBuilt",
     summary="Something that the roadmap plans is not there, or does not work as planned.",

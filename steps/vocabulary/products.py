@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import re
+
 from pytest_bdd import given, parsers, then
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
+from clusterspec.inventory import Planned
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.workloads import products
 from clusterspec.probes.workloads.products import Running
@@ -24,3 +27,10 @@ def ready_pods(api: Api, record: Recorder, product: str) -> tuple[Running, ...]:
     ):
         assert found, f"there is no ready pod of {product}"
     return found
+
+
+def host_of(inventory: Planned, service: str) -> str:
+    """Return the host of a service in the inventory; by default, its name in the cluster's domain."""
+    name = re.sub(r"[^a-z]+", "-", service.lower())
+    found = inventory.services.get(name)
+    return (found.host if found else None) or f"{name}.{inventory.cluster.domain}"

@@ -8,17 +8,25 @@ from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
 IMAGES = {
+    "ActivityWatch": r"activitywatch|aw-server(-rust)?",
     "Bazarr": r"bazarr",
+    "Bazel Remote Cache": r"bazel-remote(-cache)?",
     "Gluetun": r"gluetun",
+    "Guacamole": r"guacamole",
+    "InvenTree": r"inventree",
     "Jellyfin": r"jellyfin",
+    "Overseerr": r"overseerr",
+    "Paperless-ngx": r"paperless-ngx",
     "Prowlarr": r"prowlarr",
     "Radarr": r"radarr",
     "Sonarr": r"sonarr",
+    "Syncthing": r"syncthing",
     "Technitium": r"technitium/dns-server",
     "qBittorrent": r"qbittorrent(-nox)?",
     "the Google Drive client": r"[\w-]*(google-?drive|gdrive|drivefs)[\w-]*",
@@ -27,6 +35,22 @@ IMAGES = {
 """The end of the repository of each product's image, whoever publishes it."""
 _GRAPHICS = re.compile(r"^/dev/dri\b|^(nvidia|amd)\.com/gpu|^gpu\.intel\.com/|/dri$")
 """The host's path, or the resource of a device plugin."""
+_WEB = ("http", "web", "webui", "main")
+"""The usual names of a container's port for its pages."""
+
+
+@dataclass(frozen=True, slots=True)
+class Container:
+    """port: the one that is named as that of its pages, if any. routes: it may change the pod's network."""
+
+    name: str
+    image: str
+    port: int | None = None
+    routes: bool = False
+
+    def runs(self, product: str) -> bool:
+        """Whether it is of a product in `IMAGES`."""
+        return _is_of(self.image, product)
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,10 +62,15 @@ class Running:
     images: tuple[str, ...]
     graphics: bool
     volumes: frozenset[str]
+    containers: tuple[Container, ...] = ()
 
     def runs(self, product: str) -> bool:
         """Whether one of its containers is of a product in `IMAGES`."""
-        return any(re.search(rf"(^|/)({IMAGES[product]})([:@][^/]*)?$", each) for each in self.images)
+        return any(_is_of(each, product) for each in self.images)
+
+    def container(self, product: str) -> Container:
+        """Return the container of a product that it runs."""
+        return next(each for each in self.containers if each.runs(product))
 
     def __str__(self) -> str:
         has = (*self.images, *sorted(self.volumes), *["a graphics device"] * self.graphics)
@@ -60,9 +89,30 @@ def ready_pods(api: Api, product: str) -> tuple[Running, ...]:
     return tuple(each for each in found if each.runs(product))
 
 
+def ready_pod(api: Api, product: str) -> Running:
+    """Return one ready pod of a product. Raises CannotObserve, also if there is none."""
+    for pod in ready_pods(api, product):
+        return pod
+    raise CannotObserve(product, api.vantage.name, "it has no ready pod")
+
+
+def _is_of(image: str, product: str) -> bool:
+    return re.search(rf"(^|/)({IMAGES[product]})([:@][^/]*)?$", image) is not None
+
+
 def _is_ready(pod: JsonObject) -> bool:
     conditions = parts(pod, "status", "conditions")
-    return any((each.get("type"), each.get("status")) == ("Ready", "True") for each in conditions)
+    is_ready = any((each.get("type"), each.get("status")) == ("Ready", "True") for each in conditions)
+    return is_ready and not part(pod, "metadata").get("deletionTimestamp")
+
+
+def _container(spec: JsonObject) -> Container:
+    ports = (int(each["containerPort"]) for each in parts(spec, "ports") if each.get("name") in _WEB)
+    context = part(spec, "securityContext")
+    routes = bool(context.get("privileged")) or "NET_ADMIN" in (
+        part(context, "capabilities").get("add") or ()
+    )
+    return Container(str(spec.get("name")), str(spec.get("image")), next(ports, None), routes)
 
 
 def _export(source: JsonObject) -> str:
@@ -84,6 +134,12 @@ def _running(pod: JsonObject, exports: dict[str, str]) -> Running:
     # Claims of two namespaces share files if their volumes are the same export.
     kept = {*(exports.get(each) or each for each in claims), *map(_export, volumes)} - {""}
     images = tuple(str(each.get("image")) for each in containers)
+    graphics = any(map(_GRAPHICS.search, devices))
     return Running(
-        namespace, pod["metadata"]["name"], images, any(map(_GRAPHICS.search, devices)), frozenset(kept)
+        namespace,
+        pod["metadata"]["name"],
+        images,
+        graphics,
+        frozenset(kept),
+        tuple(map(_container, containers)),
     )

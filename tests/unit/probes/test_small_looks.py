@@ -254,16 +254,12 @@ def test_an_api_without_any_object_was_not_observed(api: Api, web: WebServer) ->
 # --- planned
 
 
-def test_a_product_is_known_by_what_only_it_says(web: WebServer, here: LocalVantage) -> None:
+def test_a_span_is_sent_as_json(web: WebServer, here: LocalVantage) -> None:
     web.replies["/v1/traces"] = 200, {"partialSuccess": {}}
     reply = planned.send_span(here, "127.0.0.1", port=web.port)
     assert getattr(reply, "status", None) == 200
     (span,) = json.loads(web.asked[0][3])["resourceSpans"][0]["scopeSpans"][0]["spans"]
     assert len(span["traceId"]) == 32
-    radarr = planned.answered(200, b"<html><title>Radarr</title>", "Radarr")
-    assert (radarr.status, radarr.itself) == (200, True)
-    assert not planned.answered(200, b"<html>404 page not found</html>", "Radarr").itself
-    assert not planned.answered(503, b"<title>Radarr</title>", "Radarr").itself
 
 
 # --- routes

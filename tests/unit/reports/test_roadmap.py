@@ -205,11 +205,11 @@ def test_on_another_platform_lines_hold_by_their_promises(named, tmp_path):
 
 
 @pytest.mark.parametrize("failing", ["planned-service", "planned-service-login"])
-def test_an_application_need_not_both_answer_a_stranger_and_send_him_to_the_login(named, failing):
+def test_an_application_needs_both_its_health_and_its_login(named, failing):
     found = holding(
         named, lambda name, _: Verdict.FAIL if name.id == failing else Verdict.PASS, conventions=True
     )
-    assert {text.split()[0] for text in found if " manages " in text or " fetches " in text} >= ARR
+    assert not {text.split()[0] for text in found if " manages " in text or " fetches " in text} & ARR
 
 
 def test_a_login_without_its_application_makes_no_line_hold(named):

@@ -1,0 +1,191 @@
+"""Faults of the applications in the variant `backlog` of the lab, and of the stand-ins of those that it cannot have."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds.kubernetes import ObjectChanged
+from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
+from clusterspec.faults.kinds.together import Together
+
+_VARIANT = "backlog"
+_STAND_INS = {
+    "Jellyfin": "media streaming",
+    "Radarr": "films",
+    "Sonarr": "series",
+    "Prowlarr": "indexers",
+    "Bazarr": "subtitles",
+    "Overseerr": "requests for media",
+    "InvenTree": "inventory",
+    "Guacamole": "remote desktops",
+    "Paperless-ngx": "documents",
+}
+_WITHOUT_VOLUME = {"volumes": Also(({"name": "data", "emptyDir": {}},))}
+
+
+def _deployment(namespace: str, name: str) -> str:
+    return f"/apis/apps/v1/namespaces/{namespace}/deployments/{name}"
+
+
+def _pods(namespace: str, name: str, spec: Mapping[str, Any]) -> ObjectChanged:
+    return ObjectChanged(_deployment(namespace, name), {"spec": {"template": {"spec": spec}}}, settles=True)
+
+
+def _arguments(namespace: str, name: str, arguments: Also | TextReplaced) -> ObjectChanged:
+    return _pods(namespace, name, {"containers": {EACH: {"args": arguments}}})
+
+
+def _opened(namespace: str, name: str) -> ObjectChanged:
+    annotations = dict.fromkeys(f"nginx.ingress.kubernetes.io/auth-{key}" for key in ("url", "signin"))
+    path = f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses/{name}"
+    return ObjectChanged(path, {"metadata": {"annotations": annotations}})
+
+
+def _qbittorrent(changes: Mapping[str, tuple[tuple[str, str], ...]]) -> ObjectChanged:
+    return ObjectChanged(
+        "/api/v1/namespaces/media/configmaps/qbittorrent",
+        {"data": {file: TextReplaced(pairs) for file, pairs in changes.items()}},
+        rolls=_deployment("media", "qbittorrent"),
+    )
+
+
+def _beside_tunnel(network: str) -> tuple[str, str]:
+    return "^for outside in ", f"iptables -A OUTPUT -d {network} -j ACCEPT\nfor outside in {network} "
+
+
+def _drive(pattern: str, by: str) -> ObjectChanged:
+    pod = {"containers": {EACH: {"command": TextReplaced(((pattern, by),))}}}
+    path = "/apis/batch/v1/namespaces/drive-backup/cronjobs/drive-backup"
+    return ObjectChanged(path, {"spec": {"jobTemplate": {"spec": {"template": {"spec": pod}}}}})
+
+
+SYNCTHING_VOLUME_REMOVED = Fault(
+    slug="syncthing_volume_removed",
+    kind=_pods("syncthing", "syncthing", _WITHOUT_VOLUME),
+    says="Syncthing keeps its files in an emptyDir",
+    cause="FileLost",
+    object="Application syncthing/Syncthing",
+    must_fail=("planned-syncthing",),
+    variant=_VARIANT,
+)
+TUNNEL_FIREWALL_OPENED = Fault(
+    slug="tunnel_firewall_opened",
+    kind=_qbittorrent({"tunnel.sh": (("OUTPUT DROP", "OUTPUT ACCEPT"),)}),
+    says="without its tunnel, qBittorrent's pod takes the default route",
+    cause="TunnelBypassed",
+    object="Pod media/qbittorrent-*",
+    must_fail=("planned-torrents-by-vpn",),
+    variant=_VARIANT,
+)
+TUNNEL_NAMES_LEAKED = Fault(
+    slug="tunnel_names_leaked",
+    kind=Together(
+        (
+            _pods("media", "qbittorrent", {"dnsPolicy": "ClusterFirst", "dnsConfig": None}),
+            _qbittorrent({"tunnel.sh": (_beside_tunnel("{cluster.service_network}"),)}),
+        )
+    ),
+    says="qBittorrent asks the cluster's DNS, beside the tunnel",
+    cause="TunnelBypassed",
+    object="Pod media/qbittorrent-*",
+    must_fail=("planned-torrents-by-vpn",),
+    variant=_VARIANT,
+)
+TUNNEL_BYPASSED = Fault(
+    slug="tunnel_bypassed",
+    kind=_qbittorrent(
+        {"tunnel.sh": (_beside_tunnel("{vantages.vps.address}"),), "qBittorrent.conf": (("=wg0$", "=eth0"),)}
+    ),
+    says="qBittorrent's tunnel is up, and its downloads go beside it",
+    cause="TunnelBypassed",
+    object="Pod media/qbittorrent-*",
+    must_fail=("planned-torrents-by-vpn",),
+    variant=_VARIANT,
+)
+ACTIVITYWATCH_LOGIN_REMOVED = Fault(
+    slug="activitywatch_login_removed",
+    kind=_opened("activitywatch", "activitywatch"),
+    says="ActivityWatch's Ingress asks for no login",
+    cause="DataOpenToStrangers",
+    object="Host activitywatch.*",
+    must_fail=("planned-activitywatch",),
+    shows=symptoms.served("{services.activitywatch.host}", "/"),
+    variant=_VARIANT,
+)
+DRIVE_DELETIONS_FOLLOWED = Fault(
+    slug="drive_deletions_followed",
+    kind=_drive(" --backup-dir=.*", ""),
+    says="the backup deletes what is deleted in the Drive",
+    cause="FileLost",
+    object="CronJob drive-backup/drive-backup",
+    must_fail=("planned-drive-backup",),
+    variant=_VARIANT,
+)
+DRIVE_BACKUP_REHEARSED = Fault(
+    slug="drive_backup_rehearsed",
+    kind=_drive(" --backup-dir=", " --dry-run --backup-dir="),
+    says="the backup of the Drive succeeds, and copies nothing",
+    cause="DataNotStored",
+    object="CronJob drive-backup/drive-backup",
+    must_fail=("planned-drive-backup",),
+    variant=_VARIANT,
+)
+BAZEL_CACHE_OPENED = Fault(
+    slug="bazel_cache_opened",
+    kind=_arguments("bazel-remote", "bazel-remote", TextReplaced((("(--htpasswd_file=).*", r"\1"),))),
+    says="Bazel's cache asks for no password",
+    cause="DataOpenToStrangers",
+    object="Host bazel-remote-cache.*",
+    must_fail=("planned-bazel-cache-strangers",),
+    shows=symptoms.served("{services.bazel-remote-cache.host}", "/status"),
+    variant=_VARIANT,
+)
+BAZEL_CACHE_LIMITED = Fault(
+    slug="bazel_cache_limited",
+    kind=_arguments("bazel-remote", "bazel-remote", Also(("--max_blob_size=16",))),
+    says="Bazel's cache takes no file of more than 16 bytes",
+    cause="DataNotStored",
+    object="Host bazel-remote-cache.*",
+    must_fail=("planned-bazel-cache",),
+    shows=symptoms.public("{services.bazel-remote-cache.host}"),
+    variant=_VARIANT,
+)
+APPLICATION_LOGINS_REMOVED = Fault(
+    slug="application_logins_removed",
+    kind=Together(
+        (_opened("media", "stand-ins"), _opened("media", "qbittorrent"), _opened("syncthing", "syncthing"))
+    ),
+    says="the Ingresses of Syncthing, qBittorrent and the stand-ins ask for no login",
+    cause="LoginNotStarted",
+    object="Host *",
+    must_fail=tuple(f"planned-service-login[{name}]" for name in (*_STAND_INS, "qBittorrent", "Syncthing")),
+    shows=symptoms.served("{services.syncthing.host}", "/"),
+    variant=_VARIANT,
+)
+APPLICATION_ANSWERS_REMOVED = Fault(
+    slug="application_answers_removed",
+    kind=Together(tuple(_arguments("media", name.lower(), Also(("-h", "/bin"))) for name in _STAND_INS)),
+    says="the stand-ins of applications are ready, and lack their answers",
+    cause="ApplicationUnhealthy",
+    object="Pod media/*",
+    must_fail=tuple(f"planned-service[{name}, {purpose}]" for name, purpose in _STAND_INS.items()),
+    variant=_VARIANT,
+)
+MEDIA_VOLUMES_REMOVED = Fault(
+    slug="media_volumes_removed",
+    kind=Together(
+        tuple(_pods("media", name, _WITHOUT_VOLUME) for name in ("radarr", "sonarr", "prowlarr", "bazarr"))
+    ),
+    says="the stand-ins of the *arr programs keep their files in an emptyDir",
+    cause="NotYetBuilt",
+    object="Pod media/*",
+    must_fail=(
+        *(f"planned-shared-media[qBittorrent, {name}]" for name in ("Radarr", "Sonarr")),
+        *(f"planned-shared-media[{name}, Jellyfin]" for name in ("Radarr", "Sonarr")),
+        *(f"planned-keeps-settings[{name}]" for name in ("Prowlarr", "Bazarr")),
+    ),
+    variant=_VARIANT,
+)

@@ -1,0 +1,48 @@
+"""What a container gets out of its pod, by its own resolver and BusyBox's programs."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from clusterspec.probes.vantage import Vantage
+
+_SCRIPT = """
+for program in wget nslookup timeout; do command -v $program >/dev/null || { echo "it has no $program"; exit 1; }; done
+timeout 8 wget -q -O /dev/null "$1" 2>/dev/null && echo request &
+timeout 8 nslookup -type=a "$2" 2>/dev/null | grep -q '^Name:' && echo lookup &
+wait
+[ -z "$3" ] || [ $(($(cat "/sys/class/net/$3/flags" 2>/dev/null || echo 0) & 1)) = 0 ] || echo up
+echo end
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Egress:
+    """request: an HTTP request was answered. lookup: a public name was resolved."""
+
+    request: bool
+    lookup: bool
+
+    def __str__(self) -> str:
+        return (
+            f"a request is {'' if self.request else 'not '}answered, "
+            f"a public name is {'' if self.lookup else 'not '}resolved"
+        )
+
+
+def egress(container: Vantage, url: str, name: str, *, without: str = "") -> Egress:
+    """Request a URL and resolve a name, in about 8 s at most. without: an interface that must be down meanwhile.
+
+    Raises CannotObserve, also if that interface is up again.
+    """
+    done = container.run(["sh", "-c", _SCRIPT, "sh", url, f"{name}.", without])
+    words = done.stdout.split()
+    if done.returncode or "end" not in words:
+        raise CannotObserve("what leaves the pod", container.name, done.stdout.strip() or str(done))
+    if "up" in words:
+        raise CannotObserve("what leaves the pod", container.name, f"{without} was brought up again too soon")
+    return Egress("request" in words, "lookup" in words)

@@ -1,0 +1,51 @@
+"""A scenario's own bucket in ActivityWatch."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from datetime import UTC, datetime
+from http import HTTPStatus
+from typing import Any
+
+from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.resources import web
+from clusterspec.resources.base import Named
+from clusterspec.resources.run import Run
+
+
+class Buckets(Named[tuple[str, Page | NetworkFailure]]):
+    """Creates buckets as a user, and deletes them from inside. place: returns where it listens now, and the port."""
+
+    gone = "ActivityWatch has deleted the scenario's bucket"
+
+    def __init__(self, place: Callable[[], tuple[Vantage, int]], run: Run) -> None:
+        super().__init__(run)
+        self._place = place
+
+    def make(self, user: Walker, host: str, text: str) -> tuple[str, Page | NetworkFailure]:
+        """Store an event in a new bucket; return the URL of its events, and the last answer."""
+        bucket = f"https://{host}/api/0/buckets/{self._note(self.run.new_name())}"
+        page = user.post_json(
+            bucket, {"client": "clusterspec", "type": "clusterspec", "hostname": "clusterspec"}
+        )
+        if isinstance(page, Page) and page.status == HTTPStatus.OK:
+            event = {"timestamp": datetime.now(UTC).isoformat(), "duration": 1, "data": {"text": text}}
+            page = user.post_json(f"{bucket}/events", event)
+        return f"{bucket}/events", page
+
+    def _found(self) -> Iterable[str]:
+        return self._ask("GET", "") or ()
+
+    def _take_away(self, name: str) -> None:
+        self._ask("DELETE", f"{name}?force=1")
+
+    def _ask(self, method: str, path: str) -> Any:
+        vantage, port = self._place()
+        status, found = web.ask(
+            vantage, method, f"http://localhost:{port}/api/0/buckets/{path}", None, {}, timeout=10.0
+        )
+        if status not in {HTTPStatus.OK, HTTPStatus.NOT_FOUND}:
+            raise CannotObserve("the buckets of ActivityWatch", vantage.name, f"HTTP {status}")
+        return found

@@ -1,0 +1,92 @@
+"""Programs that a scenario runs on another machine, each in a folder of its own. They also end without a removal."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.resources.base import Named
+from clusterspec.resources.run import Run
+
+_FOLDERS = "/tmp"  # noqa: S108 - mkdir fails if the name exists
+_LONGEST = 1800
+_STARTS = Timeouts(within=60.0, every=1.0)
+_ENTER = 'PATH=$PATH:$HOME/.local/bin; cd "$0" || exit; '
+_START = f'setsid timeout {_LONGEST} "$@" >log 2>&1 </dev/null & echo $! >pid'
+# By now the number may be that of another process.
+_RUNS = '[ -f pid ] && [ "/proc/$(cat pid)/cwd" -ef . ]'
+_STOP = f'if {_RUNS}; then kill "$(cat pid)"; fi; while {_RUNS}; do sleep 0.1; done'
+
+
+@dataclass(frozen=True, slots=True)
+class Guest:
+    """The folder of one program. Every method raises CannotObserve."""
+
+    machine: Vantage
+    name: str
+    program: str
+
+    @property
+    def folder(self) -> str:
+        """Its path on the machine."""
+        return f"{_FOLDERS}/{self.name}"
+
+    def write(self, path: str, content: bytes) -> None:
+        """Create a file below the folder."""
+        self.shell('mkdir -p "$(dirname "$1")" && cat >"$1"', path, stdin=content)
+
+    def read(self, path: str) -> str:
+        """Return the text of a file below the folder; "" if there is none."""
+        return self.shell('[ ! -f "$1" ] || cat "$1"', path)
+
+    def start(self, *arguments: str) -> None:
+        """Start the program."""
+        self.shell(_START, self.program, *arguments)
+
+    def stop(self) -> None:
+        """End the program, and wait for that."""
+        self.shell(_STOP)
+
+    def must_run(self) -> None:
+        """Raise with the end of its output if the program has ended."""
+        self.shell(f"{_RUNS} || {{ tail -n 3 log >&2; exit 1; }}")
+
+    def wait(self, expected: str, attempt: Callable[[], object]) -> None:
+        """Repeat an attempt until it can observe the program."""
+        eventually(lambda: (self.must_run(), attempt()), bool, expected=expected, timeouts=_STARTS)
+
+    def shell(self, script: str, *arguments: str, stdin: bytes | None = None) -> str:
+        """Return the output of a script that runs in the folder."""
+        done = self.machine.run(["sh", "-c", _ENTER + script, self.folder, *arguments], stdin=stdin)
+        if done.returncode:
+            raise CannotObserve(self.program, self.machine.name, done.stderr.strip() or "a command failed")
+        return done.stdout
+
+
+class Guests(Named[Guest]):
+    """Creates the folders on one machine."""
+
+    gone = "the scenario's programs have ended"
+
+    def __init__(self, machine: Vantage, run: Run) -> None:
+        super().__init__(run)
+        self.machine = machine
+
+    def make(self, program: str) -> Guest:
+        """Create the folder for a program of PATH or ~/.local/bin. Raises CannotObserve if it is in neither."""
+        guest = Guest(self.machine, self._note(self.run.new_name()), program)
+        if (done := self.machine.run(["mkdir", "-m", "711", guest.folder])).returncode:
+            raise CannotObserve(program, self.machine.name, str(done))
+        guest.shell('command -v "$1" || { echo "it is not installed there" >&2; exit 1; }', program)
+        return guest
+
+    def _found(self) -> Iterable[str]:
+        return self.machine.run(["ls", _FOLDERS]).stdout.splitlines()
+
+    def _take_away(self, name: str) -> None:
+        guest = Guest(self.machine, name, name)
+        if self.machine.run(["test", "-d", guest.folder]).returncode == 0:
+            guest.shell(f'{_STOP}; rm -r "$0"')

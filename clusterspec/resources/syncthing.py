@@ -1,0 +1,134 @@
+"""A folder that the cluster's Syncthing shares with a scenario's own, by the REST API of both."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import Any
+
+from clusterspec.jsonobjects import listed
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning.secret import Secret
+from clusterspec.resources import web
+from clusterspec.resources.base import Named
+from clusterspec.resources.guests import Guest, Guests
+
+CREDENTIAL = "syncthing-api"
+PORT = 22099
+"""Where the scenario's Syncthing listens: beside the usual port, which the machine's own may have."""
+_PAGES = 8399
+_FILE = "note.txt"
+_SETTINGS = """\
+<configuration version="36">
+  <gui enabled="true" tls="false"><address>127.0.0.1:{pages}</address><apikey>{key}</apikey></gui>
+  <options>
+    <listenAddress>tcp://0.0.0.0:{port}</listenAddress>
+    <globalAnnounceEnabled>false</globalAnnounceEnabled>
+    <localAnnounceEnabled>false</localAnnounceEnabled>
+    <relaysEnabled>false</relaysEnabled>
+    <natEnabled>false</natEnabled>
+    <crashReportingEnabled>false</crashReportingEnabled>
+    <urAccepted>-1</urAccepted>
+    <autoUpgradeIntervalH>0</autoUpgradeIntervalH>
+  </options>
+</configuration>
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Client:
+    """The API of one Syncthing. place: returns where it listens now, and the port."""
+
+    place: Callable[[], tuple[Vantage, int]]
+    key: Secret
+
+    def ask(self, method: str, path: str, body: object = None) -> Any:
+        """Return the JSON of the answer; None if there is no such thing. Raises CannotObserve."""
+        vantage, port = self.place()
+        url, headers = f"http://localhost:{port}/rest/{path}", {"X-API-Key": self.key.reveal()}
+        status, found = web.ask(vantage, method, url, body, headers, timeout=20.0)
+        if status not in {HTTPStatus.OK, HTTPStatus.NOT_FOUND}:
+            raise CannotObserve(f"{path} of Syncthing", vantage.name, f"HTTP {status}")
+        return found
+
+    def share(self, folder: str, path: str, device: str, address: str) -> None:
+        """Know a device by the folder's name, and share the folder with it alone. Raises CannotObserve."""
+        self.ask("POST", "config/devices", {"deviceID": device, "name": folder, "addresses": [address]})
+        self.ask("POST", "config/folders", {"id": folder, "path": path, "devices": [{"deviceID": device}]})
+
+
+@dataclass(frozen=True, slots=True)
+class Laptop:
+    """A scenario's own Syncthing."""
+
+    guest: Guest
+
+    def text(self) -> str:
+        """Return the text of the folder's file; "" if it is not there. Raises CannotObserve."""
+        self.guest.must_run()
+        return self.guest.read(f"folder/{_FILE}")
+
+    def leave(self) -> None:
+        """Switch it off."""
+        self.guest.stop()
+
+
+class Folders(Named[str]):
+    """Creates folders and devices in the cluster's Syncthing. shell: returns the vantage point in its container."""
+
+    gone = "Syncthing has forgotten the scenario's folder"
+
+    def __init__(self, cluster: Client, shell: Callable[[], Vantage], guests: Guests, address: str) -> None:
+        super().__init__(guests.run)
+        self._cluster, self._shell, self._guests, self._address = cluster, shell, guests, address
+
+    def make(self) -> str:
+        """Return the name of a new folder."""
+        return self._note(self.run.new_name())
+
+    def join(self, folder: str, text: str = "") -> Laptop:
+        """Start a laptop that shares the folder with the cluster; with a text, it has a file. Raises CannotObserve."""
+        guest, key = self._guests.make("syncthing"), Secret("the laptop's key", secrets.token_hex(16))
+        guest.shell("mkdir -m 700 home folder")
+        guest.write("home/config.xml", _SETTINGS.format(pages=_PAGES, port=PORT, key=key.reveal()).encode())
+        if text:
+            guest.write(f"folder/{_FILE}", text.encode())
+        guest.start("serve", "--home=home", "--no-browser", "--no-restart", "--no-upgrade")
+        laptop = Client(lambda: (guest.machine, _PAGES), key)
+        guest.wait("the laptop's Syncthing answers", lambda: laptop.ask("GET", "system/ping"))
+        ours, theirs = (each.ask("GET", "system/status")["myID"] for each in (laptop, self._cluster))
+        laptop.share(folder, f"{guest.folder}/folder", theirs, "dynamic")
+        self._cluster.share(folder, self._path(folder), ours, f"tcp://{self._address}:{PORT}")
+        return Laptop(guest)
+
+    def state(self, folder: str) -> str:
+        """Return what keeps the cluster from having the folder's file; "" if it has it. Raises CannotObserve."""
+        status = self._cluster.ask("GET", f"db/status?folder={folder}")
+        if not status:
+            return "it has no such folder"
+        if status["localFiles"]:
+            return ""
+        return (
+            f"the folder has no file, and is {status['state'] or 'paused'} {status.get('error', '')}".strip()
+        )
+
+    def _path(self, folder: str) -> str:
+        below = self._cluster.ask("GET", "config/defaults/folder")["path"] or "~"
+        if below.startswith("~"):
+            below = self._cluster.ask("GET", "system/status")["tilde"] + below[1:]
+        return f"{below.rstrip('/')}/{folder}"
+
+    def _found(self) -> Iterable[str]:
+        return {each["name"] for each in listed(self._cluster.ask("GET", "config/devices"))}
+
+    def _take_away(self, name: str) -> None:
+        self._cluster.ask("DELETE", f"config/folders/{name}")
+        shell = self._shell()
+        if (done := shell.run(["rm", "-rf", self._path(name)])).returncode:
+            raise CannotObserve(f"the removal of the folder {name}", shell.name, str(done))
+        for each in listed(self._cluster.ask("GET", "config/devices")):
+            if each["name"] == name:
+                self._cluster.ask("DELETE", f"config/devices/{each['deviceID']}")

@@ -1,0 +1,200 @@
+"""A private torrent of random bytes, with opentracker and a seeding qBittorrent on a machine of the internet."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+import secrets
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
+from http import HTTPStatus
+from ipaddress import IPv4Address
+from urllib.parse import quote
+
+from urllib3 import encode_multipart_formdata
+
+from clusterspec.jsonobjects import JsonObject, listed, part
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import http
+from clusterspec.resources.base import Named
+from clusterspec.resources.guests import Guests
+
+TRACKER, PEER = 6969, 6899
+"""The ports of TCP that the machine must have open."""
+_PAGES = 8099
+_SIZE = 256 * 1024
+_SLOW = 1024
+"""Bytes a second, at which a peer stays long enough to be seen."""
+_NO_TORRENT = bytes(19) + b"\x01"
+"""The hash for announcements that only tell the tracker an address."""
+_PEERS = re.compile(rb"5:peers(\d+):")
+_SETTINGS = f"""\
+[LegalNotice]
+Accepted=true
+[BitTorrent]
+Session\\Port={PEER}
+Session\\BTProtocol=TCP
+Session\\DHTEnabled=false
+Session\\LSDEnabled=false
+Session\\PeXEnabled=false
+[Network]
+PortForwardingEnabled=false
+[Preferences]
+Connection\\ResolvePeerCountries=false
+WebUI\\Address=127.0.0.1
+WebUI\\Port={_PAGES}
+WebUI\\UseUPnP=false
+WebUI\\LocalHostAuth=false
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Client:
+    """The API of one qBittorrent that trusts its loopback. place: returns where it listens now, and the port."""
+
+    place: Callable[[], tuple[Vantage, int]]
+
+    def ask(self, path: str, form: Mapping[str, str | tuple[str, bytes]] | None = None) -> http.Response:
+        """Send a form, or else ask. Raises CannotObserve."""
+        vantage, port = self.place()
+        body, kind = encode_multipart_formdata(form) if form else (None, "text/plain")
+        url = f"http://localhost:{port}/api/v2/{path}"
+        reply = http.request(
+            vantage, "POST" if form else "GET", url, headers={"Content-Type": kind}, body=body
+        )
+        if isinstance(reply, http.Response) and reply.status == HTTPStatus.OK:
+            return reply
+        refused = isinstance(reply, http.Response) and reply.status == HTTPStatus.FORBIDDEN
+        why = "it asks clients on localhost for a password" if refused else str(reply)
+        raise CannotObserve(f"{path} of qBittorrent", vantage.name, why)
+
+    def torrents(self) -> dict[str, JsonObject]:
+        """Return its torrents by name. Raises CannotObserve."""
+        return {each["name"]: each for each in listed(self.ask("torrents/info").json())}
+
+
+@dataclass(frozen=True, slots=True)
+class Swarm:
+    """One torrent with its tracker and its seed, and the cluster's client. Every method raises CannotObserve."""
+
+    name: str
+    hash: bytes
+    machine: Vantage
+    address: str
+    seed: Client
+    cluster: Client
+
+    @property
+    def url(self) -> str:
+        """A request that the tracker answers to anybody."""
+        return self._announce(_NO_TORRENT, self.address)
+
+    def progress(self) -> float:
+        """Return the part that the cluster has downloaded and verified."""
+        return float(self.cluster.torrents().get(self.name, {}).get("progress", 0))
+
+    def at_seed(self) -> frozenset[str]:
+        """Return the addresses of the peers that the seed is connected with."""
+        found = self.seed.ask(f"sync/torrentPeers?hash={self.hash.hex()}").json()
+        return frozenset(each["ip"] for each in part(found, "peers").values()) - {self.address}
+
+    def speed_up(self) -> None:
+        """Let the seed send as fast as it can."""
+        self.seed.ask("torrents/setUploadLimit", {"hashes": self.hash.hex(), "limit": "0"})
+
+    def at_tracker(self) -> frozenset[str]:
+        """Return the addresses from which the torrent was announced."""
+        return self._told(self._peers(self.machine, self.hash) - {self.address})
+
+    def address_of(self, place: Vantage) -> frozenset[str]:
+        """Return the address by which the tracker sees a vantage point; once, before `url` is used."""
+        return self._told(self._peers(place, _NO_TORRENT))
+
+    def _told(self, peers: frozenset[str]) -> frozenset[str]:
+        if not peers:
+            raise CannotObserve("the tracker's peers", self.machine.name, "it names none")
+        return peers
+
+    def _announce(self, torrent: bytes, host: str) -> str:
+        query = f"info_hash={quote(torrent, safe='')}&peer_id={'0' * 20}&port={PEER}&left=1&compact=1"
+        return f"http://{host}:{TRACKER}/announce?{query}"
+
+    def _peers(self, place: Vantage, torrent: bytes) -> frozenset[str]:
+        reply = http.get(place, self._announce(torrent, self.address))
+        if not isinstance(reply, http.Response) or not (found := _PEERS.search(reply.body)):
+            raise CannotObserve("the tracker", place.name, str(reply))
+        packed = reply.body[found.end() :][: int(found[1])]
+        return frozenset(str(IPv4Address(packed[at : at + 4])) for at in range(0, len(packed), 6))
+
+
+class Torrents(Named[Swarm]):
+    """Gives the cluster's qBittorrent torrents, and deletes them with their files."""
+
+    gone = "qBittorrent has deleted the scenario's torrent"
+
+    def __init__(self, cluster: Client, guests: Guests, address: str) -> None:
+        super().__init__(guests.run)
+        self._cluster, self._guests, self._address = cluster, guests, address
+
+    def make(self) -> Swarm:
+        """Start a tracker and a slow seed, and let the cluster download from them. Raises CannotObserve."""
+        name, content = self._note(self.run.new_name()), secrets.token_bytes(_SIZE)
+        info = b"d6:lengthi%de4:name%b12:piece lengthi%de6:pieces%b7:privatei1ee" % (
+            _SIZE,
+            _bencoded(name.encode()),
+            _SIZE,
+            _bencoded(_sha1(content)),
+        )
+        announce = f"http://{self._address}:{TRACKER}/announce".encode()
+        torrent = {"torrents": (name, b"d8:announce%b4:info%be" % (_bencoded(announce), info))}
+        self._track(_sha1(info))
+        seed = self._seed(name, content, torrent)
+        self._cluster.ask("torrents/add", {**torrent, "paused": "false", "stopped": "false"})
+        return Swarm(name, _sha1(info), self._guests.machine, self._address, seed, self._cluster)
+
+    def _track(self, torrent: bytes) -> None:
+        tracker = self._guests.make("opentracker")
+        tracker.write("torrents", f"{torrent.hex()}\n{_NO_TORRENT.hex()}\n".encode())
+        tracker.shell("chmod 644 torrents")
+        # Debian's build tracks only what is listed. As root, it confines itself to the folder and becomes nobody.
+        tracker.start("-p", str(TRACKER), "-d", ".", "-u", "nobody", "-w", "torrents")
+
+        def answers() -> None:
+            if not isinstance(
+                reply := http.get(tracker.machine, f"http://localhost:{TRACKER}/"), http.Response
+            ):
+                raise CannotObserve("the tracker", tracker.machine.name, str(reply))
+
+        tracker.wait("the tracker answers", answers)
+
+    def _seed(self, name: str, content: bytes, torrent: Mapping[str, tuple[str, bytes]]) -> Client:
+        guest = self._guests.make("qbittorrent-nox")
+        guest.write("qBittorrent/config/qBittorrent.conf", _SETTINGS.encode())
+        guest.write(f"files/{name}", content)
+        guest.start(f"--profile={guest.folder}")
+        seed = Client(lambda: (guest.machine, _PAGES))
+        guest.wait("the seed answers", seed.torrents)
+        seed.ask("torrents/add", {**torrent, "savepath": f"{guest.folder}/files", "upLimit": str(_SLOW)})
+
+        def is_announced() -> None:
+            if not seed.torrents().get(name, {}).get("tracker"):
+                raise CannotObserve("the seed", guest.machine.name, "it has not reached the tracker")
+
+        guest.wait("the tracker knows the seed", is_announced)
+        return seed
+
+    def _found(self) -> Iterable[str]:
+        return self._cluster.torrents()
+
+    def _take_away(self, name: str) -> None:
+        if found := self._cluster.torrents().get(name):
+            self._cluster.ask("torrents/delete", {"hashes": found["hash"], "deleteFiles": "true"})
+
+
+def _bencoded(text: bytes) -> bytes:
+    return b"%d:%b" % (len(text), text)
+
+
+def _sha1(content: bytes) -> bytes:
+    return hashlib.sha1(content, usedforsecurity=False).digest()

@@ -1,0 +1,41 @@
+"""The tunnel of a pod, cut for a scenario. The pod is replaced afterwards."""
+
+from __future__ import annotations
+
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.network import routes
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.workloads.products import Running
+from clusterspec.provisioning import vantages
+from clusterspec.provisioning.target import Target
+from clusterspec.resources import objects
+from clusterspec.resources.base import Named
+from clusterspec.resources.run import Run
+
+
+class Cuts(Named[str]):
+    """Takes interfaces of pods down. After a killed run, the health check of the VPN's client ends a cut."""
+
+    gone = "the pod with the cut tunnel is deleted"
+
+    def __init__(self, target: Target, api: Api, run: Run) -> None:
+        super().__init__(run)
+        self._target, self._api = target, api
+
+    def make(self, pod: Running, address: str) -> str:
+        """Take down the interface by which a pod reaches an address; return its name. Raises CannotObserve."""
+        what = f"the tunnel of {pod.namespace}/{pod.name}"
+        client = next((each for each in pod.containers if each.routes), None)
+        if client is None:
+            raise CannotObserve(what, self._api.vantage.name, "no container has the capability NET_ADMIN")
+        place = vantages.in_pod(self._target, pod.namespace, pod.name, container=client.name)
+        hop = routes.hops(place, [address])[address]
+        if not isinstance(hop, routes.Hop):
+            raise CannotObserve(what, place.name, str(hop))
+        self._note(f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}")
+        if (done := place.run(["ip", "link", "set", hop.interface, "down"])).returncode:
+            raise CannotObserve(what, place.name, str(done))
+        return hop.interface
+
+    def _take_away(self, name: str) -> None:
+        objects.delete(self._api, name, "the replacement of the pod")

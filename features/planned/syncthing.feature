@@ -1,0 +1,15 @@
+@planned
+@needs:credentials.syncthing-api @needs:vantages.vps.address
+Feature: Syncthing keeps the files of other devices
+  When this fails, a laptop's files have no copy in the cluster, or lose it with a pod.
+  Not covered: discovery and relays. The laptops are the program syncthing on the VPS, at the port 22099.
+
+  @id:planned-syncthing
+  @disruptive
+  Scenario: A laptop's file arrives, and outlives the pod
+    Given the ready pods of Syncthing
+    When a laptop on the internet shares a folder with a file
+    Then Syncthing has the file in time
+    When the laptop is switched off, and Syncthing's pod is killed
+    Then its next pod knows the folder in time
+    And another laptop gets the file from it in time

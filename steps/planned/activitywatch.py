@@ -1,0 +1,105 @@
+"""ActivityWatch keeps the events of its user."""
+
+from __future__ import annotations
+
+import secrets
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import Protocol
+
+from pytest_bdd import given, scenarios, then, when
+
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.inventory import Planned
+from clusterspec.probes.oidc import codes
+from clusterspec.probes.oidc.signin import Callback, Denied
+from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.planned.rules import (
+    DATA_NOT_STORED,
+    OPEN_TO_STRANGERS,
+)
+from clusterspec.steps.vocabulary.people import People
+from clusterspec.steps.vocabulary.products import host_of
+from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
+
+scenarios("planned/activitywatch.feature")
+
+_PRODUCT = "ActivityWatch"
+
+
+class Buckets(Protocol):
+    """Stores an event in a new bucket; returns the URL of its events, and the last answer."""
+
+    def make(self, user: Walker, host: str, text: str) -> tuple[str, Page | NetworkFailure]: ...
+
+
+@dataclass(frozen=True, slots=True)
+class Event:
+    """An event with this text, among those of this URL."""
+
+    url: str
+    text: str
+
+    def is_in(self, page: Page | NetworkFailure) -> bool:
+        """Whether an answer has it."""
+        return isinstance(page, Page) and self.text in page.text
+
+
+def _site(inventory: Planned) -> Ref:
+    return Ref("Host", "", host_of(inventory, _PRODUCT))
+
+
+def _first_visit(user: Walker, inventory: Planned) -> Page | NetworkFailure:
+    provider = f"https://{inventory.host_of('identity')}/"
+    return user.follow(user.get(f"https://{_site(inventory).name}/"), lambda url: url.startswith(provider))
+
+
+def _signed_in(user: Walker, inventory: Planned, people: People) -> Page | Denied | NetworkFailure:
+    """Return the page after the login. Where none is asked for, the last step names what is wrong."""
+    page = _first_visit(user, inventory)
+    if not isinstance(page, Page) or not page.location:
+        return page
+    person = people.make()
+    back = codes.sign_in(user, inventory.identity.kind, page.location, person.username, person.password)
+    return user.follow(user.get(back.url), lambda _: False) if isinstance(back, Callback) else back
+
+
+@given("a user on the public internet", target_fixture="user")
+def user_outside(inventory: Planned, internet: Vantage) -> Walker:
+    return Walker(internet, inventory.public_roots)
+
+
+@when("the user signs in to ActivityWatch")
+def signs_in(inventory: Planned, people: People, record: Recorder, user: Walker) -> None:
+    page = record("the page after the login", _signed_in(user, inventory, people), user.vantage)
+    with blaming(LOGIN_NOT_COMPLETED, _site(inventory)):
+        assert isinstance(page, Page) and page.status == HTTPStatus.OK, str(page)  # noqa: PT018 - one claim
+
+
+@when("the user stores an event", target_fixture="event")
+def stores_event(inventory: Planned, record: Recorder, buckets: Buckets, user: Walker) -> Event:
+    url, answer = buckets.make(user, _site(inventory).name, text := secrets.token_hex(16))
+    record("the answer to the event", answer, user.vantage)
+    return Event(url, text)
+
+
+@then("the user reads it back")
+def reads_back(inventory: Planned, internet: Vantage, record: Recorder, user: Walker, event: Event) -> None:
+    page = record("the events", user.get(event.url), internet)
+    with blaming(DATA_NOT_STORED, _site(inventory)):
+        assert event.is_in(page), f"the event is not in {page}"
+
+
+@then("a stranger does not get it")
+def stranger_is_refused(inventory: Planned, internet: Vantage, record: Recorder, event: Event) -> None:
+    page = record(
+        "the events, without a login", Walker(internet, inventory.public_roots).get(event.url), internet
+    )
+    if not isinstance(page, Page) or page.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
+        raise CannotObserve("what a stranger gets", internet.name, str(page))
+    with blaming(OPEN_TO_STRANGERS, _site(inventory)):
+        assert not event.is_in(page), f"a stranger reads {event.url}"

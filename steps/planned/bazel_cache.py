@@ -1,0 +1,90 @@
+"""Bazel's clients share a cache."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from http import HTTPStatus
+from typing import Protocol
+
+import pytest
+from pytest_bdd import scenarios, then, when
+
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.inventory import Planned
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web.http import Response
+from clusterspec.steps.planned.rules import (
+    DATA_NOT_STORED,
+    OPEN_TO_STRANGERS,
+)
+from clusterspec.steps.vocabulary.products import host_of
+from clusterspec.steps.vocabulary.record import Recorder
+
+scenarios("planned/bazel_cache.feature")
+
+Answers = tuple[Response | NetworkFailure, ...]
+
+
+class Entries(Protocol):
+    """A file and the result of an action; both contain the text."""
+
+    @property
+    def text(self) -> bytes: ...
+
+
+class Cache(Protocol):
+    """A remote cache, and the password of a client."""
+
+    @property
+    def host(self) -> str: ...
+    def store(self, client: Vantage, *, stranger: bool = ...) -> tuple[Entries, Answers]: ...
+    def fetch(self, client: Vantage, entries: Entries) -> Answers: ...
+
+
+@pytest.fixture
+def remote_cache(inventory: Planned, cache_at: Callable[[str], Cache]) -> Cache:
+    return cache_at(host_of(inventory, "Bazel Remote Cache"))
+
+
+def _statuses(answers: Answers) -> set[int | None]:
+    return {each.status if isinstance(each, Response) else None for each in answers}
+
+
+@when("a client on the public internet stores a file and the result of an action", target_fixture="entries")
+def client_stores(internet: Vantage, record: Recorder, remote_cache: Cache) -> Entries:
+    entries, answers = remote_cache.store(internet)
+    record("the answers to the client", answers, internet)
+    return entries
+
+
+def _known(what: str, vantage: Vantage, answers: Answers) -> Answers:
+    """A cache that is down has refused nobody."""
+    if any(status is None or status >= HTTPStatus.INTERNAL_SERVER_ERROR for status in _statuses(answers)):
+        raise CannotObserve(what, vantage.name, "; ".join(map(str, answers)))
+    return answers
+
+
+@when("a stranger on the public internet sends a file and the result of an action", target_fixture="entries")
+def stranger_sends(internet: Vantage, record: Recorder, remote_cache: Cache) -> Entries:
+    entries, answers = remote_cache.store(internet, stranger=True)
+    record("the answers to the stranger", _known("whether a stranger may write", internet, answers), internet)
+    return entries
+
+
+@then("the operator's workstation gets both")
+def another_gets(workstation: Vantage, record: Recorder, remote_cache: Cache, entries: Entries) -> None:
+    answers = record("the entries", remote_cache.fetch(workstation, entries))
+    wrong = [str(each) for each in answers if not (isinstance(each, Response) and entries.text in each.body)]
+    with blaming(DATA_NOT_STORED, Ref("Host", "", remote_cache.host)):
+        assert not wrong, "; ".join(wrong)
+
+
+@then("the cache has neither")
+def has_neither(workstation: Vantage, record: Recorder, remote_cache: Cache, entries: Entries) -> None:
+    answers = record("the stranger's entries", remote_cache.fetch(workstation, entries))
+    with blaming(OPEN_TO_STRANGERS, Ref("Host", "", remote_cache.host)):
+        assert HTTPStatus.OK not in _statuses(answers), "the cache serves what a stranger has sent"
+    if _statuses(answers) != {HTTPStatus.NOT_FOUND}:
+        raise CannotObserve("the stranger's entries", workstation.name, "; ".join(map(str, answers)))

@@ -1,0 +1,74 @@
+"""Google Drive is copied to a volume."""
+
+from __future__ import annotations
+
+import secrets
+from typing import Protocol
+
+from pytest_bdd import given, parsers, scenarios, then, when
+
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.steps.planned.rules import (
+    DATA_NOT_STORED,
+    FILE_LOST,
+)
+from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.wiring import Wait
+
+scenarios("planned/drive_backup.feature")
+
+
+class Backup(Protocol):
+    """A CronJob that copies the Drive, and one file in that."""
+
+    namespace: str
+    cron_job: str
+
+    def put(self, text: str) -> None: ...
+    def delete(self) -> None: ...
+    def take(self) -> str: ...
+    def state(self, job: str) -> str: ...
+    def copies(self) -> tuple[str, ...]: ...
+
+
+def _cron_job(backup: Backup) -> Ref:
+    return Ref("CronJob", backup.namespace, backup.cron_job)
+
+
+@when("the backup runs")
+def backup_runs(eventually: Wait, drive_backup: Backup) -> None:
+    job = drive_backup.take()
+    with blaming(DATA_NOT_STORED, _cron_job(drive_backup)):
+        eventually(
+            lambda: drive_backup.state(job),
+            lambda state: state == "Complete",
+            expected="a run of the backup is complete",
+            timeouts="snapshot_taken",
+            abort_if=lambda state: "the run has failed" if state == "Failed" else None,
+        )
+
+
+@given("the CronJob that copies Google Drive")
+def cron_job_exists(drive_backup: Backup | None) -> None:
+    existing("CronJob that copies a Drive by rclone", drive_backup, Ref("CronJob", "", ""))
+
+
+@when("a file is put into the Drive", target_fixture="text")
+def file_is_put(drive_backup: Backup) -> str:
+    text = secrets.token_hex(16)
+    drive_backup.put(f"{text}\n")
+    return text
+
+
+@when("the file is deleted in the Drive")
+def file_is_deleted(drive_backup: Backup) -> None:
+    drive_backup.delete()
+
+
+@then(parsers.re("the backup's volume (?P<still>still )?has the file"))
+def volume_has_file(record: Recorder, drive_backup: Backup, text: str, still: str | None) -> None:
+    with blaming(FILE_LOST if still else DATA_NOT_STORED, _cron_job(drive_backup)):
+        assert text in record("the copies of the file", drive_backup.copies()), (
+            "the volume has no copy of the file"
+        )

@@ -1,0 +1,102 @@
+"""Syncthing keeps the files of other devices."""
+
+from __future__ import annotations
+
+import secrets
+from dataclasses import dataclass
+from typing import Protocol
+
+from pytest_bdd import scenarios, then, when
+
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.probes.workloads.products import Running
+from clusterspec.steps.planned.rules import (
+    DATA_NOT_STORED,
+    FILE_LOST,
+)
+from clusterspec.steps.wiring import KillPod, Wait
+
+scenarios("planned/syncthing.feature")
+
+
+class Laptop(Protocol):
+    """A scenario's own Syncthing."""
+
+    def text(self) -> str: ...
+    def leave(self) -> None: ...
+
+
+class Folders(Protocol):
+    """Creates folders that the cluster's Syncthing shares."""
+
+    def make(self) -> str: ...
+    def join(self, folder: str, text: str = ...) -> Laptop: ...
+    def state(self, folder: str) -> str: ...
+
+
+@dataclass(frozen=True, slots=True)
+class Shared:
+    """A folder, the text of its file, and the laptop that has written it."""
+
+    folder: str
+    text: str
+    laptop: Laptop
+
+
+def _syncthing(running: tuple[Running, ...]) -> Ref:
+    """Not the pod, which the scenario replaces."""
+    return Ref("Application", running[0].namespace, "Syncthing")
+
+
+@when("a laptop on the internet shares a folder with a file", target_fixture="shared_folder")
+def laptop_shares(shared_folders: Folders) -> Shared:
+    folder, text = shared_folders.make(), secrets.token_hex(16)
+    return Shared(folder, text, shared_folders.join(folder, text))
+
+
+@then("Syncthing has the file in time")
+def has_file(
+    eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: Shared
+) -> None:
+    with blaming(DATA_NOT_STORED, _syncthing(running)):
+        eventually(
+            lambda: shared_folders.state(shared_folder.folder),
+            lambda lacking: not lacking,
+            expected="Syncthing has the laptop's file",
+            timeouts="pod_ready",
+        )
+
+
+@when("the laptop is switched off, and Syncthing's pod is killed")
+def pod_is_killed(kill_pod: KillPod, running: tuple[Running, ...], shared_folder: Shared) -> None:
+    shared_folder.laptop.leave()
+    for pod in running:
+        kill_pod(pod.namespace, pod.name)
+
+
+@then("its next pod knows the folder in time")
+def knows_folder(
+    eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: Shared
+) -> None:
+    with blaming(FILE_LOST, _syncthing(running)):
+        eventually(
+            lambda: shared_folders.state(shared_folder.folder),
+            lambda lacking: not lacking,
+            expected="the next pod has the laptop's file",
+            timeouts="volume_mounted",
+        )
+
+
+@then("another laptop gets the file from it in time")
+def another_gets_it(
+    eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: Shared
+) -> None:
+    another = shared_folders.join(shared_folder.folder)
+    with blaming(FILE_LOST, _syncthing(running)):
+        eventually(
+            another.text,
+            lambda text: text == shared_folder.text,
+            expected="another laptop has the same file",
+            timeouts="pod_ready",
+        )

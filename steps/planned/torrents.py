@@ -1,0 +1,124 @@
+"""qBittorrent reaches the internet only through a VPN."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Protocol
+
+import pytest
+from pytest_bdd import scenarios, then, when
+
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.inventory import Planned
+from clusterspec.probes.network.egress import Egress, egress
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.workloads.products import Running
+from clusterspec.steps.planned.rules import (
+    DATA_NOT_STORED,
+    TUNNEL_BYPASSED,
+)
+from clusterspec.steps.vocabulary.products import host_of
+from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
+from clusterspec.steps.wiring import At, InPod, Wait
+
+scenarios("planned/torrents.feature")
+
+_PRODUCT, _VPS = "qBittorrent", "the VPS"
+Leaving = Callable[[str], Egress]
+
+
+class Swarm(Protocol):
+    """A torrent with its tracker and its seed, which is slow at first."""
+
+    @property
+    def address(self) -> str: ...
+    @property
+    def url(self) -> str: ...
+    def progress(self) -> float: ...
+    def speed_up(self) -> None: ...
+    def at_seed(self) -> frozenset[str]: ...
+    def at_tracker(self) -> frozenset[str]: ...
+    def address_of(self, place: Vantage) -> frozenset[str]: ...
+
+
+class Cuts(Protocol):
+    """Takes down the interface by which a pod reaches an address."""
+
+    def make(self, pod: Running, address: str) -> str: ...
+
+
+def _pod(running: tuple[Running, ...]) -> Ref:
+    return Ref("Pod", running[0].namespace, running[0].name)
+
+
+def _container(in_pod: InPod, pod: Running) -> Vantage:
+    return in_pod(pod.namespace, pod.name, pod.container(_PRODUCT).name)
+
+
+@when("it gets a torrent whose tracker and seed are on the internet", target_fixture="swarm")
+def gets_torrent(new_torrent: Callable[[], Swarm]) -> Swarm:
+    return new_torrent()
+
+
+@then("a peer connects to the seed in time", target_fixture="seen_by_seed")
+def peer_connects(eventually: Wait, running: tuple[Running, ...], swarm: Swarm) -> frozenset[str]:
+    with blaming(DATA_NOT_STORED, _pod(running), "See whether its tunnel is up."):
+        return eventually(swarm.at_seed, bool, expected="the seed has a peer", timeouts="pod_ready")
+
+
+@then("the download completes in time")
+def download_completes(eventually: Wait, running: tuple[Running, ...], swarm: Swarm) -> None:
+    swarm.speed_up()
+    with blaming(DATA_NOT_STORED, _pod(running)):
+        eventually(swarm.progress, lambda part: part == 1, expected="all is downloaded", timeouts="pod_ready")
+
+
+@then("neither tracker nor seed has seen the address of the other pods")
+def home_is_hidden(
+    inventory: Planned,
+    pod_on: At,
+    record: Recorder,
+    running: tuple[Running, ...],
+    swarm: Swarm,
+    seen_by_seed: frozenset[str],
+) -> None:
+    home = record(
+        "the public address of another pod", swarm.address_of(pod_on(inventory.workers[0].name)), _VPS
+    )
+    seen = record("the peers that the tracker knows", swarm.at_tracker(), _VPS) | seen_by_seed
+    with blaming(TUNNEL_BYPASSED, _pod(running)):
+        assert not home & seen, f"the home address {', '.join(sorted(home))} was seen"
+
+
+@pytest.fixture
+def leaving(
+    inventory: Planned, in_pod: InPod, record: Recorder, running: tuple[Running, ...], swarm: Swarm
+) -> Leaving:
+    """``leaving(interface)``: what leaves qBittorrent's container while that interface, if any, is down."""
+    container, name = _container(in_pod, running[0]), host_of(inventory, _PRODUCT)
+    return lambda down: record(
+        f"{'without' if down else 'with'} the tunnel {down}".strip(),
+        egress(container, swarm.url, name, without=down),
+        container,
+    )
+
+
+@then("its container reaches the tracker, and resolves a public name")
+def all_leaves(running: tuple[Running, ...], leaving: Leaving) -> None:
+    left = leaving("")
+    with blaming(UNEXPECTED_ANSWER, _pod(running)):
+        assert left == Egress(request=True, lookup=True), f"with the tunnel, {left}"
+
+
+@when("its tunnel is cut", target_fixture="tunnel")
+def tunnel_is_cut(cuts: Cuts, running: tuple[Running, ...], swarm: Swarm) -> str:
+    return cuts.make(running[0], swarm.address)
+
+
+@then("its container does neither")
+def nothing_leaves(running: tuple[Running, ...], leaving: Leaving, tunnel: str) -> None:
+    left = leaving(tunnel)
+    with blaming(TUNNEL_BYPASSED, _pod(running)):
+        assert left == Egress(request=False, lookup=False), f"without the tunnel, {left}"
