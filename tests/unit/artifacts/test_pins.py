@@ -14,7 +14,7 @@ import pytest
 from clusterspec.inventory import load as load_inventory
 from clusterspec.inventory.problem import Problem
 from clusterspec.paths import LAB_INVENTORY
-from clusterspec.provisioning.lab import fixed
+from clusterspec.provisioning.lab import fixed, variants
 from clusterspec.provisioning.lab.artifacts import gobuild, pins
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
@@ -94,7 +94,8 @@ def test_everything_that_the_lab_starts_is_pinned() -> None:
 
 def test_locks_hold_hashes_and_no_address() -> None:
     """Which index serves a wheel is the machine's business; what is in it is not."""
-    assert {tree.lock for tree in pins.load().pythons} == set(pins.LOCKS.glob("*.lock"))
+    every = (pins.load(variants=[name]) for name in variants.names())
+    assert {tree.lock for one in every for tree in one.pythons} == set(pins.LOCKS.glob("*.lock"))
     for lock in pins.LOCKS.glob("*.lock"):
         text = lock.read_text()
         assert "://" not in text
