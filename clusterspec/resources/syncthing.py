@@ -56,8 +56,11 @@ class Client:
 
     def share(self, folder: str, path: str, device: str, address: str) -> None:
         """Know a device by the folder's name, and share the folder with it alone. Raises CannotObserve."""
-        self.ask("POST", "config/devices", {"deviceID": device, "name": folder, "addresses": [address]})
+        # Paused: a connection that begins before the folder is shared ends, and the next comes a minute later.
+        known = {"deviceID": device, "name": folder, "addresses": [address], "paused": True}
+        self.ask("POST", "config/devices", known)
         self.ask("POST", "config/folders", {"id": folder, "path": path, "devices": [{"deviceID": device}]})
+        self.ask("PATCH", f"config/devices/{device}", {"paused": False})
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,12 +1,29 @@
+# One challenge instead of nine. In the Ingress, external-dns would take the wildcard for a name, and PowerDNS refuse all changes.
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata: {name: stand-ins-tls}
+spec:
+  secretName: stand-ins-tls
+  dnsNames: ["*.${domain}"]
+  issuerRef: {name: letsencrypt-prod, kind: ClusterIssuer}
+---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
-metadata:
-  name: stand-ins
-  annotations: {cert-manager.io/cluster-issuer: letsencrypt-prod}
+metadata: {name: stand-ins}
 spec:
   ingressClassName: ${ingress_class}
-  # One challenge instead of nine.
-  tls: [{hosts: ["*.${domain}"], secretName: stand-ins-tls}]
+  tls:
+    - secretName: stand-ins-tls
+      hosts:
+        - jellyfin.${domain}
+        - radarr.${domain}
+        - sonarr.${domain}
+        - prowlarr.${domain}
+        - bazarr.${domain}
+        - overseerr.${domain}
+        - inventree.${domain}
+        - guacamole.${domain}
+        - paperless-ngx.${domain}
   rules:
     - host: jellyfin.${domain}
       http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: jellyfin, port: {name: http}}}}]}
