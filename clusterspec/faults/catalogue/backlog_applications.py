@@ -7,9 +7,11 @@ from typing import Any
 
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
-from clusterspec.faults.kinds.kubernetes import ObjectChanged
+from clusterspec.faults.kinds.kubernetes import ObjectChanged, is_settled
 from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
 from clusterspec.faults.kinds.together import Together
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.target import Target
 
 _VARIANT = "backlog"
 _STAND_INS = {
@@ -62,6 +64,9 @@ def _drive(pattern: str, by: str) -> ObjectChanged:
     return ObjectChanged(path, {"spec": {"jobTemplate": {"spec": {"template": {"spec": pod}}}}})
 
 
+_RESTARTED: Gate[Target] = Gate(
+    lambda target: is_settled(target, _deployment("media", "qbittorrent")), "qBittorrent has restarted", bool
+)
 SYNCTHING_VOLUME_REMOVED = Fault(
     slug="syncthing_volume_removed",
     kind=_pods("syncthing", "syncthing", _WITHOUT_VOLUME),
@@ -78,6 +83,7 @@ TUNNEL_FIREWALL_OPENED = Fault(
     cause="TunnelBypassed",
     object="Pod media/qbittorrent-*",
     must_fail=("planned-torrents-by-vpn",),
+    shows=_RESTARTED,
     variant=_VARIANT,
 )
 TUNNEL_NAMES_LEAKED = Fault(
@@ -92,6 +98,7 @@ TUNNEL_NAMES_LEAKED = Fault(
     cause="TunnelBypassed",
     object="Pod media/qbittorrent-*",
     must_fail=("planned-torrents-by-vpn",),
+    shows=_RESTARTED,
     variant=_VARIANT,
 )
 TUNNEL_BYPASSED = Fault(
@@ -103,6 +110,7 @@ TUNNEL_BYPASSED = Fault(
     cause="TunnelBypassed",
     object="Pod media/qbittorrent-*",
     must_fail=("planned-torrents-by-vpn",),
+    shows=_RESTARTED,
     variant=_VARIANT,
 )
 ACTIVITYWATCH_LOGIN_REMOVED = Fault(
