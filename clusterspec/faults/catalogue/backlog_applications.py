@@ -7,11 +7,9 @@ from typing import Any
 
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
-from clusterspec.faults.kinds.kubernetes import ObjectChanged, is_settled
+from clusterspec.faults.kinds.kubernetes import ObjectChanged
 from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
 from clusterspec.faults.kinds.together import Together
-from clusterspec.provisioning.gates import Gate
-from clusterspec.provisioning.target import Target
 
 _VARIANT = "backlog"
 _STAND_INS = {
@@ -64,9 +62,7 @@ def _drive(pattern: str, by: str) -> ObjectChanged:
     return ObjectChanged(path, {"spec": {"jobTemplate": {"spec": {"template": {"spec": pod}}}}})
 
 
-_RESTARTED: Gate[Target] = Gate(
-    lambda target: is_settled(target, _deployment("media", "qbittorrent")), "qBittorrent has restarted", bool
-)
+_RESTARTED = symptoms.runs(_deployment("media", "qbittorrent"), "clusterspec/restarted-for")
 SYNCTHING_VOLUME_REMOVED = Fault(
     slug="syncthing_volume_removed",
     kind=_pods("syncthing", "syncthing", _WITHOUT_VOLUME),
@@ -158,7 +154,6 @@ BAZEL_CACHE_LIMITED = Fault(
     cause="DataNotStored",
     object="Host bazel-remote-cache.*",
     must_fail=("planned-bazel-cache",),
-    shows=symptoms.public("{services.bazel-remote-cache.host}"),
     variant=_VARIANT,
 )
 APPLICATION_LOGINS_REMOVED = Fault(
