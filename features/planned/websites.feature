@@ -2,7 +2,7 @@
 @needs:acme @needs:dns @needs:internet
 Feature: A commit publishes a website
   When this fails, the personal website stays on the VPS, or each application repeats the settings of TLS.
-  Not covered: other pages than the first; the aliases of the parent domain, such as www.
+  Not covered: other pages than the first; the aliases of the parent domain, such as www; whether a certificate is a wildcard.
 
   @id:planned-own-website
   @needs:vips.ingress

@@ -9,19 +9,18 @@ import pytest
 from pytest_bdd import given, parsers, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
+from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.nameservers import dns, serials
-from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.powerdns import API_PORT
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
-from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.planned.rules import NOT_YET_BUILT
 from clusterspec.steps.vocabulary.names import Table, given_only
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.record import Recorder, nothing_found
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
 from clusterspec.steps.wiring import Scratch, Wait
 
@@ -96,17 +95,20 @@ def name_is_public(
         inventory.address_of("vps"),
         new_name.refresh and new_name.refresh + timeouts["zone_transfer"].within,
     )
-    with blaming(UNEXPECTED_DNS_ANSWER, Ref("Zone", "", new_name.zone)):
-        eventually(
-            lambda: _publicly(internet, str(inventory.node.resolvers[0]), new_name, vps),
-            lambda answer: given_only(answer, vps),
-            expected=f"{new_name.server} and a public resolver have the VPS' address for {new_name.host}",
-            timeouts=Timeouts(within=timeouts["record_written"].within + lag, every=1.0),
-            vantage=internet.name,
-        )
+    eventually(
+        lambda: _not_public(internet, str(inventory.node.resolvers[0]), new_name, vps),
+        nothing_found,
+        expected=f"its name server and a public resolver have the VPS' address for {new_name.host}",
+        timeouts=Timeouts(within=timeouts["record_written"].within + lag, every=1.0),
+        vantage=internet.name,
+    )
 
 
-def _publicly(internet: Vantage, resolver: str, name: NewName, address: str) -> Answer | NetworkFailure:
+def _not_public(internet: Vantage, resolver: str, name: NewName, address: str) -> tuple[Finding, ...]:
     """The resolver is asked last, since it would remember that the name does not exist."""
-    answer = dns.query(internet, name.server, name.host, "A", recurse=False)
-    return dns.query(internet, resolver, name.host, "A") if given_only(answer, address) else answer
+    for server, recurse in ((name.server, False), (resolver, True)):
+        answer = dns.query(internet, server, name.host, "A", recurse=recurse)
+        if not given_only(answer, address):
+            message = f"{server} answers for {name.host}: {answer}"
+            return (Finding.of(UNEXPECTED_DNS_ANSWER, Ref("Zone", "", name.zone), message),)
+    return ()

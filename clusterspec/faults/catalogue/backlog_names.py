@@ -17,7 +17,7 @@ VPS_API_CLOSED = Fault(
     ),
     says="the VPS refuses the tailnet's connections to the API of its name server",
     cause="UnexpectedDnsAnswer",
-    object="Zone {dns.direct_zone}",
+    object="Zone direct.{dns.parent}",
     must_fail=("planned-vps-direct-updates",),
     variant="backlog",
 )
@@ -26,16 +26,16 @@ PROVIDER_API_CLOSED = Fault(
     kind=network.NetworkChanged("parent", "iptables filter INPUT -p tcp --dport 8081 -j REJECT"),
     says="the provider of the parent zone refuses connections to its API",
     cause="UnexpectedDnsAnswer",
-    object="Zone {dns.hosted_zone}",
+    object="Zone {dns.parent}",
     must_fail=("planned-parent-answers",),
     variant="backlog",
 )
 SHORT_REFRESH_LOST = Fault(
     slug="short_refresh_lost",
-    kind=zones.RefreshChanged("{dns.short_refresh_zone}", 10800),
+    kind=zones.RefreshChanged("soon.{cluster.domain}", 10800),
     says="the zone with the short refresh interval has one of three hours again",
     cause="NotYetBuilt",
-    object="Zone {dns.short_refresh_zone}",
+    object="Zone soon.{cluster.domain}",
     must_fail=("planned-short-refresh",),
     variant="backlog",
 )
@@ -77,12 +77,10 @@ WEBSITE_SOURCE_SUSPENDED = Fault(
     must_fail=("planned-website-follows-git",),
     variant="backlog",
 )
-COMPONENT_WITHOUT_ISSUER = Fault(
-    slug="component_without_issuer",
-    kind=git.TextCommitted(
-        "{gitops.https_component}/ingress.yaml", "cert-manager.io/cluster-issuer", "issuer"
-    ),
-    says="the component's Ingress asks for no certificate",
+COMPONENT_WITH_WRONG_PORT = Fault(
+    slug="component_with_wrong_port",
+    kind=git.TextCommitted("k8s/components/https/ingress.yaml", "number: 80", "number: 81"),
+    says="the component's Ingress leads to a port that the Service does not have",
     cause="UnexpectedAnswer",
     object="Host line-*",
     must_fail=("planned-https-transformer",),
