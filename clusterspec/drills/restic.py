@@ -23,6 +23,8 @@ from clusterspec.text import listed as in_words
 
 _NO_REPOSITORY, _WRONG_PASSWORD = 10, 12
 """Exit statuses of restic, since 0.17 and 0.17.1."""
+_NO_KEY = "wrong password or no key found"
+"""K8up's image has an earlier restic, which only says so."""
 _SETTINGS = {
     "$RESTIC_REPOSITORY$RESTIC_REPOSITORY_FILE": {"-r", "--repo", "--repository-file"},
     "$RESTIC_PASSWORD$RESTIC_PASSWORD_FILE$RESTIC_PASSWORD_COMMAND": {
@@ -93,7 +95,7 @@ class Repository:
         done = self._run(*arguments, "--json", limit=str(_LISTING_SECONDS))
         if not done.returncode:
             return done.stdout
-        if done.returncode == _WRONG_PASSWORD:
+        if done.returncode == _WRONG_PASSWORD or _NO_KEY in done.stderr:
             rule, message = rules.REPOSITORY_PASSWORD_WRONG, "its password does not open its repository"
         elif unknown := sorted(name for name, value in self._call.variables.items() if _is_lost(name, value)):
             raise CannotDrill(f"only a run of {self.plan} would tell {in_words(unknown)}: {GIVE_THE_COMMAND}")
