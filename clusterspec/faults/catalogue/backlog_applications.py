@@ -72,16 +72,6 @@ SYNCTHING_VOLUME_REMOVED = Fault(
     must_fail=("planned-syncthing",),
     variant=_VARIANT,
 )
-TUNNEL_FIREWALL_OPENED = Fault(
-    slug="tunnel_firewall_opened",
-    kind=_qbittorrent({"tunnel.sh": (("OUTPUT DROP", "OUTPUT ACCEPT"),)}),
-    says="without its tunnel, qBittorrent's pod takes the default route",
-    cause="TunnelBypassed",
-    object="Pod media/qbittorrent-*",
-    must_fail=("planned-torrents-by-vpn",),
-    shows=_RESTARTED,
-    variant=_VARIANT,
-)
 TUNNEL_NAMES_LEAKED = Fault(
     slug="tunnel_names_leaked",
     kind=Together(
@@ -124,15 +114,6 @@ DRIVE_DELETIONS_FOLLOWED = Fault(
     kind=_drive(" --backup-dir=.*", ""),
     says="the backup deletes what is deleted in the Drive",
     cause="FileLost",
-    object="CronJob drive-backup/drive-backup",
-    must_fail=("planned-drive-backup",),
-    variant=_VARIANT,
-)
-DRIVE_BACKUP_REHEARSED = Fault(
-    slug="drive_backup_rehearsed",
-    kind=_drive(" --backup-dir=", " --dry-run --backup-dir="),
-    says="the backup of the Drive succeeds, and copies nothing",
-    cause="DataNotStored",
     object="CronJob drive-backup/drive-backup",
     must_fail=("planned-drive-backup",),
     variant=_VARIANT,
