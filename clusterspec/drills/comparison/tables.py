@@ -140,7 +140,7 @@ class _Verdict:
 def compare(both: Databases, scope: Scope, result: Comparison) -> None:
     """Add one database to a result."""
     said: dict[str, list[str]] = {}
-    for name, table in sorted(both.original.items()):
+    for name, table in sorted(both.original.items(), key=lambda named: (-(named[1].count or 0), named[0])):
         copied = both.copy.get(name)
         if fits(name, scope.excepted):
             said.setdefault("excepted", []).append(name)
