@@ -139,7 +139,8 @@ def _served(name: str, old: Mapping[str, str], gets: tuple[Get, Get]) -> tuple[s
 
 
 def _advertised(answer: Response) -> dict[str, str] | None:
-    if answer.status != HTTPStatus.OK or "service=git-upload-pack" not in answer.text[:40]:
+    # An answer that ends after its heading has nothing of Git's, not even the end of an empty list.
+    if answer.status != HTTPStatus.OK or not re.match(r".{4}# service=git-upload-pack\n?0000.", answer.text):
         return None
     return {ref: commit for commit, ref in _ADVERTISED.findall(answer.text)}
 
