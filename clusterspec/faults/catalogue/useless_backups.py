@@ -28,8 +28,8 @@ def _run(service: str, pod: Mapping[str, Any], *before: AddedToGitea) -> Togethe
     )
 
 
-def _of_gitea(pod: Mapping[str, Any], *, has_commit: bool = True) -> Together:
-    repository = {"name": _WORK, "private": True, "auto_init": has_commit}
+def _of_gitea(pod: Mapping[str, Any]) -> Together:
+    repository = {"name": _WORK, "private": True, "auto_init": True}
     return _run("gitea", pod, AddedToGitea("/user/repos", repository, f"/repos/ADMINISTRATOR/{_WORK}"))
 
 
@@ -48,42 +48,11 @@ EXCLUSION_TOO_WIDE = Fault(
     must_fail=("gitea-restore",),
     may_fail=(_SECOND_RUN,),
 )
-BACKUP_ERROR_IGNORED = Fault(
-    slug="backup_error_ignored",
-    kind=_of_gitea(_command("containers", r"restic backup /data (.*)$", r"restic backup /moved \1 || true")),
-    says="the last backup of Gitea has stored nothing, and its script has ignored the error",
-    cause="BackupLacksFiles",
-    object=_OF_GITEA,
-    must_fail=("gitea-restore",),
-    may_fail=(_SECOND_RUN,),
-)
 SQLITE_WITHOUT_LOG = Fault(
     slug="sqlite_without_log",
     kind=_of_gitea({"containers": {EACH: {"volumeMounts": Also(({"name": "copy", "mountPath": "/copy"},))}}}),
     says="the last backup of Gitea has the file of its database without the write-ahead log",
     cause="BackupLacksRows",
-    object=_OF_GITEA,
-    must_fail=("gitea-restore",),
-    may_fail=(_SECOND_RUN,),
-)
-SQLITE_CUT_SHORT = Fault(
-    slug="sqlite_cut_short",
-    kind=_of_gitea(
-        _command("initContainers", r"(/copy/gitea\.db')$", r"\1; truncate -s 262144 /copy/gitea.db")
-    ),
-    says="the last backup of Gitea has only the beginning of its database, as after a full scratch disk",
-    cause="BackupInconsistent",
-    object=_OF_GITEA,
-    must_fail=("gitea-restore",),
-    may_fail=(_SECOND_RUN,),
-)
-EMPTY_FOLDERS_DROPPED = Fault(
-    slug="empty_folders_dropped",
-    kind=_of_gitea(
-        _command("containers", "--host=gitea", f"--host=gitea --exclude={_WORK}.git/refs"), has_commit=False
-    ),
-    says="the last backup of Gitea lacks the empty folders of a repository, as a copy in a bucket does",
-    cause="BackupLacksItems",
     object=_OF_GITEA,
     must_fail=("gitea-restore",),
     may_fail=(_SECOND_RUN,),

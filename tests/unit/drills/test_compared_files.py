@@ -105,7 +105,9 @@ OF_SQLITE = {
     "whole": Case("", said="5 in the copy, 0 newer"),
     "files with their log": Case("cp -p original/* copy", WRITES, said="4 in the copy, 2 newer"),
     "written and deleted": Case("", f"{WRITES} delete from tags; insert into settings values ('b', 1)"),
-    "imported with old dates": Case("", IMPORTS, said="may be newer than the backup: 2 of 4 rows of notes and"),
+    "imported with old dates": Case(
+        "", IMPORTS, said="may be newer than the backup: 2 of 4 rows of notes and"
+    ),
     "migrated": Case("", "alter table notes add column x; alter table tags rename to labels"),
     "sessions": Case("delete from user_sessions", said="caches, locks and sessions user_sessions"),
     "excepted": Case("delete from tags", said="excepted tags", scope=Scope(("tag*",))),
