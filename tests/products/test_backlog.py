@@ -19,8 +19,9 @@ PROMISED = {
     for line in roadmap.read(roadmap.SHIPPED).lines
     if any(word.startswith("planned-") for word in line.scenarios)
     for word in line.scenarios
+    if not any(selects(word, name) and "bootstrap" in one.tags for name, one in SCENARIOS.items())
 }
-"""All that the planned lines need, so that the run's report counts them."""
+"""All that the planned lines need but a rebuild, so that the run's report counts them."""
 
 
 @pytest.fixture(scope="module", autouse=True)
