@@ -104,7 +104,7 @@ class Operator:
         return {each["addr"]: (each["resource_type"], each["resource_name"]) for each in made}
 
     def issues(self) -> list[Issue]:
-        """Return what TFLint finds in the checkout. With `--recursive` it would start anew in every other folder too."""
+        """Return what TFLint finds in the checkout. With `--recursive` it would start in every folder."""
         names = files.discover(self.repository.path.absolute()).ending(".tf")
         folders = sorted({posixpath.dirname(name) or "." for name in names})
         return [issue for folder in folders for issue in self._lint(f"--chdir={folder}")]

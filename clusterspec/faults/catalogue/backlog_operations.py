@@ -17,6 +17,7 @@ _NOT_RELOADED = {"metadata": {"annotations": {"reloader.stakater.com/auto": None
 _ROTATES, _ANNOTATED = "planned-password-rotates", "vault-users-ask-for-restart"
 _CACHED, _OFFLINE = "planned-proxy-project", "planned-pulls-without-upstream"
 _QUAY = "/etc/containerd/certs.d/quay.example/hosts.toml"
+_DISTRUSTED = (("mirror.pem", "upstream.pem"),)
 _ORPHAN = "pvc-00000000-0000-0000-0000-000000000000_of_an_earlier_cluster"
 
 
@@ -102,18 +103,18 @@ SECRET_REFRESHED_YEARLY = Fault(
 )
 ONE_CACHE_SKIPPED = Fault(
     slug="one_cache_skipped",
-    kind=files.FileChanged(on="first worker", paths=(_QUAY,), changes=(('"pull", "resolve"', '"push"'),)),
-    says="the first worker pulls the images of one registry past the cache",
+    kind=files.FileChanged(on="first worker", paths=(_QUAY,), changes=_DISTRUSTED),
+    says="the first worker does not trust the cache's certificate for one registry, and pulls past it",
     cause="ImageNotCached",
     object="Registry quay.example",
     must_fail=(_CACHED,),
     may_fail=(_OFFLINE,),
     variant=_VARIANT,
 )
-CACHE_RESOLVES_NO_TAG = Fault(
-    slug="cache_resolves_no_tag",
-    kind=files.FileChanged(on="second worker", paths=(_QUAY,), changes=((', "resolve"', ""),)),
-    says="the second worker takes the layers of one registry from the cache, but asks the upstream for each tag",
+ONE_CACHE_DISTRUSTED = Fault(
+    slug="one_cache_distrusted",
+    kind=files.FileChanged(on="second worker", paths=(_QUAY,), changes=_DISTRUSTED),
+    says="the second worker does not trust the cache's certificate for one registry, and so needs the upstream",
     cause="ImageNotPulled",
     object="Image quay.example/*",
     must_fail=(_OFFLINE,),
