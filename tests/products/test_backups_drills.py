@@ -226,13 +226,12 @@ class TestVelero:
             kubectl("delete", "backups.velero.io,backuprepositories", own, namespace="velero")
 
     @classmethod
-    def back_up(cls, *options):
+    def back_up(cls):
         time.sleep(SETTLED)
         name = f"{cls.NAME}-{uuid4().hex[:8]}"
-        velero("backup", "create", name, *(options or [f"--from-schedule={cls.NAME}"]), "--wait")
+        velero("backup", "create", name, f"--from-schedule={cls.NAME}", "--wait")
         (run,) = items(f"backups.velero.io/{name}", namespace="velero")
         assert run["status"]["phase"] == "Completed"
-        return run
 
     def test_a_good_backup_is_green_and_only_one_request_is_made_elsewhere(self, suite):
         self.back_up()
@@ -269,9 +268,11 @@ class TestVelero:
             "PersistentVolumeClaim",
             "Pod",
         ]
-        options = (f"--include-namespaces={namespace}", "--default-volumes-to-fs-backup")
-        name = self.back_up(*options, f"--storage-location={self.NAME}")["metadata"]["name"]
-        assert items("podvolumebackups", f"--selector=velero.io/backup-name={name}", namespace="velero") == []
+        options = (f"--include-namespaces={namespace}", f"--storage-location={self.NAME}", "--wait")
+        velero("backup", "create", f"{self.NAME}-of-a-drill", *options)
+        (refused,) = items(f"backups.velero.io/{self.NAME}-of-a-drill", namespace="velero")
+        kubectl("delete", f"backups.velero.io/{self.NAME}-of-a-drill", namespace="velero")
+        assert "excludes list" in refused["status"]["validationErrors"][0]
         assert drill(suite, "velero-after-a-kill", self.DATA)["verdict"] == "pass"
 
     def test_a_folder_that_kopia_ignores_is_red(self, suite):

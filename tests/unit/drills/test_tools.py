@@ -186,6 +186,16 @@ def test_a_node_agent_that_does_not_restore_is_no_fault_of_the_backup(uploads, s
     assert paper.elsewhere[0][1]["metadata"]["name"].startswith("deleted-")
 
 
+def test_an_emptied_bucket_is_named_by_veleros_own_words(uploads):
+    said = (
+        "error to initialize data path: error to boost backup repository connection drill-velero-drill-velero-kopia: "
+        "error to connect backup repo: error to connect repo with storage: error to connect to repository: "
+        "repository not initialized in the provided storage"
+    )
+    with pytest.raises(Found, match="Schedule velero/drill-velero: RepositoryMissing"):
+        NodeAgent(uploads, phase="Failed", message=said).restore()
+
+
 @pytest.fixture
 def repositories():
     recording = Recording("drill-k8up")
