@@ -11,7 +11,6 @@ from clusterspec.probes import refusals
 from clusterspec.probes.oidc.relying_party import SignedIn
 from clusterspec.probes.oidc.walk import Walker, host_of
 from clusterspec.steps.bootstrap.rules import DATA_NOT_REBUILT
-from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, IdentityData, Pushed
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, SignIn
@@ -55,12 +54,10 @@ def bootstrap_sets_secrets(provider: Provider) -> None:
         provider.build()
 
 
-@then(
-    "the identity provider has the user with the same subject, and Gitea the account", target_fixture="person"
-)
+@then("the identity provider has the user with the same subject, and Gitea the account")
 def user_is_back(
     identity_data: IdentityData, gitea_data: GiteaData, inventory: Planned, eventually: Wait, record: Recorder
-) -> Person:
+) -> None:
     person, before = identity_data.backed_up()
     with blaming(DATA_NOT_REBUILT, _provider(inventory)):
         assert record("the user's subject", identity_data.subject(person.username)) == before
@@ -71,14 +68,13 @@ def user_is_back(
             expected="the restored Gitea has the user's account",
             timeouts="service_answers",
         )
-    return person
 
 
 @then("the user signs in to Gitea with the same password", target_fixture="visitor")
 def user_signs_in(
-    relying_party: GetParty, sign_in: SignIn, person: Person, pushed: Pushed, record: Recorder
+    relying_party: GetParty, sign_in: SignIn, identity_data: IdentityData, pushed: Pushed, record: Recorder
 ) -> Walker:
-    attempt = sign_in(relying_party("Gitea"), person)
+    attempt = sign_in(relying_party("Gitea"), identity_data.backed_up()[0])
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
         assert record("the login to Gitea", attempt.returns()) == SignedIn(pushed.username)
     return attempt.visitor

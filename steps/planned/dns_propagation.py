@@ -78,13 +78,18 @@ def name_by_refresh(
     create_name: Create, internet: Vantage, inventory: Planned, record: Recorder, most: int
 ) -> NewName:
     zone, vps = str(inventory.dns.short_refresh_zone), inventory.address_of("vps")
+    return create_name(zone, vps, _short_refresh(internet, vps, zone, record, most * 60))
+
+
+def _short_refresh(internet: Vantage, vps: str, zone: str, record: Recorder, most: int) -> float:
+    """Return the refresh of the zone at the VPS, which must be at most so many seconds."""
     answer = record(
         f"the SOA of {zone} at the VPS", dns.query(internet, vps, zone, "SOA", recurse=False), internet
     )
     found = serials.soa(answer)
     with blaming(NOT_YET_BUILT, Ref("Zone", "", zone)):
-        assert found is not None and found.refresh <= most * 60, str(answer)  # noqa: PT018 - one claim
-    return create_name(zone, vps, found.refresh)
+        assert found is not None and found.refresh <= most, str(answer)  # noqa: PT018 - one claim
+    return found.refresh
 
 
 @then("its name is public in time")

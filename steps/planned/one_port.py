@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from http import HTTPStatus
 
 from pytest_bdd import given, scenarios, then
@@ -39,16 +40,18 @@ def runs_headscale(vps: Vantage, record: Recorder) -> None:
 @then("on port 443 of the VPS, one of its own names is Headscale's")
 def headscale_answers(internet: Vantage, inventory: Planned, record: Recorder) -> None:
     address = inventory.address_of("vps")
-    # Nothing is sent that needs protection, and other scenarios judge the certificates.
-    asked = {
-        site: http.get(Pinned(internet, address), f"https://{site}{_KEY}", verify=False)
-        for site in inventory.vps.own_sites
-    }
-    answers = record(f"{_KEY} of each name", asked, internet).values()
+    asked = record(f"{_KEY} of each name", _keys(internet, address, inventory.vps.own_sites), internet)
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
-        assert any(isinstance(one, Response) and '"publicKey":"mkey:' in one.text for one in answers), (
-            f"none of {', '.join(asked)} answers with the key of a control server"
-        )
+        assert any(
+            isinstance(one, Response) and '"publicKey":"mkey:' in one.text for one in asked.values()
+        ), f"none of {', '.join(asked)} answers with the key of a control server"
+
+
+def _keys(internet: Vantage, address: str, sites: Iterable[str]) -> dict[str, object]:
+    # Nothing is sent that needs protection, and other scenarios judge the certificates.
+    return {
+        site: http.get(Pinned(internet, address), f"https://{site}{_KEY}", verify=False) for site in sites
+    }
 
 
 @then("the test website answers the public internet there too")
@@ -61,13 +64,17 @@ def website_answers(internet: Vantage, inventory: Planned, acme: Acme, record: R
 
 @then("no other port of the VPS offers TLS to the public internet")
 def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Recorder) -> None:
-    address, ports = inventory.address_of("vps"), record("the listening ports", listening.ports(vps), vps)
-    asked = ((port, site) for port in ports if port != PORT for site in inventory.vps.own_sites)
-    shown = {
-        f"{site}:{port}": tls.handshake(internet, address, port, site, timeout=3.0) for port, site in asked
-    }
+    shown = _handshakes(internet, inventory, record("the listening ports", listening.ports(vps), vps))
     others = [
         at for at, one in record("the handshakes", shown, internet).items() if isinstance(one, Handshake)
     ]
-    with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
+    with blaming(NOT_YET_BUILT, Ref("Host", "", inventory.address_of("vps"))):
         assert not others, f"TLS is offered at {', '.join(others)}"
+
+
+def _handshakes(internet: Vantage, inventory: Planned, ports: Iterable[int]) -> dict[str, object]:
+    address = inventory.address_of("vps")
+    asked = ((port, site) for port in ports if port != PORT for site in inventory.vps.own_sites)
+    return {
+        f"{site}:{port}": tls.handshake(internet, address, port, site, timeout=3.0) for port, site in asked
+    }

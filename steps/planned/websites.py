@@ -58,14 +58,17 @@ def _same(inside: object, outside: object) -> bool:
 def comment_is_committed(
     workstation: Vantage, inventory: Planned, git_push_remote: Remote, scratch: Scratch
 ) -> Iterator[str]:
-    def end_with(text: str) -> None:
-        # The comment of a killed run goes too.
-        place = str(inventory.gitops.website_branch), inventory.gitops.website_page
-        git_repository.edit(workstation, git_push_remote, *place, lambda page: _COMMENT.sub("", page) + text)
-
-    end_with(comment := f"<!-- clusterspec {scratch.host_label} -->\n")
+    _end_page_with(
+        comment := f"<!-- clusterspec {scratch.host_label} -->\n", workstation, inventory, git_push_remote
+    )
     yield comment.strip()
-    end_with("")
+    _end_page_with("", workstation, inventory, git_push_remote)
+
+
+def _end_page_with(text: str, workstation: Vantage, inventory: Planned, remote: Remote) -> None:
+    """The comment of a killed run goes too."""
+    place = str(inventory.gitops.website_branch), inventory.gitops.website_page
+    git_repository.edit(workstation, remote, *place, lambda page: _COMMENT.sub("", page) + text)
 
 
 @then("the public internet gets the page with that comment in time")
@@ -108,17 +111,30 @@ def application_in_git(
     git_branch: GitBranch,
     start_greeters: StartGreeters,
 ) -> Application:
-    component, scratch = str(inventory.gitops.https_component), own_flux.scratch
+    files = _https_component(workstation, inventory, own_flux)
+    greeters = start_greeters([inventory.workers[0].name])
+    return _applied(files, greeters.service, inventory, own_flux, git_branch)
+
+
+def _https_component(workstation: Vantage, inventory: Planned, own_flux: OwnFlux) -> Mapping[str, str]:
+    component = str(inventory.gitops.https_component)
     files = git_repository.read(workstation, own_flux.git_remote, own_flux.platform.branch, component)
     existing(f"folder {component}", files, Ref("Folder", "", component))
-    name, greeters = f"line-{scratch.host_label}", start_greeters([inventory.workers[0].name])
-    spec = {"selector": {"app": greeters.service}, "ports": [{"port": 80, "targetPort": 8080}]}
+    return files
+
+
+def _applied(
+    component: Mapping[str, str], label: str, inventory: Planned, own_flux: OwnFlux, git_branch: GitBranch
+) -> Application:
+    """Push a Service for the pods with that label beside the component's files, and have Flux apply it."""
+    name = f"line-{own_flux.scratch.host_label}"
+    spec = {"selector": {"app": label}, "ports": [{"port": 80, "targetPort": 8080}]}
     service = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": name}, "spec": spec}
-    files |= {f"{_FOLDER}/service.yaml": yaml.safe_dump(service), **_kustomization()}
+    files = {**component, f"{_FOLDER}/service.yaml": yaml.safe_dump(service), **_kustomization()}
     git_branch.push(files)
     own_flux.source(_FOLDER, git_branch.name)
     own_flux.kustomization(_FOLDER, _FOLDER, f"./{_FOLDER}", domain=inventory.cluster.domain)
-    return Application(files, name, scratch.namespace)
+    return Application(files, name, own_flux.scratch.namespace)
 
 
 @when("a commit adds the line with the platform's component to its kustomization")
@@ -139,14 +155,13 @@ def application_is_public(
 ) -> None:
     # Its name and its challenge each reach the VPS after a refresh at the latest.
     issued = timeouts["certificate_issued"]
-    bound = replace(issued, within=issued.within + inventory.dns.refresh, every=2.0)
     host = f"{application.name}.{inventory.cluster.domain}"
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
         eventually(
             lambda: request_https(internet, host, acme.chosen.roots),
             _has(application.answer),
             expected=f"https://{host} has the text {application.answer}",
-            timeouts=bound,
+            timeouts=replace(issued, within=issued.within + inventory.dns.refresh, every=2.0),
             vantage=internet.name,
         )
 
