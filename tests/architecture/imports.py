@@ -19,8 +19,8 @@ from tests.architecture.code import ROOT, tracked
 Imports = Mapping[str, set[str]]
 """The modules that each module imports."""
 COMPAT = "clusterspec.compat"
-OPEN_TO_ALL = {COMPAT, f"{COMPAT}.table", f"{COMPAT}.imports"}
-"""The names by which saved runs know a module, and the finder."""
+OPEN_TO_ALL = {COMPAT, f"{COMPAT}.table", f"{COMPAT}.imports", f"{COMPAT}.scenarios"}
+"""The names by which saved runs know a module, the finder, and the ids by which pins know a scenario."""
 EXCEPTIONS = {
     # Users' kinds of faults may have the former names of their methods.
     ("clusterspec.faults.injection", f"{COMPAT}.keywords"),

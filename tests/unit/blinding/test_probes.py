@@ -61,7 +61,10 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
         "test_observability.py",
     ),
     "probes.oidc.keycloak.asks": ("reads a page that was requested before", "test_oidc.py"),
-    "probes.planned.inside": ("returns a vantage point that has sent nothing", "test_planned_applications.py"),
+    "probes.planned.inside": (
+        "returns a vantage point that has sent nothing",
+        "test_planned_applications.py",
+    ),
     "probes.pools.dial_from": ("changes a client that has sent nothing", "test_http.py"),
     "probes.recovery.admission.refusals": (
         "lists by `snapshots.take`, and only after a refusal",
