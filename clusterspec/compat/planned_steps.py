@@ -1,0 +1,253 @@
+"""The steps that planned scenarios had before they judged effects."""
+
+# ruff: noqa: S101 - steps assert
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+
+from clusterspec.compat import automation
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes.cluster import resources, storage
+from clusterspec.probes.cluster.storage import StorageClass
+from clusterspec.probes.kubernetes import Api, Pod
+from clusterspec.probes.nameservers import dns, powerdns
+from clusterspec.probes.nameservers.powerdns import API_PORT
+from clusterspec.probes.network import listening, tcp
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.nodes import talos
+from clusterspec.probes.oidc.walk import host_of
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.pki import tls
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.workloads.products import Running
+from clusterspec.repository.repository import Repository
+from clusterspec.steps.planned.rules import NOT_YET_BUILT
+from clusterspec.steps.vocabulary.certificates import PORT
+from clusterspec.steps.vocabulary.names import Names, given_only
+from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.rules import (
+    CONDITION_NOT_MET,
+    NONE_EXISTS,
+    UNEXPECTED_ANSWER,
+    UNEXPECTED_CERTIFICATE,
+    UNEXPECTED_DNS_ANSWER,
+    ZONE_NOT_TRANSFERRED,
+)
+from clusterspec.steps.vocabulary.subjects import CLUSTER, first, first_named
+from clusterspec.steps.wiring import At, InPod
+
+OK = 200
+FROM = "the repository"
+REPOSITORY = Ref("Repository", "", "")
+FILE = "/shared/file"
+
+
+def vps_accepts_updates(pod_on: At, inventory: Planned, record: Recorder) -> None:
+    """From a pod the API of the VPS' name server is reachable at its tailnet address."""
+    pod, address = pod_on(inventory.workers[0].name), inventory.address_of("vps", "tailnet_address")
+    outcome = record("the API of the VPS' name server", tcp.connect(pod, address, API_PORT, timeout=3.0), pod)
+    with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
+        assert isinstance(outcome, Connected), str(outcome)
+
+
+def parent_zone_has_the_address(
+    internet: Vantage, inventory: Planned, names: Names, record: Recorder
+) -> None:
+    """From the public internet the parent zone has the test website's address."""
+    server, host = _parent(inventory), inventory.services["test-app"].host or names.domain
+    answer = record(
+        f"{host} at the parent zone", dns.query(internet, server, host, "A", recurse=False), internet
+    )
+    with blaming(UNEXPECTED_DNS_ANSWER, Ref("Host", "", host)):
+        assert given_only(answer, names.vps), str(answer)
+
+
+def refresh_is_short(names: Names, record: Recorder, least: int, most: int) -> None:
+    """The SOA at the VPS has a refresh of {least:d} to {most:d} minutes."""
+    found = record("the SOA at the VPS", names.soa(names.at_vps), names.internet)
+    with blaming(NOT_YET_BUILT, names.zone):
+        assert least * 60 <= found.refresh <= most * 60, str(found)
+
+
+def is_the_primary(api: Api, names: Names, record: Recorder, running: tuple[Running, ...]) -> None:
+    """One of them is behind the DNS VIP."""
+    pod = record("the pod behind the DNS VIP", powerdns.pod(api, running[0].namespace, names.primary))
+    with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
+        assert pod.name in {pod.name for pod in running}, str(pod)
+
+
+def serials_agree(names: Names, record: Recorder) -> None:
+    """The VPS has the primary's serial."""
+    found = record("the serials", [names.soa(names.at_primary).serial, names.soa(names.at_vps).serial])
+    with blaming(ZONE_NOT_TRANSFERRED, names.zone):
+        assert found[0] == found[1]
+
+
+def _parent(inventory: Planned) -> str:
+    """Return the address of a name server of the parent zone."""
+    if inventory.dns.parent_server is None:
+        raise CannotObserve(
+            "the parent zone", "the public internet", "the inventory has no name server of it"
+        )
+    return str(inventory.dns.parent_server)
+
+
+def has_extension(
+    workstation: Vantage, inventory: Planned, talosconfig: Path | None, record: Recorder, extension: str
+) -> None:
+    """Every worker has the extension {extension}."""
+    with blaming(NOT_YET_BUILT, CLUSTER):
+        assert inventory.node.services == "talos", "the nodes do not run Talos"
+    found = {
+        node.name: talos.extensions(workstation, str(node.address), talosconfig) for node in inventory.workers
+    }
+    with blaming(
+        NOT_YET_BUILT, first_named("Node", (name for name in found if extension not in found[name]))
+    ):
+        assert [
+            name
+            for name, extensions in record("the extensions", found).items()
+            if extension not in extensions
+        ] == []
+
+
+def runs_headscale(vps: Vantage, record: Recorder) -> None:
+    """The VPS runs Headscale."""
+    with blaming(NOT_YET_BUILT, Ref("VPS", "", "")):
+        assert record("Headscale runs", "headscale" in listening.programs(vps), vps), (
+            "the VPS runs no Headscale"
+        )
+
+
+def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Recorder) -> None:
+    """Of the ports on which the VPS listens, only 443 offers TLS to the public internet."""
+    address, ports = inventory.address_of("vps"), record("the listening ports", listening.ports(vps), vps)
+    shown = {port: tls.handshake(internet, address, port, inventory.dns.parent) for port in ports}
+    with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
+        assert [
+            port
+            for port, handshake in record("the handshakes", shown, internet).items()
+            if isinstance(handshake, Handshake)
+        ] == [PORT]
+
+
+def registry_serves(
+    workstation: Vantage, inventory: Planned, acme: Acme, record: Recorder, image: str, project: str
+) -> None:
+    """From the operator's workstation the registry serves {image} of {project}."""
+    url = f"https://{inventory.host_of('harbor')}/v2/{project}/{image}/tags/list"
+    answer = record(url, http.get(workstation, url, verify=acme.chosen.roots), workstation)
+    with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
+        assert _listed(answer) == f"{project}/{image}", f"{url}: {answer}"
+
+
+def _listed(answer: Response | NetworkFailure) -> str | None:
+    """Return the name of the image whose tags a registry lists; None if it lists none."""
+    return answer.json().get("name") if isinstance(answer, Response) and answer.status == OK else None
+
+
+def folders_that_declare(checkout: Repository, record: Recorder, resource: str) -> tuple[str, ...]:
+    """The folders of the repository that declare a {resource}."""
+    return existing(resource, record("the folders", automation.declaring(checkout, resource), FROM))
+
+
+def folders_are_applied(api: Api, record: Recorder, folders: tuple[str, ...]) -> None:
+    """A Terraform object of the cluster applies each of them, and is Ready."""
+    applied = record("the folders of Terraform objects that are Ready", automation.applied_folders(api))
+    unapplied = [folder for folder in folders if folder not in applied]
+    with blaming(NOT_YET_BUILT, Ref("Folder", "", next(iter(unapplied), ""))):
+        assert unapplied == []
+
+
+def tls_is_generated(checkout: Repository, record: Recorder) -> None:
+    """The repository has an Ingress that is written without TLS and rendered with it."""
+    found = record("the Ingresses that get their TLS", automation.given_tls(checkout), FROM)
+    with blaming(NOT_YET_BUILT, REPOSITORY):
+        assert found, "no Ingress gets its TLS settings when it is rendered"
+
+
+def ownership_is_checked(checkout: Repository, record: Recorder) -> None:
+    """A pre-commit hook of the repository checks ownership."""
+    found = record("the hooks that check ownership", automation.ownership_hooks(checkout), FROM)
+    with blaming(NOT_YET_BUILT, REPOSITORY):
+        assert found, "no hook is clusterspec-decisions, or has “owner” in its id or name"
+
+
+def own_website_is_in_cluster(
+    workstation: Vantage, internet: Vantage, inventory: Planned, acme: Acme, record: Recorder
+) -> None:
+    """The public internet gets the ingress controller's certificate for the parent domain."""
+    host, roots = inventory.dns.parent, acme.chosen.roots
+    shown = {
+        "at the ingress VIP": tls.handshake(workstation, str(inventory.vips.ingress), PORT, host, roots),
+        "in public": tls.handshake(internet, host, PORT, host, roots),
+    }
+    with blaming(UNEXPECTED_CERTIFICATE, Ref("Host", "", host)):
+        assert _same(*record(f"the certificates of {host}", shown).values()), "; ".join(
+            f"{place}: {handshake}" for place, handshake in shown.items()
+        )
+
+
+def _same(inside: object, outside: object) -> bool:
+    if not isinstance(inside, Handshake) or not isinstance(outside, Handshake):
+        return False
+    return inside.verified and inside.fingerprints[0] == outside.fingerprints[0]
+
+
+def nfs_storage_class(api: Api, record: Recorder) -> StorageClass:
+    """An NFS StorageClass."""
+    found = record("the StorageClasses", storage.classes(api))
+    with blaming(
+        NONE_EXISTS, Ref("StorageClass", "", ""), "Install an NFS provisioner, with a StorageClass."
+    ):
+        assert any("nfs" in storage_class.provisioner for storage_class in found), (
+            "no StorageClass has an NFS provisioner"
+        )
+    return next(storage_class for storage_class in found if "nfs" in storage_class.provisioner)
+
+
+def write_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod]) -> None:
+    """The pod on the first worker writes a file."""
+    pod = sharers[inventory.workers[0].name]
+    done = in_pod(pod.namespace, pod.name).run(["sh", "-c", f"echo {pod.namespace} > {FILE}"])
+    with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
+        assert done.returncode == 0, done
+
+
+def read_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod], record: Recorder) -> None:
+    """The pod on the second worker reads the same content."""
+    pod = sharers[inventory.workers[1].name]
+    done = record(
+        "the file", in_pod(pod.namespace, pod.name).run(["cat", FILE]), "a pod on the second worker"
+    )
+    with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
+        assert done.stdout.strip() == pod.namespace, done
+
+
+def has_graphics(running: tuple[Running, ...]) -> None:
+    """Each of them has a graphics device."""
+    lacking = [pod for pod in running if not pod.graphics]
+    with blaming(NOT_YET_BUILT, first("Pod", lacking)):
+        assert [str(pod) for pod in lacking] == []
+
+
+def also_runs(running: tuple[Running, ...], product: str) -> None:
+    """Each of them also runs {product}."""
+    lacking = [pod for pod in running if not pod.runs(product)]
+    with blaming(NOT_YET_BUILT, first("Pod", lacking)):
+        assert [str(pod) for pod in lacking] == []
+
+
+def objects_are_ready(api: Api, record: Recorder, kind: str) -> None:
+    """An object of the kind {kind} exists, and all of them are Ready."""
+    found = existing(kind, record(f"the objects of the kind {kind}", resources.every(api, kind)))
+    unready = [resource for resource in found if not resource.meets("Ready")]
+    with blaming(CONDITION_NOT_MET, first_named(kind, (resource.name for resource in unready))):
+        assert [str(resource) for resource in unready] == []
