@@ -133,6 +133,12 @@ class ScratchZone(Protocol):
     def fill(self, count: int) -> frozenset[Record]: ...
 
 
+ReadFolder: TypeAlias = Callable[[str, str], Mapping[str, str]]
+"""``read_folder(branch, folder)``, in the platform's Git repository."""
+EditFile: TypeAlias = Callable[[str, str, Callable[[str], str]], None]
+"""``edit_file(branch, path, change)``, by a commit there."""
+
+
 class GitBranch(Protocol):
     """The scenario's own branch in the platform's Git repository; `push` replaces all its files, by path."""
 

@@ -12,12 +12,10 @@ from pytest_bdd import given, scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Planned
-from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web.http import Response
-from clusterspec.provisioning import git_repository
 from clusterspec.steps.vocabulary.certificates import PORT
 from clusterspec.steps.vocabulary.flux import OwnFlux
 from clusterspec.steps.vocabulary.names import Table
@@ -25,7 +23,7 @@ from clusterspec.steps.vocabulary.pods import StartGreeters
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER, UNEXPECTED_CERTIFICATE
 from clusterspec.steps.vocabulary.websites import request_https
-from clusterspec.steps.wiring import GitBranch, Scratch, Wait
+from clusterspec.steps.wiring import EditFile, GitBranch, ReadFolder, Scratch, Wait
 
 scenarios("planned/websites.feature")
 
@@ -55,20 +53,16 @@ def _same(inside: object, outside: object) -> bool:
 
 
 @when("a commit adds a comment to its front page", target_fixture="comment")
-def comment_is_committed(
-    workstation: Vantage, inventory: Planned, git_push_remote: Remote, scratch: Scratch
-) -> Iterator[str]:
-    _end_page_with(
-        comment := f"<!-- clusterspec {scratch.host_label} -->\n", workstation, inventory, git_push_remote
-    )
+def comment_is_committed(inventory: Planned, edit_file: EditFile, scratch: Scratch) -> Iterator[str]:
+    _end_page_with(comment := f"<!-- clusterspec {scratch.host_label} -->\n", inventory, edit_file)
     yield comment.strip()
-    _end_page_with("", workstation, inventory, git_push_remote)
+    _end_page_with("", inventory, edit_file)
 
 
-def _end_page_with(text: str, workstation: Vantage, inventory: Planned, remote: Remote) -> None:
+def _end_page_with(text: str, inventory: Planned, edit_file: EditFile) -> None:
     """The comment of a killed run goes too."""
     place = str(inventory.gitops.website_branch), inventory.gitops.website_page
-    git_repository.edit(workstation, remote, *place, lambda page: _COMMENT.sub("", page) + text)
+    edit_file(*place, lambda page: _COMMENT.sub("", page) + text)
 
 
 @then("the public internet gets the page with that comment in time")
@@ -105,20 +99,20 @@ def _kustomization(*lines: str) -> dict[str, str]:
 
 @given("an application in Git that has a Service and no Ingress", target_fixture="application")
 def application_in_git(
-    workstation: Vantage,
+    read_folder: ReadFolder,
     inventory: Planned,
     own_flux: OwnFlux,
     git_branch: GitBranch,
     start_greeters: StartGreeters,
 ) -> Application:
-    files = _https_component(workstation, inventory, own_flux)
+    files = _https_component(read_folder, inventory, own_flux)
     greeters = start_greeters([inventory.workers[0].name])
     return _applied(files, greeters.service, inventory, own_flux, git_branch)
 
 
-def _https_component(workstation: Vantage, inventory: Planned, own_flux: OwnFlux) -> Mapping[str, str]:
+def _https_component(read_folder: ReadFolder, inventory: Planned, own_flux: OwnFlux) -> Mapping[str, str]:
     component = str(inventory.gitops.https_component)
-    files = git_repository.read(workstation, own_flux.git_remote, own_flux.platform.branch, component)
+    files = read_folder(own_flux.platform.branch, component)
     existing(f"folder {component}", files, Ref("Folder", "", component))
     return files
 
