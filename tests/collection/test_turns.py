@@ -144,7 +144,7 @@ def test_what_is_not_known_cannot_be_touched(suite: Suite) -> None:
     suite.add("water/kettle", MEET.replace("touches:vault", "touches:valut"), MEETING)
     result = suite.run()
     assert result.ret != 0
-    assert "one of etcd, ingress" in result.stdout.str() + result.stderr.str()
+    assert "one of checkout, etcd, ingress" in result.stdout.str() + result.stderr.str()
 
 
 def test_durations_are_known_to_the_next_run(suite: Suite) -> None:

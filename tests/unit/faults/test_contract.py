@@ -40,6 +40,7 @@ from tests.unit.faults.made import target
 APPS, CORE = "/apis/apps/v1/namespaces/space/deployments", "/api/v1/namespaces/space"
 CLAIM, USER = f"{CORE}/persistentvolumeclaims/claim", f"{APPS}/user"
 EXTERNAL = "/apis/external-secrets.io"
+OTHER_ZONE = "short.example.org"
 ASKED = f"{EXTERNAL}/v1beta1/namespaces/space/externalsecrets"
 STORE = f"{EXTERNAL}/v1beta1/clustersecretstores/vault"
 PROMPTED = "clusterspec/prompted"
@@ -337,7 +338,11 @@ class World:
         if verb == "get-meta":
             return "".join(f"{key} = {', '.join(values)}\n" for key, values in self.meta.items())
         self.change()
-        if verb == "replace-rrset":
+        if zone == OTHER_ZONE and verb == "replace-rrset":
+            # Its serial only ever rises, so that is no part of what must come back.
+            was, now = self.zone["@ SOA"][0].split(), words[3].split()
+            self.zone["@ SOA"] = [" ".join((*now[:2], was[2], *now[3:]))]
+        elif verb == "replace-rrset":
             self.zone[f"{words[0]} {words[1]}"] = list(words[3:])
         elif verb == "delete-rrset":
             self.zone.pop(f"{words[0]} {words[1]}", None)
@@ -390,6 +395,7 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
         root=lambda _host: tmp_path,
         persistent=tmp_path / "etc",
         state=tmp_path,
+        workspace=tmp_path,
         declare=made.declare,
     )
     for name, value in {
@@ -479,6 +485,7 @@ KINDS: Mapping[str, Kind] = {
     "records reworded": zones.ZoneChanged("@ NS", changes=(("ns1", "ns9"),)),
     "SOA": zones.ZoneChanged("@ SOA", changes=((r"^\S+", "b."),)),
     "serial": zones.SerialReset(),
+    "refresh": zones.RefreshChanged(OTHER_ZONE, 7200),
     "zone kind": zones.ZoneChanged(zones.KIND, ("primary",), restarts="{vps.name_server}"),
     "zone kind at the VPS": zones.ZoneChanged(zones.KIND, ("primary",), server=zones.VPS),
     "zone metadata": zones.ZoneChanged("RIGHT"),

@@ -225,7 +225,7 @@ def test_a_planned_scenario_that_passes_is_the_first_thing_said() -> None:
     result = judge(run(HOLDS, scenario("it is built", PASS, tags=("planned",))))
     assert not result.red
     assert "“it is built”" in result.attention[0]
-    assert "@planned" in result.attention[0]
+    assert "cluster.built" in result.attention[0]
     assert [each.scenario.name for each in result.planned_passing] == ["it is built"]
     assert result.counts[PASS] == 1
 
