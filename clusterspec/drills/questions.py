@@ -19,7 +19,11 @@ from clusterspec.probes.vantage import Completed
 from clusterspec.probes.web import pages
 
 _ABSENT, _EMPTY = 3, 4
-_HAS = f'[ -f "$1" ] || exit {_ABSENT}; [ -s "$1" ] || exit {_EMPTY}; [ -z "$2" ] || grep -qF -e "$2" "$1"'
+_HAS = (
+    f'[ -f "$1" ] || exit {_ABSENT}; [ -s "$1" ] || exit {_EMPTY}; '
+    # BusyBox' grep reads a line only up to its first NUL.
+    r"""[ -z "$2" ] || tr '\0' '\n' <"$1" | grep -qF -e "$2" """
+)
 _SHOWN_ROWS = 3
 _COLUMNS = " | "
 
