@@ -48,6 +48,6 @@ MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "vault-snapshot": lambda lab: first_run.lacking(lab, "vault", "vault-snapshot"),
 }
 TIMEOUTS = {"authentik": "identity_provider"}
-AFTER = {"identity-backup": ("relying_parties",)}
-"""The first backup has the realm and its clients."""
+AFTER = {"identity-backup": ("vault_oidc",)}
+"""The first backup has the realm and its clients, which the login of Vault needs too."""
 UNITS = kustomization.units(MORE, TIMEOUTS, after=AFTER)
