@@ -123,7 +123,7 @@ def test_layer_00_is_adopted_and_then_never_changes(operations: Operations) -> N
     bootstrap(operations)
     adopted = kept(operations)
     assert keys.items() < adopted.items()
-    assert len(states.read(operations.lab.persistent / "terraform.tfstate").things) == 10
+    assert len(states.read(operations.lab.persistent / "terraform.tfstate").things) == 11
     bootstrap(operations)
     assert ran(operations).count("sealing_key_pair") == 3
     assert tofu(operations, FIRST, "plan", "-destroy") == 1
