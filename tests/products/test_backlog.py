@@ -22,6 +22,22 @@ PROMISED = {
     if not any(selects(word, name) and "bootstrap" in one.tags for name, one in SCENARIOS.items())
 }
 """All that the planned lines need but a rebuild, so that the run's report counts them."""
+TOGETHER = (
+    (
+        *("syncthing_volume_removed", "activitywatch_login_removed", "bazel_cache_opened"),
+        *("application_answers_removed", "vps_api_closed", "provider_api_closed", "short_refresh_lost"),
+        *("website_source_suspended", "component_with_wrong_port", "collector_port_closed"),
+        *("secret_refreshed_yearly", "one_cache_skipped", "sandbox_is_runc", "volume_orphaned"),
+    ),
+    (
+        *("application_logins_removed", "bazel_cache_limited", "drive_deletions_followed"),
+        *("media_volumes_removed", "website_stays_on_vps", "secret_not_from_vault"),
+        *("hook_ignores_violations", "keys_replaced_always", "lint_rules_disabled"),
+    ),
+    ("tunnel_names_leaked", "database_keeps_password", "one_cache_distrusted", "headscale_on_its_own_port"),
+    ("tunnel_bypassed", "application_keeps_password", "upstream_registries_down"),
+)
+"""Faults that share a run: each breaks another host or program."""
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -38,8 +54,9 @@ def test_all_that_is_built_passes():
     assert passing == set(), "an item has built these too"
 
 
-@pytest.mark.parametrize("fault", LAB.faults, ids=lambda fault: fault.slug)
-def test_a_fault_is_named_with_its_object(fault):
-    outcome = LAB.specification(fault.slug, only=fault.must_fail, faults=[fault])
-    assert outcome.verdicts == dict.fromkeys(fault.must_fail, "fail")
-    assert unnamed(outcome, fault) == []
+@pytest.mark.parametrize("faults", LAB.batches(TOGETHER), ids=lambda faults: faults[0].slug)
+def test_each_fault_is_named_with_its_object(faults):
+    scenarios = [name for fault in faults for name in fault.must_fail]
+    outcome = LAB.specification(faults[0].slug, "-n4", only=scenarios, faults=faults)
+    assert outcome.verdicts == dict.fromkeys(scenarios, "fail")
+    assert unnamed(outcome, *faults) == []

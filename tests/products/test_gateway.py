@@ -12,7 +12,6 @@ import tomllib
 import pytest
 import tomli_w
 
-from clusterspec.faults.catalogue import discover
 from clusterspec.provisioning import events
 from clusterspec.provisioning.rebuild.journal import Journal
 from tests import shared_lab as labs
@@ -128,18 +127,11 @@ def test_there_are_twelve_faults():
     assert len(LAB.faults) >= 12
 
 
-def batches():
-    """The faults of each run; one that `TOGETHER` does not name has a run of its own."""
-    alone = {fault.slug for fault in LAB.faults}.difference(*TOGETHER)
-    return [*TOGETHER, *((slug,) for slug in sorted(alone))]
-
-
-@pytest.mark.parametrize("slugs", batches(), ids=lambda slugs: slugs[0])
-def test_each_fault_is_named_with_its_object(inventory, slugs):
-    faults = [discover()[slug] for slug in slugs]
+@pytest.mark.parametrize("faults", LAB.batches(TOGETHER), ids=lambda faults: faults[0].slug)
+def test_each_fault_is_named_with_its_object(inventory, faults):
     scenarios = {name for fault in faults for name in fault.must_fail}
-    injected = (f"--fault={slug}" for slug in slugs)
-    outcome = run(inventory, slugs[0], "--confirm-target=orchard", *injected, *scenarios)
+    injected = (f"--fault={fault.slug}" for fault in faults)
+    outcome = run(inventory, faults[0].slug, "--confirm-target=orchard", *injected, *scenarios)
     assert outcome.verdicts == dict.fromkeys(scenarios, "fail"), outcome.end
     assert unnamed(outcome, *faults) == []
 

@@ -52,6 +52,12 @@ class VariantLab:
         finally:
             self.command("down")
 
+    def batches(self, together):
+        """The faults of each run; one that `together` does not name has a run of its own."""
+        faults = {fault.slug: fault for fault in self.faults}
+        alone = ((slug,) for slug in sorted(set(faults).difference(*together)))
+        return [[faults[slug] for slug in slugs] for slugs in (*together, *alone)]
+
     def specification(self, report, *options, only=(), faults=(), inventory=None):
         """Run scenarios; attached, unless the inventory is that of the lab's provider."""
         out = self.reports / report
