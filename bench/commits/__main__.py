@@ -9,6 +9,7 @@ from __future__ import annotations
 import argparse
 import json
 import shutil
+import signal
 import sys
 import time
 from collections.abc import Iterator, Sequence
@@ -60,6 +61,8 @@ def _play(
 def _measure(chosen: Sequence[cases.Case], given: argparse.Namespace) -> bool:
     """Return whether every repository could be played."""
     tools.offer()
+    # A script's background job ignores SIGINT, and so would the commands that a trial has to interrupt.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     lab, whole = RunningLab(patience=180), True
     with lab.alone(), _private(lab.folder / "commits") as folder:
         workstation = Workstation(lab, folder)
