@@ -273,7 +273,8 @@ class TestVelero:
         (refused,) = items(f"backups.velero.io/{self.NAME}-of-a-drill", namespace="velero")
         kubectl("delete", f"backups.velero.io/{self.NAME}-of-a-drill", namespace="velero")
         assert "excludes list" in refused["status"]["validationErrors"][0]
-        assert drill(suite, "velero-after-a-kill", self.DATA)["verdict"] == "pass"
+        # From another folder of runs, the killed one counts as alive until its Lease expires.
+        assert drill(suite, "velero-killed", self.DATA)["verdict"] == "pass"
 
     def test_a_folder_that_kopia_ignores_is_red(self, suite):
         in_pod(self.NAME, "web", "echo albums >/data/.kopiaignore")
