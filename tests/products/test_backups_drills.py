@@ -18,6 +18,7 @@ import jinja2
 import pytest
 import yaml
 
+from clusterspec.drills.comparison.starts import MARGIN_SECONDS
 from clusterspec.provisioning.lab.variants.postgres import store
 from tests import shared_lab as labs
 from tests.products.backups_lab import BUCKETS, LAB, clusterspec, image, kubectl, velero, wait
@@ -43,7 +44,7 @@ ROWS = (
     'And the query "select id, item from orders" of the copy gives "1 | a blue teapot"',
 )
 RECENT = ("Then the restored backup is at most 26 hours old",)
-SETTLED = 3
+SETTLED = MARGIN_SECONDS + 2
 """Seconds. What was written within a moment of the backup's start is not demanded of it."""
 
 
