@@ -274,7 +274,7 @@ class TestVelero:
         (refused,) = items(f"backups.velero.io/{self.NAME}-of-a-drill", namespace="velero")
         kubectl("delete", f"backups.velero.io/{self.NAME}-of-a-drill", namespace="velero")
         assert "excludes list" in refused["status"]["validationErrors"][0]
-        # From another folder of runs, the killed one counts as alive until its Lease expires.
+        # From another folder of runs, the killed one counts as alive for an hour.
         assert drill(suite, "velero-killed", self.DATA)["verdict"] == "pass"
 
     def test_a_folder_that_kopia_ignores_is_red(self, suite):
