@@ -244,7 +244,7 @@ class Gitea:
 def busybox(system, tmp_path_factory):
     del system
     folder = tmp_path_factory.mktemp("bin")
-    subprocess.run(["/usr/bin/busybox", "--install", "-s", folder], check=True)
+    subprocess.run([shutil.which("busybox"), "--install", "-s", folder], check=True)
     (folder / "git").symlink_to(shutil.which("git"))
     return local_shell(PATH=str(folder))
 
