@@ -35,7 +35,8 @@ BACKUP_INCONSISTENT = Rule(
 NOT_COMPARED = Rule(
     "NotCompared",
     summary="A part of the original could not be compared, or the copy lacks it and nothing shows that this is a loss.",
-    remediation='If it needs no backup, name it in the sentence: `, except "…"`',
+    remediation="What may be newer is settled by a drill of the next backup. "
+    'What needs no backup is named in the sentence: `, except "…"`',
     failing="The backup is told to exclude a folder.",
     harmless="The scenario names that folder as an exception.",
     level="warning",
