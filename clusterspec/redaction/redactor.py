@@ -34,6 +34,8 @@ _PIECE = 12
 _COMMON = re.compile(r"[\w+]+://|eyJ|[{\[-]|[\w.-]+:\s")
 """Public texts begin like these secrets: a URL, a JWT, JSON, YAML."""
 _CERTIFICATE = "-----BEGIN CERTIFICATE"
+_HOST_KEY = re.compile(r"\S+ (?:ssh|ecdsa)-\S+ AAAA[A-Za-z0-9+/=]+")
+"""A line of `known_hosts`. It begins with a server's name and address, which messages need."""
 _RUNS = re.compile(
     r"[A-Za-z0-9+/_-]{12,}={0,2}|[^\s\"'<>=#,;(){}\[\]]*%[0-9A-Fa-f]{2}[^\s\"'<>=#,;(){}\[\]]*"
 )
@@ -121,12 +123,12 @@ class Redactor:
     def know(self, name: str, value: str | bytes) -> None:
         """Register the secret ``name`` with this value, in every form in which tools print it.
 
-        An empty value and a certificate are ignored. A value shorter than ``STRONG`` is only replaced where it is
-        a whole word, and is listed in ``weak``.
+        An empty value, a certificate and ssh's host keys are ignored. A value shorter than ``STRONG`` is only replaced
+        where it is a whole word, and is listed in ``weak``.
         """
         whole, _ = words.decoded(value) if isinstance(value, bytes) else (value, True)
         raw = value if isinstance(value, bytes) else value.encode("utf-8", "surrogatepass")
-        if not whole.strip() or (whole.startswith(_CERTIFICATE) and "PRIVATE KEY" not in whole):
+        if not whole.strip() or _is_public(whole):
             return
         with self._learning:
             if whole not in self._values:
@@ -283,6 +285,12 @@ def _mark(found: re.Match[str], name: str) -> str:
     )
     is_inside = re.fullmatch(r"\w[.-]", before) or re.fullmatch(r"[.-]\w", after)
     return _INSIDE if len(found[0]) < STRONG and is_inside else f"[redacted: {name}]"
+
+
+def _is_public(value: str) -> bool:
+    if value.startswith(_CERTIFICATE):
+        return "PRIVATE KEY" not in value
+    return all(_HOST_KEY.fullmatch(line.strip()) for line in value.splitlines() if line.strip())
 
 
 def _parts(whole: str) -> list[str]:

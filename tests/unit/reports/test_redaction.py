@@ -247,3 +247,11 @@ def test_the_session_that_a_cookie_encodes_is_secret_too(cookie: str) -> None:
 
 def test_a_certificate_is_no_secret() -> None:
     assert Redactor([("ca", CERTIFICATE)]).text(CERTIFICATE) == CERTIFICATE
+
+
+def test_host_keys_are_no_secret_but_what_stands_beside_them_is() -> None:
+    known = f"git.example,203.0.113.20 ssh-ed25519 AAAA{'C3Nz' * 16}\n"
+    said = "203.0.113.20 does not answer"
+    assert Redactor([("git-known-hosts", known)]).text(said) == said
+    token = "a-token-of-some-length"
+    assert token not in Redactor([("both", f"{known}{token}\n")]).text(f"it sent {token}")
