@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING
 
 import yaml
 
+from clusterspec.text import truncated
+
 if TYPE_CHECKING:
     from clusterspec.repository.operator import Operator
     from clusterspec.repository.reading.flux import FluxKustomization
@@ -23,7 +25,7 @@ _SETTINGS = {
     "commit.gpgsign": "false",
 }
 _MESSAGE = "test: try the hooks"
-_LAST = 600
+_SHOWN = 600
 """Characters of the hooks' output."""
 _FOLDER = """\
 apiVersion: kustomize.config.k8s.io/v1beta1
@@ -44,7 +46,7 @@ data:
 
 @dataclass(frozen=True, slots=True)
 class Commit:
-    """An attempt to commit. said: the end of the hooks' output."""
+    """An attempt to commit. said: the hooks' output, as one line."""
 
     accepted: bool
     said: str
@@ -129,7 +131,8 @@ class Copy:
     def _attempt(self) -> Commit:
         self._git("add", "--all")
         done = self.operator.run(["git", "commit", "--quiet", f"--message={_MESSAGE}"], self.folder)
-        return Commit(done.returncode == 0, (done.stdout + done.stderr).strip()[-_LAST:])
+        said, _ = truncated(done.stdout + done.stderr, _SHOWN)
+        return Commit(done.returncode == 0, " ".join(said.split()))
 
     def _git(self, *words: str) -> str:
         return self.operator.require(["git", *words], self.folder)

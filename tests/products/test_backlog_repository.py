@@ -126,7 +126,8 @@ def test_each_fails_by_its_fault(owner):
 
 
 def test_other_ways_in_which_they_do_not_hold(owner):
-    (owner.checkout / ".githooks/pre-commit").write_text("#!/bin/sh\necho no commits today\nexit 1\n")
+    hook = "#!/bin/sh\nprintf 'hooks:\\nno commits today\\n'\nseq 1000\nexit 1\n"
+    (owner.checkout / ".githooks/pre-commit").write_text(hook)
     owner.commands["plan"] = ["sh", "-c", f"../headscale preauthkeys create && tofu -chdir={ROOT} plan"]
     (owner.checkout / ROOT / "unused.tf").write_text(
         'variable "unused" {\n  type = string\n  default = ""\n}\n'
