@@ -81,8 +81,8 @@ COMPONENT_WITH_WRONG_PORT = Fault(
     slug="component_with_wrong_port",
     kind=git.TextCommitted("k8s/components/https/ingress.yaml", "number: 80", "number: 81"),
     says="the component's Ingress leads to a port that the Service does not have",
-    cause="UnexpectedAnswer",
-    object="Host line-*",
+    cause="ServicePortNotFound",
+    object="Ingress */line-*",
     must_fail=("planned-https-transformer",),
     variant="backlog",
 )
