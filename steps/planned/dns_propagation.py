@@ -23,6 +23,7 @@ from clusterspec.steps.vocabulary.names import Table, given_only
 from clusterspec.steps.vocabulary.record import Recorder, nothing_found
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
 from clusterspec.steps.wiring import Scratch, Wait
+from clusterspec.text import duration
 
 scenarios("planned/dns_propagation.feature")
 
@@ -57,7 +58,7 @@ def api_is_private(internet: Vantage, inventory: Planned, record: Recorder) -> N
     address = inventory.address_of("vps")
     outcome = record("the API of the VPS' name server", tcp.connect(internet, address, API_PORT), internet)
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
-        assert not isinstance(outcome, Connected), str(outcome)
+        assert not isinstance(outcome, Connected), f"a stranger reaches the API: {outcome}"
 
 
 @when("an Ingress is created in the zone that is written at the VPS", target_fixture="new_name")
@@ -88,7 +89,8 @@ def _short_refresh(internet: Vantage, vps: str, zone: str, record: Recorder, mos
     )
     found = serials.soa(answer)
     with blaming(NOT_YET_BUILT, Ref("Zone", "", zone)):
-        assert found is not None and found.refresh <= most, str(answer)  # noqa: PT018 - one claim
+        assert found is not None, f"the VPS has no SOA of the zone: {answer}"
+        assert found.refresh <= most, f"its refresh is {duration(found.refresh)}, and may be {duration(most)}"
     return found.refresh
 
 

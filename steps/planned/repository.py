@@ -20,6 +20,7 @@ from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
 from clusterspec.steps.planned.rules import KEY_MADE_AGAIN, LINT_ISSUE, LINT_RULE_OFF, TWO_OWNERS_ACCEPTED
 from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.text import listed
 
 if TYPE_CHECKING:
     from clusterspec.inventory import services
@@ -100,7 +101,7 @@ def no_further_key(operator: Operator, record: Recorder, keys_before: int) -> No
 def keys_on_demand(makers: Blocks, made: Blocks) -> None:
     keys = [address for address, block in made.items() if block in makers.values()]
     with blaming(KEY_MADE_AGAIN, Ref("Block", "", next(iter(keys), ""))):
-        assert keys == []
+        assert not keys, f"the apply would create {listed(keys)}"
 
 
 @then("with the repository's settings, TFLint finds a module's violations of these rules")
@@ -110,8 +111,9 @@ def rules_are_enabled(
     found = {
         issue.rule for issue in record("the issues of the module", operator.issues_of_sample(empty_folder))
     }
+    silent = [rule for (rule,) in datatable if rule not in found]
     with blaming(LINT_RULE_OFF, Ref("File", "", SETTINGS)):
-        assert [rule for (rule,) in datatable if rule not in found] == []
+        assert not silent, f"TFLint reports no violation of {listed(silent)}"
 
 
 @then("it finds nothing in the repository")

@@ -32,6 +32,7 @@ from clusterspec.steps.wiring import At, InPod, Wait
 
 if TYPE_CHECKING:
     from clusterspec.inventory.rotation import Rotation
+from clusterspec.text import listed
 
 scenarios("planned/rotation.feature")
 
@@ -51,7 +52,7 @@ def no_generator(api: Api, record: Recorder, synced: tuple[ExternalSecret, ...])
     ]
     others = [secret for secret in synced if secret.generators or not any(map(secret.is_from, vaults))]
     with blaming(NOT_FROM_VAULT, first("ExternalSecret", others)):
-        assert [f"{secret.namespace}/{secret.name}" for secret in others] == []
+        assert not others, f"with a value from a generator or another store: {_names(others)}"
 
 
 @then("each of them is Ready and refreshed at least once a day")
@@ -60,7 +61,11 @@ def refreshed_daily(synced: tuple[ExternalSecret, ...]) -> None:
         secret for secret in synced if not secret.ready or secret.refresh is None or secret.refresh > DAY
     ]
     with blaming(NOT_YET_BUILT, first("ExternalSecret", behind)):
-        assert [f"{secret.namespace}/{secret.name}" for secret in behind] == []
+        assert not behind, f"not Ready, or refreshed less often than daily: {_names(behind)}"
+
+
+def _names(secrets: list[ExternalSecret]) -> str:
+    return listed([f"{secret.namespace}/{secret.name}" for secret in secrets])
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
@@ -48,5 +50,5 @@ def pod_sends_span(
 def span_is_accepted(reply: Response | NetworkFailure, collector: Service, record: Recorder) -> None:
     answer = record("the collector's answer", reply, "a pod on the first worker")
     with blaming(NOT_YET_BUILT, Ref("Service", collector.namespace, collector.name)):
-        assert isinstance(answer, Response), str(answer)
-        assert answer.status == 200, str(answer)  # noqa: PLR2004 - OTLP: accepted
+        assert isinstance(answer, Response), f"the span does not reach its port {planned.OTLP_PORT}: {answer}"
+        assert answer.status == HTTPStatus.OK, f"it does not accept the span: {answer}"

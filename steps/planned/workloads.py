@@ -11,6 +11,7 @@ from clusterspec.probes.workloads.products import Running
 from clusterspec.steps.planned.rules import NOT_YET_BUILT
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.subjects import first
+from clusterspec.text import listed
 
 scenarios("planned/workloads.feature")
 
@@ -19,7 +20,7 @@ scenarios("planned/workloads.feature")
 def has_volume(running: tuple[Running, ...]) -> None:
     lacking = [pod for pod in running if not pod.volumes]
     with blaming(NOT_YET_BUILT, first("Pod", lacking)):
-        assert [str(pod) for pod in lacking] == []
+        assert not lacking, f"without a persistent volume: {_names(lacking)}"
 
 
 @then(parsers.parse("each of them shares a volume with {product}"))
@@ -27,4 +28,8 @@ def shares_volume(api: Api, record: Recorder, running: tuple[Running, ...], prod
     others = record(f"the ready pods of {product}", products.ready_pods(api, product))
     lacking = [pod for pod in running if not any(pod.volumes & other.volumes for other in others)]
     with blaming(NOT_YET_BUILT, first("Pod", lacking)):
-        assert [str(pod) for pod in lacking] == []
+        assert not lacking, f"without a volume that {product} has too: {_names(lacking)}"
+
+
+def _names(pods: list[Running]) -> str:
+    return listed([f"{pod.namespace}/{pod.name}" for pod in pods])
