@@ -1,6 +1,6 @@
 """A change of one of the platform's passwords in Vault.
 
-The former password stays beside the new one, which begins with the name of the run. So the next run can change back
+The former password stays beside the new one, which has the name of the run in it. So the next run can change back
 what a killed one has left, and leaves a password alone that somebody else has set since.
 """
 
@@ -39,6 +39,11 @@ class Stored:
         return f"{self.property} of {self.mount}/{self.path}"
 
 
+def _name_in(password: str) -> str:
+    """The last part but one. In what an earlier release has left, that is the first."""
+    return password.rpartition("_")[0].rpartition("_")[2]
+
+
 class PasswordChange(Named[Secret]):
     """Changes a password, and changes it back. Its ExternalSecret does not wait for the next refresh."""
 
@@ -59,18 +64,20 @@ class PasswordChange(Named[Secret]):
             why = f"it has the key {self._former} of another run; if that has ended, remove the key"
             raise CannotObserve(f"a change of {self.stored}", self._servers.place.name, why)
         name = self._note(self.run.new_name())
-        new, key = Secret(str(self.stored), f"{name}_{secrets.token_hex(16)}"), self.stored.property
+        # Both ends of a secret are redacted wherever they appear, and the run's objects have names like this one.
+        value = "_".join((secrets.token_hex(12), name, secrets.token_hex(12)))
+        new, key = Secret(str(self.stored), value), self.stored.property
         self._write({**values, self._former: values[key], key: new.reveal()}, version)
         self._refresh(name)
         return new
 
     def _found(self) -> list[str]:
         values, _ = self._read()
-        return [values[self.stored.property].partition("_")[0]] if self._former in values else []
+        return [_name_in(values[self.stored.property])] if self._former in values else []
 
     def _take_away(self, name: str) -> None:
         values, version = self._read()
-        if self._former in values and values[self.stored.property].startswith(f"{name}_"):
+        if self._former in values and _name_in(values[self.stored.property]) == name:
             values[self.stored.property] = values.pop(self._former)
             self._write(values, version)
         self._refresh(None)

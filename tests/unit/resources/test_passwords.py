@@ -6,6 +6,7 @@ import pytest
 
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import vault
+from clusterspec.redaction.redactor import Redactor
 from clusterspec.resources.passwords import PasswordChange, Stored
 from clusterspec.resources.run import Run
 
@@ -53,6 +54,20 @@ def test_the_next_run_changes_back_what_a_killed_one_has_left(engine):
     change("aaaaaa").make()
     assert len(list(change("bbbbbb").sweep())) == 1
     assert engine.versions[-1] == BEFORE
+
+
+def test_it_also_changes_back_a_password_that_begins_with_the_name(engine):
+    change("aaaaaa").make()
+    engine.versions[-1]["password"] = engine.versions[-1]["password"].partition("_")[2]
+    assert len(list(change("bbbbbb").sweep())) == 1
+    assert engine.versions[-1] == BEFORE
+
+
+def test_the_names_of_the_run_are_not_taken_for_a_part_of_the_password(engine):
+    del engine
+    made = change("aaaaaa")
+    said = f"the namespace {made.run.new_name()}"
+    assert Redactor([("password", made.make().reveal())]).text(said) == said
 
 
 def test_the_password_of_a_living_run_is_neither_swept_nor_changed(engine):
