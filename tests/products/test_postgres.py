@@ -153,7 +153,9 @@ def test_the_row_has_what_the_operator_says():
     assert (row["name"], row["state"], row["size"], row["replicas"]) == ("orders", "backed up", "1Gi", 2)
     (backup,) = row["backups"]
     assert (backup["object"], backup["schedule"], backup["beside"]) == (SCHEDULE, "0 0 3 * * *", "")
-    assert backup["last_success"] == max(kubectl("get", "backups", "--output=jsonpath={..stoppedAt}").split())
+    # In kubectl's cache, `backups` alone may be K8up's: the variant `backups` has the same address.
+    ends = kubectl("get", "backups.postgresql.cnpg.io", "--output=jsonpath={..stoppedAt}")
+    assert backup["last_success"] == max(ends.split())
 
 
 def test_a_check_is_green():
