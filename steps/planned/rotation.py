@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import timedelta
 from http import HTTPStatus
@@ -169,14 +170,20 @@ def passwords(change: PasswordChange) -> list[Password]:
 @then("in time the database accepts the new password, and refuses the old one")
 @then("in time the database accepts only the old password again")
 def database_follows(eventually: Wait, database: Database, passwords: list[Password]) -> None:
-    valid, *former = passwords
+    wanted = _in_words(each is passwords[0] for each in passwords)
     with blaming(PASSWORD_NOT_ROTATED, database.secret):
         eventually(
-            lambda: database.accepts(*passwords),
-            lambda found: found == {str(each): each is valid for each in passwords},
-            expected=f"the database accepts {valid}" + "".join(f", and refuses {one}" for one in former),
+            lambda: _in_words(database.accepts(*passwords).values()),
+            lambda found: found == wanted,
+            expected=wanted,
             timeouts="reload",
         )
+
+
+def _in_words(accepted: Iterable[bool]) -> str:
+    names = ("the password that Vault has", "the one that it had before")
+    verbs = ("accepts" if one else "refuses" for one in accepted)
+    return "the database " + ", and ".join(f"{verb} {name}" for verb, name in zip(verbs, names, strict=False))
 
 
 @given("its application answers")

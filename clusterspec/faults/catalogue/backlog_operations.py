@@ -115,8 +115,8 @@ ONE_CACHE_DISTRUSTED = Fault(
     slug="one_cache_distrusted",
     kind=files.FileChanged(on="second worker", paths=(_QUAY,), changes=_DISTRUSTED),
     says="the second worker does not trust the cache's certificate for one registry, and so needs the upstream",
-    cause="ImageNotPulled",
-    object="Image quay.example/*",
+    cause="ImagePullBackOff",
+    object="Pod */second-*",
     must_fail=(_OFFLINE,),
     variant=_VARIANT,
 )
