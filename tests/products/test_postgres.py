@@ -341,7 +341,9 @@ class TestOnASmallDisk:
     def test_a_killed_restore_is_stopped_too(self, suite, disk):
         namespace = kill_a_drill(suite, "killed", FILLING["command"], disk.SETTINGS, disk.files)
         assert disk.least > 0.5
-        wait(lambda: kubectl("get", "pods", "-ojsonpath={..status.reason}", namespace=namespace), "Evicted")
+        # Its watch exits with 0, so the kubelet may call the evicted pod Succeeded, and drop the reason.
+        phase = ("get", "pods", "-ojsonpath={..status.phase}")
+        wait(lambda: kubectl(*phase, namespace=namespace) in {"Failed", "Succeeded"}, wanted=True)
         assert disk.least < 0.3
         assert disk.files() == []
         self.run_again(suite, "killed")
