@@ -61,11 +61,13 @@ class Place:
         self.roadmap = self.roadmap or run.roadmap
         promised = roadmap.promised(run)
         kept = replace(source, run=replace(run, scenarios=(), pins={}, roadmap=None))
+        # A rebuild that only shows its plan ends early too.
+        is_whole = bool(run.finished) and not run.interrupted
         # Of a scenario that was recorded twice, the red record is taken.
         for result in sorted(map(judge_scenario, run.scenarios), key=lambda each: not each.red):
             name = result.scenario.id
-            is_still_to_come = not run.finished and result.scenario.verdict is Verdict.NOT_RUN
-            if name not in self.results and not is_still_to_come:
+            is_not_reached = not is_whole and result.scenario.verdict is Verdict.NOT_RUN
+            if name not in self.results and not is_not_reached:
                 self.results[name], self.sources[name] = result, kept
                 self.pinned |= {name} & promised
 

@@ -108,6 +108,7 @@ def test_faults_and_what_a_run_has_yet_to_reach_are_left_out(runs):
     runs.save(BOTH)
     runs.save({"reach": FAIL}, faults=("pods_isolated",))
     runs.save({"reach": Verdict.NOT_RUN}, finished="")
+    runs.save({"reach": Verdict.NOT_RUN}, interrupted="nothing was destroyed yet")
     assert runs.pods()[1] == {"lab": ("holds with stand-ins", ["c1"])}
 
 
