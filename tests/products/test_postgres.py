@@ -380,7 +380,8 @@ class TestOnASmallDisk:
         (job,) = (name for name in names("jobs") if "keeper" in name)
         reach_the_deadline(job, namespace)
         wait(lambda: names("clusters,pods,persistentvolumeclaims,secrets"), [])
-        assert disk.files() == []
+        # The instance outlives the watch, and may write its settings again.
+        assert [name for name in disk.files() if not name.endswith(".conf")] == []
         self.run_again(suite, "killed")
 
 
