@@ -38,16 +38,20 @@ spec:
             - |
               cd /opt/keycloak
               # A restored database has the administrator of its own cluster, and Keycloak cannot set a password
-              # without the old one. So that account is disabled, and a new one takes its name.
+              # without the old one. So that account is deleted, and a new one takes its name.
               digest=$(echo "$KC_BOOTSTRAP_ADMIN_PASSWORD" | sha256sum)
               if [ "$digest" != "$(cat data/administrator.sha256 2>/dev/null)" ]; then
                 if [ -e data/h2/keycloakdb.mv.db ]; then
-                  echo "update user_entity set enabled = false, username = concat('former-', id)
-                    where username = '$KC_BOOTSTRAP_ADMIN_USERNAME'
-                    and realm_id = (select id from realm where name = 'master')" >/tmp/disable.sql
+                  former="select id from user_entity where username = '$KC_BOOTSTRAP_ADMIN_USERNAME'
+                    and realm_id = (select id from realm where name = 'master')"
+                  for table in credential user_attribute user_role_mapping user_required_action \
+                    user_group_membership federated_identity; do
+                    echo "delete from $table where user_id in ($former);"
+                  done >/tmp/delete.sql
+                  echo "delete from user_entity where id in ($former);" >>/tmp/delete.sql
                   "$JAVA_HOME/bin/java" -cp lib/lib/main/com.h2database.h2-*.jar org.h2.tools.RunScript \
                     -url "jdbc:h2:/opt/keycloak/data/h2/keycloakdb;NON_KEYWORDS=VALUE$KC_DB_URL_PROPERTIES" \
-                    -user '' -script /tmp/disable.sql
+                    -user '' -script /tmp/delete.sql
                   bin/kc.sh bootstrap-admin user --optimized --no-prompt \
                     --username:env KC_BOOTSTRAP_ADMIN_USERNAME --password:env KC_BOOTSTRAP_ADMIN_PASSWORD
                 fi
