@@ -30,10 +30,10 @@ from clusterspec.steps.vocabulary.rules import SERVICE_NOT_ANSWERING
 from clusterspec.steps.vocabulary.subjects import first
 from clusterspec.steps.vocabulary.vault import ChangePassword, Password, PasswordChange
 from clusterspec.steps.wiring import At, InPod, Wait
+from clusterspec.text import listed
 
 if TYPE_CHECKING:
     from clusterspec.inventory.rotation import Rotation
-from clusterspec.text import listed
 
 scenarios("planned/rotation.feature")
 
