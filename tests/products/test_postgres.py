@@ -344,6 +344,8 @@ class TestOnASmallDisk:
         # Its watch exits with 0, so the kubelet may call the evicted pod Succeeded, and drop the reason.
         phase = ("get", "pods", "-ojsonpath={..status.phase}")
         wait(lambda: kubectl(*phase, namespace=namespace) in {"Failed", "Succeeded"}, wanted=True)
+        said = kubectl("get", "pods", "-ojsonpath={..message}", namespace=namespace)
+        assert "no room on" in said or "clusterspec-watch" in said, "it has ended for another reason"
         assert disk.least < 0.3
         assert disk.files() == []
         self.run_again(suite, "killed")
@@ -381,7 +383,7 @@ class TestOnASmallDisk:
         reach_the_deadline(job, namespace)
         wait(lambda: names("clusters,pods,persistentvolumeclaims,secrets"), [])
         # The instance outlives the watch, and may write its settings again.
-        assert [name for name in disk.files() if not name.endswith(".conf")] == []
+        assert set(disk.files()) <= {"pg_hba.conf", "pg_ident.conf"}
         self.run_again(suite, "killed")
 
 
