@@ -34,7 +34,7 @@ _PIECE = 12
 _COMMON = re.compile(r"[\w+]+://|eyJ|[{\[-]|[\w.-]+:\s")
 """Public texts begin like these secrets: a URL, a JWT, JSON, YAML."""
 _CERTIFICATE = "-----BEGIN CERTIFICATE"
-_HOST_KEY = re.compile(r"\S+ (?:ssh|ecdsa)-\S+ AAAA[A-Za-z0-9+/=]+")
+_HOST_KEY = re.compile(r"(?:@[\w-]+\s+)?\S+\s+(?:sk-)?(?:ssh|ecdsa)-\S+\s+AAAA[A-Za-z0-9+/=]+(?:\s.*)?")
 """A line of `known_hosts`. It begins with a server's name and address, which messages need."""
 _RUNS = re.compile(
     r"[A-Za-z0-9+/_-]{12,}={0,2}|[^\s\"'<>=#,;(){}\[\]]*%[0-9A-Fa-f]{2}[^\s\"'<>=#,;(){}\[\]]*"
@@ -290,7 +290,8 @@ def _mark(found: re.Match[str], name: str) -> str:
 def _is_public(value: str) -> bool:
     if value.startswith(_CERTIFICATE):
         return "PRIVATE KEY" not in value
-    return all(_HOST_KEY.fullmatch(line.strip()) for line in value.splitlines() if line.strip())
+    lines = [line for line in map(str.strip, value.splitlines()) if line and not line.startswith("#")]
+    return bool(lines) and all(map(_HOST_KEY.fullmatch, lines))
 
 
 def _parts(whole: str) -> list[str]:

@@ -249,9 +249,24 @@ def test_a_certificate_is_no_secret() -> None:
     assert Redactor([("ca", CERTIFICATE)]).text(CERTIFICATE) == CERTIFICATE
 
 
-def test_host_keys_are_no_secret_but_what_stands_beside_them_is() -> None:
-    known = f"git.example,203.0.113.20 ssh-ed25519 AAAA{'C3Nz' * 16}\n"
-    said = "203.0.113.20 does not answer"
+@pytest.mark.parametrize(
+    "form",
+    [
+        "{}\n",
+        "{} root@git\r\n",
+        "{0}\n\n@cert-authority {0}\n",
+        "{}\n# git.example:22 SSH-2.0-OpenSSH_9.2p1\n",
+    ],
+)
+def test_host_keys_are_no_secret_but_what_stands_beside_them_is(form: str) -> None:
+    known = form.format(f"git.example,203.0.113.20 ssh-ed25519 AAAA{'C3Nz' * 16}")
+    said = "git.example,203.0.113.20 does not answer"
     assert Redactor([("git-known-hosts", known)]).text(said) == said
     token = "a-token-of-some-length"
     assert token not in Redactor([("both", f"{known}{token}\n")]).text(f"it sent {token}")
+
+
+def test_a_password_may_begin_like_a_comment() -> None:
+    assert (
+        Redactor([("password", "#1-of-all-passwords")]).text("#1-of-all-passwords") == "[redacted: password]"
+    )
