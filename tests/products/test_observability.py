@@ -31,7 +31,7 @@ from tests.architecture.code import ROOT
 from tests.ports import free_port
 from tests.products import built
 from tests.products.conftest import running
-from tests.products.watching import PACKAGES
+from tests.products.watching import PACKAGES, alertmanager_command
 from tests.unit.probes.servers import serving
 
 HERE = LocalVantage("this machine")
@@ -91,11 +91,12 @@ def an_alertmanager(folder, configuration):
     port = free_port()
     folder.mkdir(exist_ok=True)
     (folder / "alertmanager.yaml").write_text(yaml.safe_dump(configuration))
-    given = ("--config.file=alertmanager.yaml", "--storage.path=data", "--cluster.listen-address=")
-    program = built.debian(*PACKAGES) / "prometheus-alertmanager"
-    return started(
-        folder, "alertmanager", port, "/-/ready", program, f"--web.listen-address=127.0.0.1:{port}", *given
+    given = (
+        "--config.file=alertmanager.yaml",
+        "--storage.path=data",
+        f"--web.listen-address=127.0.0.1:{port}",
     )
+    return started(folder, "alertmanager", port, "/-/ready", *alertmanager_command(), *given)
 
 
 def alert(name, expression="vector(1)", **labels):

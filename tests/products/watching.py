@@ -77,20 +77,25 @@ def node_exporter(figures: Path, address: str) -> tuple[object, ...]:
     )
 
 
+def alertmanager_command() -> tuple[object, ...]:
+    """It reads the templates of its package from /usr/share, and the host's time zones too."""
+    programs = built.debian(*PACKAGES)
+    overlay = 'mount -t overlay overlay -o "lowerdir=$0:/usr/share" /usr/share && exec "$@"'
+    return (
+        *("unshare", "--mount", "sh", "-c", overlay, programs.parent / "share"),
+        *(programs / "prometheus-alertmanager", "--cluster.listen-address="),
+    )
+
+
 @contextmanager
 def watching(folder: Path, vantage: Vantage, there: Sequence[str] = ()) -> Iterator[Watch]:
     """Run both until the block ends. there: the prefix that starts a program at the vantage point."""
     programs = built.debian(*PACKAGES)
     addresses = {name: f"127.0.0.1:{free_port()}" for name in ("prometheus", "alertmanager")}
     _configure(folder, addresses["alertmanager"])
-    # Alertmanager reads the templates of its package from /usr/share.
-    mounted = f'mount --bind {programs.parent / "share"} /usr/share && exec "$0" "$@"'
     commands = {
         "prometheus": (programs / "prometheus", "--storage.tsdb.path=data"),
-        "alertmanager": (
-            *("unshare", "--mount", "sh", "-c", mounted, programs / "prometheus-alertmanager"),
-            *("--storage.path=alerts", "--cluster.listen-address="),
-        ),
+        "alertmanager": (*alertmanager_command(), "--storage.path=alerts"),
     }
     with ExitStack() as stack:
         for name, address in addresses.items():
