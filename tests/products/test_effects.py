@@ -147,7 +147,6 @@ def test_the_alerts_that_are_said_to_be_held_back_now_are_those_that_do_not_arri
         metrics = stack.enter_context(
             a_prometheus(
                 tmp_path,
-                "--rules.alert.resend-delay=1s",
                 jobs={"disks": [port]},
                 groups=groups,
                 alerts_to=[alerts],

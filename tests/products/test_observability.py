@@ -81,6 +81,8 @@ def a_prometheus(folder, *flags, jobs=None, groups=(), alerts_to=()):
     (folder / "prometheus.yaml").write_text(json.dumps(configuration))
     (folder / "rules.yaml").write_text(json.dumps({"groups": [*groups]}))
     given = ("--config.file=prometheus.yaml", "--storage.tsdb.path=data", "--web.enable-lifecycle", *flags)
+    # What fires before Prometheus has discovered its Alertmanager is dropped, and by default sent again after a minute.
+    given += ("--rules.alert.resend-delay=1s",)
     program = built.debian(*PACKAGES) / "prometheus"
     return started(
         folder, "prometheus", port, "/-/ready", program, f"--web.listen-address=127.0.0.1:{port}", *given
