@@ -35,7 +35,7 @@ from clusterspec.probes.web.http import Response
 
 READY = "True"
 UNKNOWN = "Unknown"
-_KUBELET = 10250
+KUBELET_PORT = 10250
 T = TypeVar("T")
 Kubelet = Response | Connected | NetworkFailure
 
@@ -139,11 +139,11 @@ def _kubelets(context: Context) -> Mapping[str, Kubelet]:
 
     def ask(name: str) -> Kubelet:
         place = addresses[name]
-        reply = anonymous.get(workstation, f"https://{place}:{_KUBELET}/pods", timeout=QUICK)
+        reply = anonymous.get(workstation, f"https://{place}:{KUBELET_PORT}/pods", timeout=QUICK)
         if isinstance(reply, Response):
             return replace(reply, body=b"", headers={})
         # For a process that hangs, the kernel still accepts connections; a machine that is off does not.
-        return tcp.connect(workstation, place, _KUBELET, QUICK)
+        return tcp.connect(workstation, place, KUBELET_PORT, QUICK)
 
     return at_once(ask, addresses)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis.chapters.nodes import READY, Observations, ready
+from clusterspec.diagnosis.chapters.nodes import KUBELET_PORT, READY, Observations, ready
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -83,10 +83,16 @@ def _only_workers_are_cordoned(snapshot: Observations) -> bool:
     return not any(node_roles.reserves(*mark) for mark in (*roles, *taints))
 
 
-def _open(snapshot: Observations) -> list[str]:
-    """A kubelet answers an anonymous request, and not with 401."""
-    answers = value_or(snapshot.kubelets, {}).items()
-    return [name for name, each in answers if isinstance(each, Response) and each.status != UNAUTHORIZED]
+def _open(evidence: Evidence) -> list[str]:
+    """A kubelet answers an anonymous request, and not with 401.
+
+    The scenario's own answers count too: on a busy node, the snapshot's short wait ends before the list of pods.
+    """
+    snapshot = evidence.snapshot(Observations)
+    again = value_or(snapshot.kubelets, {}) if snapshot else {}
+    answers = {name: each for name, each in evidence.named(Response).items() if each.port == KUBELET_PORT}
+    answers |= {name: each for name, each in again.items() if isinstance(each, Response)}
+    return [name for name, each in answers.items() if each.status != UNAUTHORIZED]
 
 
 def _other_addresses(snapshot: Observations) -> list[str]:
@@ -215,7 +221,7 @@ KNOWN_ISSUES = of(
         symptom="Any client in the network can list a node's pods, read their logs and execute commands in them.",
         cause="The kubelet allows anonymous authentication, and its authorization may be off.",
         remediation="Set authentication.anonymous.enabled: false and authorization.mode: Webhook.",
-        finds=within(Observations, _open),
+        finds=_open,
         reproduce="clusterspec lab run --profile conformance --fault kubelet_open",
     ),
     KnownIssue(

@@ -7,7 +7,9 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.diagnosis.chapters import nodes
+from clusterspec.diagnosis import facts
+from clusterspec.diagnosis.chapters import nodes, nodes_issues
+from clusterspec.diagnosis.known_issue import Evidence
 from clusterspec.diagnosis.snapshot import Context
 from clusterspec.faults import context
 from clusterspec.probes.network import tcp
@@ -17,7 +19,9 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 from clusterspec.probes.vantage import LocalVantage, Vantage
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
+from tests.unit.diagnosis.by_hand_nodes import NODES
 from tests.unit.faults.made import target
+from tests.unit.faults.test_catalogue import SCENARIOS
 
 SILENT = TimedOut(3.0)
 KUBELET = NodeService("kubelet", ServiceState.RUNNING)
@@ -60,6 +64,22 @@ def test_the_body_of_a_kubelets_answer_is_not_kept(
     monkeypatch.setattr(tcp, "connect", lambda *_: connection)
     found = nodes.COLLECTORS["kubelets"](_subject())
     assert found == dict.fromkeys((each.name for each in target().inventory.nodes), kept)
+
+
+@pytest.mark.parametrize(
+    ("peer", "later", "found"),
+    [
+        ("10.0.2.1:10250", Connected(), ["worker0"]),
+        ("10.0.2.1:10250", Response(401), []),
+        ("10.0.2.1:6443", Connected(), []),
+    ],
+)
+def test_an_open_kubelet_is_named_although_it_was_too_slow_for_the_snapshot(peer, later, found):
+    (issue,) = (each for each in nodes_issues.KNOWN_ISSUES if each.slug == "anonymous-kubelet")
+    answers = {"worker0": Response(200, peer=peer), "worker1": Response(401, peer="10.0.2.2:10250")}
+    snapshot = replace(NODES, kubelets={"worker0": later})
+    evidence = Evidence(next(iter(SCENARIOS)), (facts.encode(answers),), {nodes.Observations: snapshot})
+    assert issue.finds(evidence) == found
 
 
 def test_services_of_other_machines_are_left_out() -> None:
