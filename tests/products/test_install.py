@@ -8,11 +8,11 @@ import sys
 
 import pytest
 
-from tests.apiserver.conftest import apiserver
+from tests.apiserver.conftest import apiserver, server_place
 from tests.apiserver.installing import PYTHON, newcomer, require_a_verdict, run
 from tests.architecture.code import ROOT
 
-__all__ = ["apiserver"]
+__all__ = ["apiserver", "server_place"]
 PYTHONS = [PYTHON, *filter(None, os.environ.get("CLUSTERSPEC_PYTHONS", "").split(os.pathsep))]
 
 
