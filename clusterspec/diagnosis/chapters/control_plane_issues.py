@@ -10,6 +10,7 @@ from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
     contradicted,
+    either,
     of,
     on,
     within,
@@ -18,6 +19,7 @@ from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.cluster.access import Allowed, BootstrapToken
 from clusterspec.probes.cluster.apiserver import ApiHealth, HttpStatus
 from clusterspec.probes.cluster.etcd import ETCD_PORT, Member, Status
+from clusterspec.probes.cluster.kubeobjects import Pod
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.nodes.supervised import ServiceState
 from clusterspec.probes.outcomes import Refused
@@ -27,6 +29,7 @@ from clusterspec.probes.web.http import Response
 UNAUTHORIZED = 401
 API_SERVER = "kube-apiserver"
 _ETCD = "etcd"
+_SCHEDULER = "kube-scheduler"
 _OK = 200
 _SOON = 30
 """Days."""
@@ -155,6 +158,13 @@ def _nowhere(program: str) -> Callable[[nodes.Observations], bool]:
     return matches
 
 
+def _nobody_schedules(evidence: Evidence) -> bool:
+    """The scheduler's lease has no holder, and a pod has no node. The lease alone is also free when the leader changes."""
+    snapshot = evidence.snapshot(Observations)
+    lease = value_or(snapshot.leaders, {}).get(_SCHEDULER) if snapshot else None
+    return lease is not None and not lease.holder and any(not pod.node for pod in evidence.facts(Pod))
+
+
 def _open(snapshot: Observations) -> list[str]:
     """An API server answers an anonymous request, and not with 401."""
     answers = value_or(snapshot.anonymous, {}).items()
@@ -246,7 +256,7 @@ KNOWN_ISSUES = of(
         symptom="New pods stay Pending without an event; running pods are not affected.",
         cause="No scheduler runs, or none can renew its lease.",
         remediation="Start the schedulers, and check their connection to the API.",
-        matches=on(nodes.Observations, _nowhere("kube-scheduler")),
+        matches=either(on(nodes.Observations, _nowhere(_SCHEDULER)), _nobody_schedules),
         object="Lease kube-system/kube-scheduler",
         about=("*",),
         reproduce="clusterspec lab run --profile conformance --fault schedulers_stopped",

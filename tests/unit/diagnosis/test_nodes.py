@@ -1,4 +1,4 @@
-"""A node that does not answer is left out, and the body of a kubelet's answer is not kept."""
+"""What is collected of the nodes, and the causes that are named although a part of it is missing."""
 
 from __future__ import annotations
 
@@ -8,10 +8,11 @@ from dataclasses import replace
 import pytest
 
 from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.chapters import nodes, nodes_issues
+from clusterspec.diagnosis.chapters import control_plane_issues, nodes, nodes_issues
 from clusterspec.diagnosis.known_issue import Evidence
 from clusterspec.diagnosis.snapshot import Context
 from clusterspec.faults import context
+from clusterspec.probes.cluster.kubeobjects import Pod
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
@@ -19,7 +20,7 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 from clusterspec.probes.vantage import LocalVantage, Vantage
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
-from tests.unit.diagnosis.by_hand_nodes import NODES
+from tests.unit.diagnosis.by_hand_nodes import CONTROL_PLANE, LEADER, NODES
 from tests.unit.faults.made import target
 from tests.unit.faults.test_catalogue import SCENARIOS
 
@@ -80,6 +81,16 @@ def test_an_open_kubelet_is_named_although_it_was_too_slow_for_the_snapshot(peer
     snapshot = replace(NODES, kubelets={"worker0": later})
     evidence = Evidence(next(iter(SCENARIOS)), (facts.encode(answers),), {nodes.Observations: snapshot})
     assert issue.finds(evidence) == found
+
+
+@pytest.mark.parametrize(
+    ("holder", "node", "named"), [("", "", True), (LEADER.holder, "", False), ("", "worker0", False)]
+)
+def test_a_free_lease_and_a_pod_without_a_node_show_that_no_scheduler_runs(holder, node, named):
+    (issue,) = (each for each in control_plane_issues.KNOWN_ISSUES if each.slug == "leaderless-scheduler")
+    plane = replace(CONTROL_PLANE, leaders={"kube-scheduler": replace(LEADER, holder=holder)})
+    pod = facts.encode(Pod("greeter", "scratch", node, "Pending", ready=False))
+    assert issue.matches(Evidence(next(iter(SCENARIOS)), (pod,), {type(plane): plane})) == named
 
 
 def test_services_of_other_machines_are_left_out() -> None:
