@@ -159,7 +159,10 @@ def _nowhere(program: str) -> Callable[[nodes.Observations], bool]:
 
 
 def _nobody_schedules(evidence: Evidence) -> bool:
-    """The scheduler's lease has no holder, and a pod has no node. The lease alone is also free when the leader changes."""
+    """The scheduler's lease has no holder, and a pod has no node.
+
+    The lease alone shows nothing: it is also free for a moment when the leader changes.
+    """
     snapshot = evidence.snapshot(Observations)
     lease = value_or(snapshot.leaders, {}).get(_SCHEDULER) if snapshot else None
     return lease is not None and not lease.holder and any(not pod.node for pod in evidence.facts(Pod))
