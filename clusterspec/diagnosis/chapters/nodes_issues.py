@@ -88,10 +88,10 @@ def _open(evidence: Evidence) -> list[str]:
 
     The scenario's own answers count too: on a busy node, the snapshot's short wait ends before the list of pods.
     """
-    snapshot = evidence.snapshot(Observations)
-    again = value_or(snapshot.kubelets, {}) if snapshot else {}
     answers = {name: each for name, each in evidence.named(Response).items() if each.port == KUBELET_PORT}
-    answers |= {name: each for name, each in again.items() if isinstance(each, Response)}
+    if snapshot := evidence.snapshot(Observations):
+        again = value_or(snapshot.kubelets, {}).items()
+        answers |= {name: each for name, each in again if isinstance(each, Response)}
     return [name for name, each in answers.items() if each.status != UNAUTHORIZED]
 
 
