@@ -41,6 +41,7 @@ API_SECONDS = 10.0
 ON_NODE = 12.0
 """Time limit of one command on a node or in a pod, in seconds; it includes `kubectl exec` on a busy machine."""
 _AT_ONCE = 24
+_LATE = "it took more than"
 _LISTED_WHOLE = ("daemonsets", "deployments", "ingresses", "nodes", "pods", "statefulsets")
 """Some chapter needs all objects of these kinds, so the others get theirs from that list."""
 
@@ -171,7 +172,7 @@ def snapshots(context: Context) -> Mapping[str, Any]:
 def _snapshots(
     context: Context, wanted: Mapping[str, tuple[type[Any], Mapping[str, Collector]]], within: float = SECONDS
 ) -> Mapping[str, Any]:
-    late = Unavailable(f"it took more than {within:g} s")
+    late = Unavailable(f"{_LATE} {within:g} s")
     values = {(chapter, name): late for chapter, (_, collectors) in wanted.items() for name in collectors}
     found: dict[tuple[str, str], object] = {**values}
     asked: queue.SimpleQueue[tuple[tuple[str, str], Collector]] = queue.SimpleQueue()
@@ -196,6 +197,12 @@ def _snapshots(
         chapter: kind(**{name: now[chapter, name] for name in collectors})
         for chapter, (kind, collectors) in wanted.items()
     }
+
+
+def ran_out_of_time(snapshot: Any) -> bool:
+    """Tell whether the time limit of all snapshots ended before a field of this one was observed."""
+    values = (getattr(snapshot, each.name) for each in dataclasses.fields(snapshot))
+    return any(isinstance(each, Unavailable) and each.because.startswith(_LATE) for each in values)
 
 
 def tried(ask: Callable[[], T]) -> T | Unavailable:

@@ -54,6 +54,8 @@ def test_a_look_has_what_was_seen_and_why_the_rest_was_not() -> None:
         1, Unavailable("LookupError: it is not there"), Unavailable("it took more than 0.2 s")
     )
     assert snapshot.described(found["a"]).splitlines()[:2] == ["== one", "1"]
+    assert snapshot.ran_out_of_time(found["a"])
+    assert not snapshot.ran_out_of_time(dataclasses.replace(found["a"], three=3))
 
 
 def test_a_look_sends_each_get_once(monkeypatch: pytest.MonkeyPatch) -> None:
