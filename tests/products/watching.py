@@ -80,7 +80,8 @@ def node_exporter(figures: Path, address: str) -> tuple[object, ...]:
 def alertmanager_command() -> tuple[object, ...]:
     """It reads the templates of its package from /usr/share, and the host's time zones too."""
     programs = built.debian(*PACKAGES)
-    overlay = 'mount -t overlay overlay -o "lowerdir=$0:/usr/share" /usr/share && exec "$@"'
+    # The option has no path of ours, in which a colon or a comma would be a separator.
+    overlay = '(cd "$0" && mount -t overlay overlay -o lowerdir=.:/usr/share /usr/share) && exec "$@"'
     return (
         *("unshare", "--mount", "sh", "-c", overlay, programs.parent / "share"),
         *(programs / "prometheus-alertmanager", "--cluster.listen-address="),
