@@ -19,9 +19,10 @@ from clusterspec.diagnosis.known_issue import KnownIssue
 from clusterspec.diagnosis.snapshot import Collector, Context, Unavailable, value_or
 from clusterspec.faults import context
 from clusterspec.faults.catalogue import discover, relation
+from clusterspec.fixtures import evidence
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.storage import StorageClass
-from clusterspec.reports.model import Attachment, Observation, Scenario, Step, Verdict
+from clusterspec.reports.model import Attachment, Cause, Observation, Scenario, Step, Verdict
 from clusterspec.runner.collectors import telling_lines
 from tests.proof.record import recording
 from tests.unit.faults.made import target
@@ -158,3 +159,20 @@ def test_the_evidence_of_a_restarted_program_has_its_panic():
     lines = telling_lines("\n".join(f"2030-01-01 00:00:00.0  {one}" for one in texts))
     assert (lines[0].partition("  ")[2], len(lines)) == (texts[1], 81)
     assert telling_lines("one\npanic: two") == ["one", "panic: two"]
+
+
+@pytest.mark.parametrize(
+    ("traced", "classes", "again"),
+    [
+        (True, SECOND[:1], False),
+        (True, Unavailable("LookupError: it is not there"), False),
+        (True, Unavailable("it took more than 30 s"), True),
+        (False, SECOND[:1], True),
+        (False, SECOND, False),
+    ],
+)
+def test_after_a_fault_another_look_is_taken_if_the_first_may_have_missed_the_cause(traced, classes, again):
+    cause = Cause("Pod a/b", "OOMKilled", "it ran out of memory", "")
+    scenario = dataclasses.replace(_red(), diagnosis=(cause,) * traced)
+    seen = storage.Observations(**{**dict.fromkeys(storage.COLLECTORS, ()), "classes": classes})
+    assert evidence._needs_another_look(scenario, [seen]) == again
