@@ -23,6 +23,7 @@ from clusterspec.discovery.known import Known
 from clusterspec.inventory.reach import Place, Program
 from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.kube.fields import place
+from clusterspec.kube.ports import KUBELET_PORT
 from clusterspec.probes.cluster.apiserver import HttpStatus, api_health
 from clusterspec.probes.cluster.etcd import ETCD_PORT
 from clusterspec.probes.cluster.kubeapi import Api
@@ -35,7 +36,7 @@ from clusterspec.probes.vantage import Vantage
 PLACES_KEY, PROGRAMS_KEY = "out_of_reach.places", "out_of_reach.programs"
 _SECONDS = 3.0
 _MOST_NODES, _MOST_HOSTS = 32, 32
-_KUBELET_PORT, _TALOS_PORT, _HTTPS_PORT, _HTTP_PORT = 10250, 50000, 443, 80
+_TALOS_PORT, _HTTPS_PORT, _HTTP_PORT = 50000, 443, 80
 _DENIED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
 _GIT_PORTS = {"http": 80, "https": 443, "ssh": 22}
 _FIND = 'for name; do command -v "$name" >/dev/null && exit; done; exit 1'
@@ -99,7 +100,7 @@ def _tries(known: Known, workstation: Workstation) -> Iterator[tuple[Place, Call
         "api-vip": (workstation.gets_api, vips.get("vips.api", [])),
         "etcd": (partial(workstation.connects, ETCD_PORT), leading),
         "ingress-vip": (partial(workstation.connects, _HTTPS_PORT), vips.get("vips.ingress", [])),
-        "kubelets": (partial(workstation.connects, _KUBELET_PORT), every),
+        "kubelets": (partial(workstation.connects, KUBELET_PORT), every),
         "talos": (partial(workstation.connects, _TALOS_PORT), every if networks.runs_talos(known) else []),
     }
     for name, (ask, addresses) in direct.items():

@@ -13,6 +13,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.data import place
 from clusterspec.health.fields import is_ready, labels, selects
 from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.kube.ports import KUBELET_PORT
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.text import listed
 
@@ -31,7 +32,6 @@ _CONNECTS = Timeouts(within=10.0)
 _TAKES_EFFECT = Timeouts(within=15.0, hold=1.0)
 """With the hold, one lost packet is not taken for a policy."""
 _API_SERVER = "the API server"
-_KUBELET_PORT = 10250
 _OTHER_POLICIES = (
     ("cilium.io", "v2", "ciliumnetworkpolicies"),
     ("crd.projectcalico.org", "v1", "networkpolicies"),
@@ -109,7 +109,7 @@ def _witnesses(site: Site, pod: JsonObject) -> dict[str, tuple[str, ...]]:
             found["the cluster's DNS"] = ("53", address)
     for node in site.api.list("the nodes", "/api/v1/nodes"):
         is_own = node["metadata"]["name"] == part(pod, "spec").get("nodeName")
-        port = part(node, "status", "daemonEndpoints", "kubeletEndpoint").get("Port") or _KUBELET_PORT
+        port = part(node, "status", "daemonEndpoints", "kubeletEndpoint").get("Port") or KUBELET_PORT
         for said in parts(node, "status", "addresses"):
             if said.get("type") == "InternalIP" and (is_own or is_ready(node)):
                 found.setdefault("its own node" if is_own else "another node", (str(port), said["address"]))

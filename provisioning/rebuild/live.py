@@ -17,6 +17,7 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.inventory.services import ASSUMED_BACKUPS
 from clusterspec.jsonobjects import part
+from clusterspec.kube.ports import KUBELET_PORT
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import backups, storage
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
@@ -32,7 +33,6 @@ from clusterspec.provisioning.rebuild import journal
 from clusterspec.text import clean
 
 _STORES = ("etcd", "vault")
-_KUBELET = 10250
 _DIAL_SECONDS = 2.0
 _WEEK = timedelta(days=7)
 _LIFETIME = timedelta(days=90)
@@ -181,7 +181,7 @@ def still_there(inventory: Inventory) -> list[str]:
 
 def _answers(workstation: Vantage, address: str) -> bool:
     try:
-        workstation.dial(address, _KUBELET, timeout=_DIAL_SECONDS).close()
+        workstation.dial(address, KUBELET_PORT, timeout=_DIAL_SECONDS).close()
     except OSError:
         return False
     return True

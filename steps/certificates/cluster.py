@@ -10,6 +10,7 @@ from pytest_bdd import parsers, scenarios, then
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
+from clusterspec.kube.ports import API_PORT, KUBELET_PORT
 from clusterspec.probes.cluster.etcd import ETCD_PORT
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import NetworkFailure
@@ -22,7 +23,6 @@ from clusterspec.steps.wiring import SayUnsupported
 
 scenarios("certificates/cluster.feature")
 
-API_PORT, KUBELET_PORT = 6443, 10250
 CertificatesOf = Callable[[str], "tuple[Validity | NetworkFailure, ...]"]
 
 

@@ -9,6 +9,7 @@ from pytest_bdd import parsers, scenarios, then
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
+from clusterspec.kube.ports import API_PORT
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.network import routes, tcp
@@ -28,7 +29,7 @@ from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("networking/routes.feature")
 
-API_PORT, SSH_PORT = 6443, 22
+SSH_PORT = 22
 _VPS = Ref("VPS", "", "")
 
 

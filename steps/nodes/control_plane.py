@@ -12,6 +12,7 @@ from pytest_bdd import parsers, scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Inventory, Planned
+from clusterspec.kube.ports import API_PORT, KUBELET_PORT
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import access, leadership
 from clusterspec.probes.cluster.access import Allowed, Denied, Identity
@@ -36,7 +37,6 @@ from clusterspec.steps.wiring import Target, Wait
 
 scenarios("nodes/control_plane.feature")
 
-API_PORT, KUBELET_PORT = 6443, 10250
 NOBODY = "clusterspec-nobody"
 """A service account that no binding names; it need not exist to be impersonated."""
 KUBELETS = "the kubelet of every node"

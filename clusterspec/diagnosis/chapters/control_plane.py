@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 from clusterspec.diagnosis.snapshot import QUICK, Collector, Context, Unavailable
+from clusterspec.kube.ports import API_PORT
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import leadership
 from clusterspec.probes.cluster.apiserver import ApiHealth
@@ -21,7 +22,6 @@ from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
 
 COMPONENTS = ("kube-scheduler", "kube-controller-manager")
-_API = 6443
 T = TypeVar("T")
 
 
@@ -67,7 +67,7 @@ def _anonymous(context: Context) -> Mapping[str, Response | NetworkFailure]:
     workstation = context.vantages["workstation"]
     return _each(
         context,
-        lambda place: anonymous.get(workstation, f"https://{place}:{_API}/readyz", timeout=QUICK),
+        lambda place: anonymous.get(workstation, f"https://{place}:{API_PORT}/readyz", timeout=QUICK),
     )
 
 

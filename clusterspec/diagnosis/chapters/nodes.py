@@ -20,6 +20,7 @@ from clusterspec.diagnosis.snapshot import (
 )
 from clusterspec.health.nodes.optional_nodes import is_optional
 from clusterspec.inventory import Node as Planned
+from clusterspec.kube.ports import KUBELET_PORT
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeobjects import Node
 from clusterspec.probes.network import tcp
@@ -35,7 +36,6 @@ from clusterspec.probes.web.http import Response
 
 READY = "True"
 UNKNOWN = "Unknown"
-KUBELET_PORT = 10250
 T = TypeVar("T")
 Kubelet = Response | Connected | NetworkFailure
 

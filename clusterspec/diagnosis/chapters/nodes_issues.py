@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis.chapters.nodes import KUBELET_PORT, READY, Observations, ready
+from clusterspec.diagnosis.chapters.nodes import READY, Observations, ready
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -14,6 +14,7 @@ from clusterspec.diagnosis.known_issue import (
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.health.nodes import roles as node_roles
 from clusterspec.inventory.cluster import CONTROLPLANE
+from clusterspec.kube.ports import KUBELET_PORT
 from clusterspec.probes.cluster.kubeobjects import Pod
 from clusterspec.probes.nameservers.resolvers import Resolver
 from clusterspec.probes.network.tcp import Connected

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from clusterspec.diagnosis.snapshot import QUICK, Collector, Context, Unavailable, value_or
+from clusterspec.kube.ports import API_PORT
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import ApiHealth
 from clusterspec.probes.network import routes, tcp
@@ -20,7 +21,7 @@ from clusterspec.probes.web.http import Response
 NAME_SERVER, PROXY, WEB = "name server", "proxy", "web"
 VPS, INGRESS = "VPS", "ingress"
 _PORTS = {NAME_SERVER: 53, PROXY: 443, WEB: 80}
-_API, _DNS, _HTTPS = 6443, 53, 443
+_DNS, _HTTPS = 53, 443
 _UNKNOWN = "unknown.invalid"
 
 
@@ -101,7 +102,7 @@ def _api(context: Context) -> ApiHealth:
 
 def _exposed(context: Context) -> Mapping[str, Connected | NetworkFailure]:
     vips, outside = context.inventory.vips, context.stranger()
-    places = {"api": (vips.api, _API), "dns": (vips.dns, _DNS), "ingress": (vips.ingress, _HTTPS)}
+    places = {"api": (vips.api, API_PORT), "dns": (vips.dns, _DNS), "ingress": (vips.ingress, _HTTPS)}
     return {name: tcp.connect(outside, str(vip), port, QUICK) for name, (vip, port) in places.items()}
 
 

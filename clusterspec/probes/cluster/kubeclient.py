@@ -10,6 +10,7 @@ from urllib.parse import unquote, urlsplit
 import kubernetes.client
 import urllib3
 
+from clusterspec.kube.ports import API_PORT
 from clusterspec.probes import memory
 from clusterspec.probes.cluster import kubeauth
 from clusterspec.probes.cluster.kubefiles import Unusable
@@ -23,7 +24,6 @@ if TYPE_CHECKING:
 
 # The client's types differ from those of its stubs.
 _client: Any = kubernetes.client
-_PORT = 6443
 _KEPT = 16
 """Connections to one server; the client's default depends on the number of processors."""
 
@@ -81,4 +81,4 @@ def _add_to_requests(pools: Any, more: list[tuple[str, str]]) -> None:
 
 
 def _with_port(address: str) -> str:
-    return address if urlsplit(f"//{address}").port else f"{address}:{_PORT}"
+    return address if urlsplit(f"//{address}").port else f"{address}:{API_PORT}"
