@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.reports import store
+from clusterspec.reports.model import Verdict
 from tests import shared_lab as labs
 from tests.proof import choosing
 from tests.proof.test_matrix import BY_COLD_START, FAULTS
@@ -50,4 +51,11 @@ def test_a_cold_start_notices(
     outcome = kept.specification(MODULE, faults=[fault], only=[scenario], inventory=blackout)
     found = outcome.scenarios[scenario]
     assert (found["verdict"], found["causes"][:1]) == ("fail", [FAULTS[fault].cause]), outcome.end
-    assert re.search(r"pass \w+ all nodes lose power", outcome.said), "it was red before the power cut"
+    assert _power_cut(labs.REPORTS / fault) is Verdict.PASS, "it was red before the power cut"
+
+
+def _power_cut(reports: Path) -> Verdict:
+    """The verdict of that step in the newest run."""
+    (scenario,) = store.load(store.find(reports)).scenarios
+    (step,) = (each for each in scenario.steps if each.text.startswith("all nodes lose power"))
+    return step.verdict
