@@ -11,7 +11,8 @@ from clusterspec.cli.output import Answer, Failure
 _MORE = """\
 To raise the version of a Go module: change it in pins.toml and in the go.mod of its folder, put the hash of the new
 version into go.sum, run `go list -mod=mod -deps tool` in the folder that --source lays out, put the sha256 of go.sum
-into pins.toml, and build. For a package of conda-forge, change its version, build and sha256 in pins.toml.
+into pins.toml, and build. If Go had to raise other modules, go.sum gains thousands of lines: keep only those of the
+versions in go.mod. For a package of conda-forge, change its version, build and sha256 in pins.toml.
 CLUSTERSPEC_CACHE moves the cache."""
 
 
