@@ -1,15 +1,17 @@
-"""The lab's API serves the OpenAPI documents that kubectl needs, with the part of metrics-server."""
+"""The lab's API serves the OpenAPI document by which kubectl validates a List."""
+
+import json
 
 from tests.lab.test_readonly import kubectl
 
 
-def test_kubectl_explains_the_metrics_by_both_versions_of_the_document(kept):
-    """One invalid part makes all of version 2 unavailable, and kubectl then refuses to apply any List.
+def test_kubectl_applies_a_list(kept, tmp_path):
+    """One invalid part makes the whole document unavailable.
 
-    With Go 1.27, kube-openapi of June 2026 writes such a part.
+    metrics-server writes such a part if Go 1.27 compiles it with kube-openapi of June 2026.
     """
-    for output in ("plaintext", "plaintext-openapiv2"):
-        said = kubectl(
-            kept.target(), "explain", "pods", "--api-version=metrics.k8s.io/v1beta1", f"--output={output}"
-        )
-        assert "containers" in said
+    item = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "listed", "namespace": "default"}}
+    file = tmp_path / "list.json"
+    file.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": [item]}))
+    said = kubectl(kept.target(), "apply", "--dry-run=server", f"--filename={file}")
+    assert said.startswith("configmap/listed created")
