@@ -53,10 +53,15 @@ class Right:
         return READ
 
 
-def beyond_reading(rights: Iterable[str], tags: Iterable[str] = ()) -> list[str]:
-    """Those rights of a scenario that the profile `readonly` does not have. tags: the scenario's, without "@".
+def optional(tags: Iterable[str]) -> frozenset[str]:
+    """The rights without which a scenario is judged all the same. tags: the scenario's, without "@".
 
     One with the tag `health` or `next-node` may list every kind, but judges only those that its role allows.
     """
-    optional = set[str]() if {"health", "next-node"}.isdisjoint(tags) else {EVERY_KIND}
-    return [each for each in rights if each not in optional and Right.of(each).role not in {READ, SECRETS}]
+    return frozenset() if {"health", "next-node"}.isdisjoint(tags) else frozenset({EVERY_KIND})
+
+
+def beyond_reading(rights: Iterable[str], tags: Iterable[str] = ()) -> list[str]:
+    """Those rights that a scenario with these tags needs, and that the profile `readonly` does not have."""
+    spared = optional(tags)
+    return [each for each in rights if each not in spared and Right.of(each).role not in {READ, SECRETS}]

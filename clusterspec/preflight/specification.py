@@ -18,6 +18,7 @@ from clusterspec import suites
 from clusterspec.inventory import Inventory, needs
 from clusterspec.inventory.problem import Problem
 from clusterspec.rbac import committed
+from clusterspec.reports.requested import optional
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,6 +29,7 @@ class Needs:
     needs: tuple[str, ...]
     requires: tuple[str, ...]
     uses: frozenset[str]
+    tags: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -64,15 +66,14 @@ class Specification:
         )
 
     def needing(self, rights: Collection[str]) -> frozenset[str]:
-        """Return the supported scenarios that needed one of these rights in the recorded run."""
-        found = {
+        """Return the supported scenarios that cannot be judged without one of these rights, by the recorded run."""
+        recorded = {name: needed for profile in committed().values() for name, needed in profile.items()}
+        return frozenset(
             name
-            for recorded in committed().values()
-            for name, needed in recorded.items()
-            if not set(needed).isdisjoint(rights)
-        }
-        supported = self.scenarios.keys() - self.unsupported.keys()
-        return frozenset(name for name in supported if name.partition("[")[0] in found)
+            for name, one in self.scenarios.items()
+            if name not in self.unsupported
+            and not ({*recorded.get(name.partition("[")[0], ())} - optional(one.tags)).isdisjoint(rights)
+        )
 
     def chapters(self, names: Iterable[str]) -> str:
         """Return the chapters of scenarios, with how many of each: "dns (3 of 48), identity (all 112)"."""
@@ -112,7 +113,11 @@ class Collecting:
             self._inventory,
             {
                 name: Needs(
-                    one["chapter"], tuple(one["needs"]), tuple(one["requires"]), frozenset(one["uses"])
+                    one["chapter"],
+                    tuple(one["needs"]),
+                    tuple(one["requires"]),
+                    frozenset(one["uses"]),
+                    tuple(one["tags"]),
                 )
                 for name, one in found.items()
             },

@@ -20,6 +20,7 @@ from clusterspec.preflight import checks, table
 from clusterspec.preflight.specification import Collecting, Needs, Specification
 from clusterspec.preflight.wanted import PROGRAMS
 from clusterspec.reports.console import Style
+from clusterspec.reports.requested import EVERY_KIND
 from tests.unit.discovery import paper
 from tests.unit.discovery.measure import LAB
 
@@ -187,3 +188,11 @@ def test_staging_needs_its_roots(cluster: tuple[Path, paper.Objects], roots: Pat
     assert [(cost, "acme.staging.roots" in change) for _, _, cost, change in rows] == (
         [] if roots else [("certificates (all 1)", True)]
     )
+
+
+def test_a_scenario_that_judges_only_what_it_may_list_does_not_need_every_kind(tmp_path: Path) -> None:
+    needed = {"objects-ready": (EVERY_KIND, "get nodes"), "no-object-holds-secret": (EVERY_KIND,)}
+    (tmp_path / rights.RECORDED).write_text(rights.shown({"conformance": needed}))
+    specification = Collecting(load(LAB), LAB, *(f"--scenario={name}" for name in needed)).result()
+    assert specification.needing({EVERY_KIND}) == {"no-object-holds-secret"}
+    assert specification.needing({"get nodes"}) == {"objects-ready"}
