@@ -39,7 +39,7 @@ _UNANSWERED = re.compile(
 )
 """Errors of kubectl that mean that the API did not answer."""
 _USUAL_NODES = 5
-_MEMORY = 6000 * 2**20
+MEMORY = 6000 * 2**20
 """For the default lab. Its processes need about 4.2 GiB; the page cache would grow with its logs and volumes."""
 CRASH_LOOP = 3
 """A program that crashed this often since boot ends the wait of a gate."""
@@ -185,7 +185,7 @@ class Lab:
             system=self.artifacts.system,
         )
         if not self.inventory.cluster.variants and len(self.nodes) <= _USUAL_NODES:
-            machine.limit_memory(self.name, _MEMORY)
+            machine.limit_memory(self.name, MEMORY)
 
     def declare(self, host: str, name: str, *argv: object, **environment: str) -> bool:
         """Declare a supervised program on a machine; return False if it was declared already."""

@@ -28,8 +28,8 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.image import build
 from clusterspec.provisioning.image.layers import RESULTS
 from clusterspec.provisioning.lab.images import published
-from clusterspec.provisioning.lab.lab import Lab
-from clusterspec.provisioning.lab.machine import MARK
+from clusterspec.provisioning.lab.lab import MEMORY, Lab
+from clusterspec.provisioning.lab.machine import MARK, limit_memory
 from clusterspec.provisioning.lab.network import NETNS, namespace
 from clusterspec.provisioning.lab.provider import LabProvider
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import upstream_registry
@@ -56,6 +56,8 @@ BY_TOKEN = "cluster-certificates-valid[the operator's kubeconfig]"
 """Unsupported too, which only a run shows: a pod has a token instead of a client certificate."""
 WIDE = tuple(yaml.safe_load_all((ROOT / "deploy/kubernetes/example/wide-rights.yaml").read_text()))
 EXPORTER = 9100
+OF_A_SHARD = 2**30
+"""Bytes of memory, with its browser. Within the lab's own limit, two shards leave the nodes no page cache."""
 STARTED = Timeouts(within=600.0, every=1.0)
 """The first pod on a node pulls the image."""
 ENDED = Timeouts(within=1800.0, every=2.0)
@@ -169,8 +171,10 @@ def nights(kept: Kept, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nig
         )
         remove()  # what a killed test has left
         made.apply(*made.manifests, {**secret, "stringData": values})
+        limit_memory(lab.name, MEMORY + 3 * OF_A_SHARD)
         yield made
         remove()
+        limit_memory(lab.name, MEMORY)
 
 
 @pytest.fixture(scope="module")

@@ -16,11 +16,11 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import machine, network
+from clusterspec.provisioning.lab.lab import MEMORY
 from clusterspec.provisioning.lab.provider import LabPower, LabProvider
 from clusterspec.provisioning.provider import Options
 
 _PATIENCE = Timeouts(within=600, every=5)
-_LAB_MEMORY_BYTES = 6000 * 2**20
 _RAISED_MEMORY_BYTES = 9000 * 2**20
 
 
@@ -42,7 +42,7 @@ class Stage:
         """Start the programs and their visitors; return when each has answered one."""
         folder = image.obtain(self._programs)
         versions = image.versions(folder, self._programs)
-        if self._memory_limit() == _LAB_MEMORY_BYTES:
+        if self._memory_limit() == MEMORY:
             machine.limit_memory(self._lab.name, _RAISED_MEMORY_BYTES)
         if image.NAME not in self._ctr("images", "list", "--quiet"):
             self._ctr("images", "import", str(folder / image.ARCHIVE))
@@ -107,7 +107,7 @@ class Stage:
         if names := [name for name, _, digest, *_ in rows if digest in digests]:
             self._ctr("images", "remove", "--sync", *names)
         if self._memory_limit() == _RAISED_MEMORY_BYTES:
-            machine.limit_memory(self._lab.name, _LAB_MEMORY_BYTES)
+            machine.limit_memory(self._lab.name, MEMORY)
 
     def _memory_limit(self) -> int | None:
         """Return the bytes that the lab's machines may use together; None if its cgroups set no limit."""
