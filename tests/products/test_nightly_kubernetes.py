@@ -39,7 +39,7 @@ from tests.architecture.code import ROOT
 from tests.products import inboxes
 from tests.products.conftest import running
 from tests.products.inboxes import Inbox
-from tests.products.watching import SOON, Watch, node_exporter, watching
+from tests.products.watching import NOTICED, SOON, Watch, node_exporter, watching
 from tests.shared_lab import Kept
 
 NAMESPACE, CRONJOB = "clusterspec", "clusterspec-nightly"
@@ -55,7 +55,8 @@ BY_TCP_ONLY = {
 BY_TOKEN = "cluster-certificates-valid[the operator's kubeconfig]"
 """Unsupported too, which only a run shows: a pod has a token instead of a client certificate."""
 WIDE = tuple(yaml.safe_load_all((ROOT / "deploy/kubernetes/example/wide-rights.yaml").read_text()))
-EXPORTER = 9100
+EXPORTER = 19100
+"""The lab's own node_exporter has the usual port."""
 OF_A_SHARD = 2**30
 """Bytes of memory, with its browser. Within the lab's own limit, two shards leave the nodes no page cache."""
 STARTED = Timeouts(within=600.0, every=1.0)
@@ -206,6 +207,8 @@ def watch(nights: Nights, tmp_path_factory: pytest.TempPathFactory) -> Iterator[
     with running(folder, *exporter, environment={}), watching(folder, lab.vantage("vps"), on("vps")) as made:
         found = eventually(address, bool, expected="the Service has an address", timeouts=SOON)
         made.scrape("lab", f"{found}:{EXPORTER}")
+        ended = partial(made.value, "clusterspec_night_finished_timestamp_seconds")
+        eventually(ended, bool, expected="Prometheus has the figures of the first night", timeouts=NOTICED)
         yield made
 
 
