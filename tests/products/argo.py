@@ -17,6 +17,7 @@ from tests.apiserver.server import ApiServer, started
 from tests.ports import free_port
 from tests.products import built
 from tests.products.conftest import await_page, running
+from tests.products.definitions import await_established
 
 VERSION = "Argo CD 3.1.16"
 API = "/apis/argoproj.io/v1alpha1/namespaces/argocd"
@@ -95,23 +96,12 @@ class Argo:
         self.server.request("DELETE", "/api/v1/namespaces/argocd/events")
 
 
-def _is_established(definition):
-    conditions = definition["status"].get("conditions") or ()
-    return any((each["type"], each["status"]) == ("Established", "True") for each in conditions)
-
-
 def _install(server):
     for kind in ("application", "applicationset", "appproject"):
         server.kubectl(
             "create", "--validate=false", "-f", built.source_of("argocd") / f"manifests/crds/{kind}-crd.yaml"
         )
-    # `kubectl wait --for=condition` fails on a new definition, whose conditions are null.
-    eventually(
-        lambda: server.request("GET", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions")["items"],
-        lambda found: all(map(_is_established, found)),
-        expected="Argo CD's definitions are established",
-        timeouts=Timeouts(within=120.0, every=0.2),
-    )
+    await_established(server)
     k3s_node(server)
     Namespace(server, "shop").workload("web", READY, observedGeneration=1)
     argocd, labels = Namespace(server, "argocd"), {"app.kubernetes.io/part-of": "argocd"}

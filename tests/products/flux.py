@@ -29,6 +29,7 @@ from tests.apiserver.server import direct_session, started
 from tests.controllers import flux_stories
 from tests.ports import free_port
 from tests.products import built
+from tests.products.definitions import await_established
 from tests.unit.verify.story import Repository
 
 WRITTEN_BY = (
@@ -375,7 +376,7 @@ def running(folder):
         definitions = [*_definitions_of("source-controller"), *_definitions_of("kustomize-controller")]
         definitions += map(_definition, ("HelmRelease", "ArtifactGenerator"))
         server.kubectl("create", "-f", "-", given="\n".join(definitions))
-        server.kubectl("wait", "--for=condition=Established", "--timeout=5m", "--all", "crd")
+        await_established(server)
         web = stack.enter_context(ThreadingHTTPServer(("127.0.0.1", 0), _Handler))
         web.root, web.artifacts = folder / "git", {}
         for made in (web.root, folder / "storage"):
