@@ -8,6 +8,7 @@ from pathlib import Path
 
 from clusterspec.inventory import Inventory, Planned
 from clusterspec.inventory.tailnet import API_KEY, AUTHORITY
+from clusterspec.kube.ports import API_PORT
 from clusterspec.probes.tailnet.client import Client
 from clusterspec.probes.tailnet.headscale import Headscale
 from clusterspec.probes.tailnet.rules import Plan
@@ -42,4 +43,4 @@ def survey(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]
 def vips(inventory: Inventory) -> tuple[Place, ...]:
     """Return the three VIPs with their ports. Raises LeftOut."""
     planned = Planned.of(inventory).vips
-    return ((str(planned.api), 6443), (str(planned.ingress), 443), (str(planned.dns), 53))
+    return ((str(planned.api), API_PORT), (str(planned.ingress), 443), (str(planned.dns), 53))
