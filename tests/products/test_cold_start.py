@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+import uuid
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
-from clusterspec.probes.waiting import Timeouts
+from clusterspec.faults import reach
+from clusterspec.faults.kinds.kubernetes import send
+from clusterspec.kube.conditions import condition
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.provisioning.target import Target
 from clusterspec.reports import store
 from clusterspec.reports.model import Verdict
 from tests import shared_lab as labs
@@ -21,6 +26,7 @@ LONGEST = 240
 """Seconds after which a wait of a run with a fault fails; a healthy lab needs half of them."""
 BACKS_OFF = Timeouts(within=300.0, every=2.0)
 """A kubelet retries a failed pod after up to five minutes."""
+SECRETS_API = "/apis/external-secrets.io/v1beta1"
 
 
 @pytest.fixture
@@ -31,8 +37,30 @@ def blackout(kept: Kept) -> Iterator[Path]:
     yield file
     try:
         kept.be_healthy(BACKS_OFF)
+        target = kept.target()
+        eventually(
+            lambda: _retry_external_secrets(target),
+            lambda failing: not failing,
+            expected="every ExternalSecret is synced",
+            timeouts=BACKS_OFF,
+        )
     except AssertionError:
         kept.repair()
+
+
+def _retry_external_secrets(target: Target) -> list[str]:
+    """Have those that fail synced now, and return their paths.
+
+    While Vault is sealed, their operator backs off to more than five minutes; the next run waits three for them.
+    """
+    failing = [
+        f"{SECRETS_API}/namespaces/{each['metadata']['namespace']}/externalsecrets/{each['metadata']['name']}"
+        for each in reach.api(target).list("the ExternalSecrets", f"{SECRETS_API}/externalsecrets")
+        if condition(each, "Ready").get("status") != "True"
+    ]
+    for path in failing:
+        send(target, "PATCH", path, {"metadata": {"annotations": {"force-sync": uuid.uuid4().hex}}})
+    return failing
 
 
 def test_the_lab_starts_after_both_power_cuts(kept: Kept, blackout: Path) -> None:
