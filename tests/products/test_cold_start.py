@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-import uuid
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
-from clusterspec.faults import reach
-from clusterspec.faults.kinds.kubernetes import send
-from clusterspec.kube.conditions import condition
+from clusterspec.faults.kinds.secrets import prompt_unsynced
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.target import Target
 from clusterspec.reports import store
 from clusterspec.reports.model import Verdict
 from tests import shared_lab as labs
@@ -26,7 +22,6 @@ LONGEST = 240
 """Seconds after which a wait of a run with a fault fails; a healthy lab needs half of them."""
 BACKS_OFF = Timeouts(within=300.0, every=2.0)
 """A kubelet retries a failed pod after up to five minutes."""
-SECRETS_API = "/apis/external-secrets.io/v1beta1"
 
 
 @pytest.fixture
@@ -38,29 +33,15 @@ def blackout(kept: Kept) -> Iterator[Path]:
     try:
         kept.be_healthy(BACKS_OFF)
         target = kept.target()
+        # While Vault is sealed, External Secrets backs off for longer than the next run would wait.
         eventually(
-            lambda: _retry_external_secrets(target),
+            lambda: prompt_unsynced(target),
             lambda failing: not failing,
             expected="every ExternalSecret is synced",
             timeouts=BACKS_OFF,
         )
     except AssertionError:
         kept.repair()
-
-
-def _retry_external_secrets(target: Target) -> list[str]:
-    """Have those that fail synced now, and return their paths.
-
-    While Vault is sealed, their operator backs off to more than five minutes; the next run waits three for them.
-    """
-    failing = [
-        f"{SECRETS_API}/namespaces/{each['metadata']['namespace']}/externalsecrets/{each['metadata']['name']}"
-        for each in reach.api(target).list("the ExternalSecrets", f"{SECRETS_API}/externalsecrets")
-        if condition(each, "Ready").get("status") != "True"
-    ]
-    for path in failing:
-        send(target, "PATCH", path, {"metadata": {"annotations": {"force-sync": uuid.uuid4().hex}}})
-    return failing
 
 
 def test_the_lab_starts_after_both_power_cuts(kept: Kept, blackout: Path) -> None:

@@ -88,7 +88,10 @@ class VaultSealed(FaultKind):
         )
         # An ExternalSecret that is prompted before its store is Ready fails again, and pauses for longer.
         eventually(
-            lambda: _prompt(target), lambda left: not left, expected="all secrets are synced", timeouts=_SYNCS
+            lambda: prompt_unsynced(target),
+            lambda left: not left,
+            expected="all secrets are synced",
+            timeouts=_SYNCS,
         )
 
     def _is_reverted(self, target: Target, _place: str, saved: Json) -> bool:
@@ -190,7 +193,7 @@ def _make(target: Target, path: str, data: Mapping[str, str], *, active: bool) -
     send(target, "POST", collection, {**made, "data": data}, fine=(CONFLICT,))
 
 
-def _prompt(target: Target) -> list[str]:
+def prompt_unsynced(target: Target) -> list[str]:
     """Make External Secrets reconcile what is not synced; return those paths."""
     paths, now = _unsynced(target), datetime.now(tz=UTC).isoformat()
     for path in paths:
