@@ -62,7 +62,7 @@ RESOLVER_IN_CLUSTER = Fault(
 )
 UNSEAL_KEY_ONLY_IN_VAULT = Fault(
     slug="unseal_key_only_in_vault",
-    kind=secrets.SecretOverwritten(
+    kind=secrets.UnsealKeyOverwritten(
         kubernetes.beside("vault", "v1 secrets/{credentials.vault-root.kubernetes_secret.name}"),
         "unseal-key",
         by=None,

@@ -57,10 +57,7 @@ class VaultSealed(FaultKind):
 
     def _save(self, target: Target, _place: str) -> Json:
         # Any of them may be active after the restart.
-        pods = filled(target, "/api/v1/namespaces/{services.vault.namespace}/pods")
-        vault = target.inventory.vault
-        names = [f"{vault.workload}-{number}" for number in range(vault.servers)]
-        return {name: f"{pods}/{name}" for name in names}
+        return _vault_pods(target)
 
     def _inject(self, target: Target, _place: str, saved: Json) -> None:
         lab = reach.lab(target)
@@ -77,25 +74,10 @@ class VaultSealed(FaultKind):
                 leader.send("PUT", "sys/seal")
 
     def _revert(self, target: Target, _place: str, saved: Json) -> None:
-        for path in saved.values():
-            if not _is_ready(get(target, path)):
-                send(target, "DELETE", path, None, fine=(NOT_FOUND,))
-        eventually(
-            lambda: all(_is_ready(get(target, path)) for path in saved.values()),
-            bool,
-            expected="all of Vault's servers are ready",
-            timeouts=_UNSEALS,
-        )
-        # An ExternalSecret that is prompted before its store is Ready fails again, and pauses for longer.
-        eventually(
-            lambda: prompt_unsynced(target),
-            lambda left: not left,
-            expected="all secrets are synced",
-            timeouts=_SYNCS,
-        )
+        _recover_vault(target, saved)
 
     def _is_reverted(self, target: Target, _place: str, saved: Json) -> bool:
-        return all(_is_ready(get(target, path)) for path in saved.values()) and not _unsynced(target)
+        return _is_vault_recovered(target, saved)
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,6 +105,19 @@ class SecretOverwritten(ExistingObject):
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
         return not _kept(_data(target, place))
+
+
+@dataclass(frozen=True, slots=True)
+class UnsealKeyOverwritten(SecretOverwritten):
+    """Vault's unseal key is replaced. Servers that have restarted without it are recovered like sealed ones."""
+
+    def _revert(self, target: Target, place: str, _saved: None) -> None:
+        super(UnsealKeyOverwritten, self)._revert(target, place, None)
+        _recover_vault(target, _vault_pods(target))
+
+    def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
+        restored = super(UnsealKeyOverwritten, self)._is_reverted(target, place, None)
+        return restored and _is_vault_recovered(target, _vault_pods(target))
 
 
 @dataclass(frozen=True, slots=True)
@@ -191,6 +186,38 @@ def _make(target: Target, path: str, data: Mapping[str, str], *, active: bool) -
     metadata = {"name": name, "labels": {_ACTIVE: "active"} if active else {}}
     made = {"apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/tls", "metadata": metadata}
     send(target, "POST", collection, {**made, "data": data}, fine=(CONFLICT,))
+
+
+def _vault_pods(target: Target) -> dict[str, str]:
+    """Return the paths of Vault's servers, by name."""
+    pods = filled(target, "/api/v1/namespaces/{services.vault.namespace}/pods")
+    vault = target.inventory.vault
+    names = [f"{vault.workload}-{number}" for number in range(vault.servers)]
+    return {name: f"{pods}/{name}" for name in names}
+
+
+def _recover_vault(target: Target, pods: Mapping[str, str]) -> None:
+    """Restart the servers that are not ready, then have the ExternalSecrets synced."""
+    for path in pods.values():
+        if not _is_ready(get(target, path)):
+            send(target, "DELETE", path, None, fine=(NOT_FOUND,))
+    eventually(
+        lambda: all(_is_ready(get(target, path)) for path in pods.values()),
+        bool,
+        expected="all of Vault's servers are ready",
+        timeouts=_UNSEALS,
+    )
+    # An ExternalSecret that is prompted before its store is Ready fails again, and pauses for longer.
+    eventually(
+        lambda: prompt_unsynced(target),
+        lambda left: not left,
+        expected="all secrets are synced",
+        timeouts=_SYNCS,
+    )
+
+
+def _is_vault_recovered(target: Target, pods: Mapping[str, str]) -> bool:
+    return all(_is_ready(get(target, path)) for path in pods.values()) and not _unsynced(target)
 
 
 def prompt_unsynced(target: Target) -> list[str]:

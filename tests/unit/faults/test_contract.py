@@ -454,6 +454,7 @@ KINDS: Mapping[str, Kind] = {
     "object removed": kubernetes.ObjectRemoved(f"{ASKED}/given", f"{CORE}/secrets/given", f"{APPS}/app"),
     "object deleted": kubernetes.ObjectDeleted(f"{CORE}/ingresses/site"),
     "Secret overwritten": secrets.SecretOverwritten(f"{CORE}/secrets/given", "key"),
+    "unseal key overwritten": secrets.UnsealKeyOverwritten(f"{CORE}/secrets/given", "key"),
     "sealing key beside": secrets.SealingKeyAdded(instead=False),
     "sealing key instead": secrets.SealingKeyAdded(instead=True),
     "Vault": secrets.VaultSealed(2),
@@ -672,6 +673,17 @@ def test_external_secrets_reads_again_when_vault_is_unsealed(world: World) -> No
     assert world.objects[STORE]["status"] == world.objects[f"{ASKED}/read"]["status"] == synced(ready=True)
     prompted = {at for at, each in world.objects.items() if PROMPTED in json.dumps(each)}
     assert prompted == {STORE, f"{ASKED}/read"}  # not the one with generators only
+
+
+def test_vault_recovers_when_its_unseal_key_is_back(world: World) -> None:
+    kind, restart = KINDS["unseal key overwritten"], secrets.VaultSealed(2)
+    memo = said(kind)
+    kind.inject(target(), memo)
+    restart.inject(target(), said(restart))
+    assert not world.has_vault()
+    kind.revert(target(), memo)
+    assert world.has_vault()
+    assert world.objects[f"{ASKED}/read"]["status"] == synced(ready=True)
 
 
 @pytest.mark.parametrize("anew", [False, True])
