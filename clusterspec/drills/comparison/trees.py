@@ -212,9 +212,14 @@ class Trees:
 
     def _has_moved(self, path: str) -> bool:
         entries = self.original.entries
-        is_touched = any(entries[folder].ctime >= self.start for folder in above(path) if folder in entries)
+        # A folder that has only gained or lost names has a new ctime too, but the one above it stays quiet.
+        may_be_renamed = any(
+            entries[folder].ctime >= self.start and not self._is_quiet(posixpath.dirname(folder))
+            for folder in above(path)
+            if folder in entries
+        )
         own = entries[path]
-        return is_touched and any(
+        return may_be_renamed and any(
             own.mtime >= self.start
             or (other.size == own.size and (other.mtime == own.mtime or not self._has_times))
             for other in self._vanished.get(posixpath.basename(path), ())

@@ -36,6 +36,10 @@ class Case:
 
 
 NO_PHOTOS = f"{WHOLE}; rm -r copy/photos"
+TWINS = f"""mkdir -p original/git/a/refs original/git/b/refs; echo 1 >original/git/a/refs/main
+echo 2 >original/git/b/refs/main; touch -r original/git/a/refs/main original/git/b/refs/main; {WHOLE}"""
+"""Two files of one name, size and time."""
+SWAP = "rm -r original/git/a; mv original/git/b original/git/a"
 TOLD = Selection(files=("/photos",))
 OF_FILES = {
     "whole": Case(WHOLE, said="8 in the copy, 0 newer"),
@@ -48,6 +52,17 @@ OF_FILES = {
     "a folder takes another's place": Case(
         f"echo other >original/incoming/film/a.jpg; {WHOLE}",
         "rm -r original/photos/2019; mv original/incoming/film original/photos/2019",
+    ),
+    "a twin takes its place": Case(TWINS, SWAP),
+    "a twin takes its place, and each ctime is new": Case(TWINS, f"{SWAP}; {FSGROUP}"),
+    "a twin takes its place in a folder that stays": Case(
+        TWINS, "rm -r original/git/a/refs; mv original/git/b/refs original/git/a"
+    ),
+    "lost, and its twin is renamed": Case(
+        f"{TWINS}; rm copy/git/a/refs/main", "mv original/git/b original/git/c", red="/git/a/refs/main"
+    ),
+    "other bytes, and its twin is renamed": Case(
+        f"{TWINS}; echo 3 >copy/git/a/refs/main", "mv original/git/b original/git/c", red="/git/a/refs/main"
     ),
     "uploads keep old times": Case(
         WHOLE,
