@@ -263,6 +263,9 @@ def backed_up(tmp_path_factory):
         for name in ("quiet", "busy", "renamed"):
             gitea.post("/user/repos", name=name, private=True, auto_init=True)
         gitea.post("/repos/ada/quiet/contents/second", content="eA==")
+        # As on a quick machine, where both are written in one second: the rename must not hide the other's losses.
+        branch = "git/ada/{}.git/refs/heads/main".format
+        shutil.copystat(gitea.folder / branch("quiet"), gitea.folder / branch("renamed"))
         # Its queues still write.
         for _ in range(3):
             start = sides.next_second()
