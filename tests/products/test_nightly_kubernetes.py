@@ -12,7 +12,7 @@ import sys
 import tomllib
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from datetime import datetime
+from datetime import date, datetime
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -34,6 +34,7 @@ from clusterspec.provisioning.lab.network import NETNS, namespace
 from clusterspec.provisioning.lab.provider import LabProvider
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import upstream_registry
 from clusterspec.provisioning.provider import Options
+from clusterspec.resources import baseline
 from tests import shared_lab as labs
 from tests.architecture.code import ROOT
 from tests.products import inboxes
@@ -46,6 +47,7 @@ NAMESPACE, CRONJOB = "clusterspec", "clusterspec-nightly"
 INDEX = "batch.kubernetes.io/job-completion-index"
 SECRETS = "run/secrets/credentials"
 """Where pods have the files of the credentials, and the test a copy at the same place below its folder."""
+SETTINGS = f"cluster{baseline.SUFFIX}"
 BY_TCP_ONLY = {
     "name-servers-authoritative[UDP]",
     "powerdns-answers-at-vip[the VPS, UDP]",
@@ -55,6 +57,12 @@ BY_TCP_ONLY = {
 BY_TOKEN = "cluster-certificates-valid[the operator's kubeconfig]"
 """Unsupported too, which only a run shows: a pod has a token instead of a client certificate."""
 WIDE = tuple(yaml.safe_load_all((ROOT / "deploy/kubernetes/example/wide-rights.yaml").read_text()))
+OWN_RIGHTS = {
+    "object": "ClusterRoleBinding clusterspec-change",
+    "finding": "PodAdministersCluster",
+    "reason": "the nights of conformance need these rights",
+    "expires": date.max,
+}
 EXPORTER = 19100
 """The lab's own node_exporter has the usual port."""
 OF_A_SHARD = 2**30
@@ -254,6 +262,7 @@ def _fill(file: Path, image: str, tag: str) -> None:
         ],
     }
     kustomization["images"] = [{"name": "clusterspec", "newName": image, "newTag": tag}]
+    kustomization["configMapGenerator"][0]["files"].append(SETTINGS)
     kustomization["resources"] = ["../kubernetes/base", "rights.yaml"]
     kustomization["patches"] = [
         {"target": {"kind": kind}, "patch": json.dumps(each)} for kind, each in changes.items()
@@ -274,6 +283,10 @@ def _describe(kept: Kept, lab: Lab, folder: Path, repository: str) -> None:
     for name, each in document["credentials"].items():
         if "file" in each:
             each["file"] = moved(Path(each["file"]), name.replace("_", "-"))
+        elif "command" in each:
+            program, file = each["command"]
+            moved(Path(file), name.replace("_", "-"))
+            each["command"] = [program, f"/{SECRETS}/{name.replace('_', '-')}"]
     document["credentials"][LAB_KUBECONFIG] = {"environment": "KUBECONFIG"}
     for name in ("production", "staging"):
         each = document["acme"][name]
@@ -281,6 +294,7 @@ def _describe(kept: Kept, lab: Lab, folder: Path, repository: str) -> None:
     moved(lab.persistent / "operator", "id_ed25519")
     known = (lab.persistent / "vps_host.pub").read_text()
     hosts: list[str] = []
+    document["accepted"] = [OWN_RIGHTS]
     document["vantages"]["workstation"] = {"kind": "local"}
     for name in ("vps", "internet"):
         spec, host = document["vantages"][name], lab.topology.host(name).address
@@ -299,6 +313,7 @@ def _describe(kept: Kept, lab: Lab, folder: Path, repository: str) -> None:
         "issues": issues,
     }
     (overlay / "cluster.toml").write_text(tomli_w.dumps(document))
+    shutil.copy(kept.inventory.with_suffix(baseline.SUFFIX), overlay / SETTINGS)
     pinned, why = (
         labs.INVENTORY.with_suffix(pins.SUFFIX).read_text(),
         "as seen in a run: the kubeconfig has no client certificate",
