@@ -263,7 +263,7 @@ def backed_up(tmp_path_factory):
         for name in ("quiet", "busy", "renamed"):
             gitea.post("/user/repos", name=name, private=True, auto_init=True)
         gitea.post("/repos/ada/quiet/contents/second", content="eA==")
-        # As on a quick machine, where both are written in one second: the rename must not hide the other's losses.
+        # With equal mtimes, the branch of `quiet` must not be taken for that of `renamed`, moved there.
         branch = "git/ada/{}.git/refs/heads/main".format
         shutil.copystat(gitea.folder / branch("quiet"), gitea.folder / branch("renamed"))
         # Its queues still write.

@@ -212,7 +212,7 @@ class Trees:
 
     def _has_moved(self, path: str) -> bool:
         entries = self.original.entries
-        # A folder that has only gained or lost names has a new ctime too, but the one above it stays quiet.
+        # A new entry renews a folder's ctime as a rename does, but only a rename also changes its parent.
         may_be_renamed = any(
             entries[folder].ctime >= self.start and not self._is_quiet(posixpath.dirname(folder))
             for folder in above(path)
