@@ -63,6 +63,7 @@ OWN_RIGHTS = {
     "reason": "the nights of conformance need these rights",
     "expires": date.max,
 }
+OWN_ROLES = "*Role*clusterspec*"
 EXPORTER = 19100
 """The lab's own node_exporter has the usual port."""
 OF_A_SHARD = 2**30
@@ -83,6 +84,14 @@ class Nights:
     first: dict[str, str] = field(default_factory=dict[str, str])
     """The verdicts of the first night."""
 
+    @property
+    def inventory(self) -> dict[str, Any]:
+        """The ConfigMap of the inventory."""
+        (found,) = (
+            each for each in self.manifests if each["metadata"]["name"].startswith("clusterspec-inventory")
+        )
+        return found
+
     def messages(self) -> list[str]:
         """The texts in the Matrix room, oldest first."""
         return [each["content"]["body"] for each in self.room.read()["chunk"] if "body" in each["content"]]
@@ -101,6 +110,11 @@ class Nights:
     def apply(self, *objects: Mapping[str, Any]) -> None:
         """Apply these objects as a part of the bootstrap: what kubectl creates by hand is drift."""
         self.lab.apply(json.dumps(_list(*objects)))
+
+    def copy_inventory(self, name: str, files: Mapping[str, str]) -> str:
+        """Apply another ConfigMap of the inventory, in which these files differ; return its name."""
+        self.apply({**self.inventory, "metadata": _named(name), "data": {**self.inventory["data"], **files}})
+        return name
 
     def suspend(self, *, suspended: bool) -> None:
         """Suspend the CronJob, or resume it."""
@@ -334,6 +348,24 @@ def _describe(kept: Kept, lab: Lab, folder: Path, repository: str) -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+def _settings_with_own_roles(kept: Kept) -> str:
+    """Accept the roles of the nights in a copy of the lab's settings, and return it."""
+    inventory = kept.variant("nights", {})
+    settings = baseline.file_of(inventory)
+    shutil.copy(baseline.file_of(kept.inventory), settings)
+    accept = (
+        sys.executable,
+        "-m",
+        "clusterspec",
+        "drift",
+        f"--inventory={inventory}",
+        f"--accept={OWN_ROLES}",
+    )
+    done = subprocess.run(accept, cwd=ROOT, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return settings.read_text()
+
+
 def test_the_cronjob_finds_what_is_found_from_outside(kept: Kept, nights: Nights) -> None:
     nights.suspend(suspended=False)
     (job,) = eventually(
@@ -368,15 +400,10 @@ def test_the_cronjob_finds_what_is_found_from_outside(kept: Kept, nights: Nights
 
 
 def test_a_failed_scenario_is_not_run_again_and_the_owner_hears_of_it(nights: Nights, watch: Watch) -> None:
-    (inventory,) = (
-        each for each in nights.manifests if each["metadata"]["name"].startswith("clusterspec-inventory")
-    )
-    text = inventory["data"]["cluster.toml"]
+    text = nights.inventory["data"]["cluster.toml"]
     expected = text.replace('environment = "production"', 'environment = "staging"')
     assert expected != text
-    data = {**inventory["data"], "cluster.toml": expected}
-    nights.apply({**inventory, "metadata": _named("other"), "data": data})
-    job = nights.start("red", 3, inventory="other")
+    job = nights.start("red", 3, inventory=nights.copy_inventory("other", {"cluster.toml": expected}))
     assert nights.end(job) == "Failed"
     assert "is red: " in nights.said(job)
     assert "the rights of" not in nights.said(job), "those of other tiers are no reason"
@@ -403,9 +430,12 @@ def test_the_suspended_cronjob_is_noticed_from_the_vps(nights: Nights, watch: Wa
     watch.await_alert("lab", "ClusterspecNoNight")
 
 
-def test_the_whole_conformance_has_the_verdicts_that_are_pinned_for_outside(nights: Nights) -> None:
+def test_the_whole_conformance_has_the_verdicts_that_are_pinned_for_outside(
+    kept: Kept, nights: Nights
+) -> None:
     nights.apply(*WIDE)
-    job = nights.start("conformance", 3, tier="conformance")
+    accepted = nights.copy_inventory("accepted", {SETTINGS: _settings_with_own_roles(kept)})
+    job = nights.start("conformance", 3, inventory=accepted, tier="conformance")
     assert nights.end(job) == "Complete", nights.said(job)
     pinned = pins.parse(labs.INVENTORY.with_suffix(pins.SUFFIX).read_text())
     outside = {name for name, pin in pinned.items() if (pin.profile, pin.expected) == ("conformance", "run")}
