@@ -70,7 +70,7 @@ def _idle(on: str, image: str) -> dict[str, Any]:
         "image": image,
         "imagePullPolicy": "IfNotPresent",
         "command": ["/bin/sh", "-c", "while true; do sleep 3600; done"],
-        "resources": {"requests": {"cpu": "1m", "memory": "4Mi"}},
+        "resources": {"requests": {"cpu": "10m", "memory": "4Mi"}},
     }
     return {
         "apiVersion": "v1",

@@ -22,6 +22,6 @@ spec:
       imagePullPolicy: IfNotPresent
       args: [-conf, /etc/coredns/Corefile]
       volumeMounts: [{name: config, mountPath: /etc/coredns, readOnly: true}]
-      resources: {requests: {cpu: 1m, memory: 30Mi}}
+      resources: {requests: {cpu: 10m, memory: 30Mi}}
   volumes:
     - {name: config, configMap: {name: {{ name }}}}

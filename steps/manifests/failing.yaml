@@ -15,4 +15,4 @@ spec:
       imagePullPolicy: IfNotPresent
       command: [/bin/sh, -c, "trap 'exit 1' TERM; sleep 3600 & wait"]
       livenessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1, failureThreshold: 3}
-      resources: {requests: {cpu: 1m, memory: 4Mi}}
+      resources: {requests: {cpu: 10m, memory: 4Mi}}

@@ -25,7 +25,7 @@ spec:
           chmod +x /tmp/www/cgi-bin/take
           exec httpd -f -p {{ port }} -h /tmp/www
       readinessProbe: {httpGet: {path: /received, port: {{ port }}}, periodSeconds: 1}
-      resources: {requests: {cpu: 1m, memory: 4Mi}}
+      resources: {requests: {cpu: 10m, memory: 4Mi}}
 ---
 apiVersion: v1
 kind: Service

@@ -1,5 +1,6 @@
 {# One pod on each node, that says its own name over HTTP on port 8080, and a service in front of all of them. #}
 {# name: of the service, and the beginning of the pods' names. sysctls: kernel settings that the pods ask for. #}
+{# The request of CPU is also a weight: with 1m, a busy neighbour delays an answer by seconds. #}
 {% for node in nodes %}
 apiVersion: v1
 kind: Pod
@@ -36,7 +37,7 @@ spec:
             > /tmp/www/index.html
           exec httpd -f -p 8080 -h /tmp/www
       readinessProbe: {httpGet: {path: /, port: 8080}, periodSeconds: 1}
-      resources: {requests: {cpu: 1m, memory: 4Mi}}
+      resources: {requests: {cpu: 10m, memory: 4Mi}}
 ---
 {% endfor %}
 apiVersion: v1

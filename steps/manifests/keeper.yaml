@@ -19,6 +19,6 @@ spec:
       imagePullPolicy: IfNotPresent
       command: [/bin/sh, -c, "while :; do sleep 3600; done"]
       volumeMounts: [{name: kept, mountPath: /kept}]
-      resources: {requests: {cpu: 1m, memory: 4Mi}}
+      resources: {requests: {cpu: 10m, memory: 4Mi}}
   volumes:
     - {name: kept, persistentVolumeClaim: {claimName: {{ claim }}}}

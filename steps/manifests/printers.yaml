@@ -13,6 +13,6 @@ spec:
       image: {{ image }}
       imagePullPolicy: IfNotPresent
       command: [/bin/sh, -c, {{ (command ~ "; while true; do sleep 3600; done") | tojson }}]
-      resources: {requests: {cpu: 1m, memory: 4Mi}}
+      resources: {requests: {cpu: 10m, memory: 4Mi}}
 ---
 {% endfor %}

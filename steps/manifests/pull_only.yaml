@@ -14,4 +14,4 @@ spec:
       image: {{ image }}
       imagePullPolicy: Always
       command: [/none]
-      resources: {requests: {cpu: 1m, memory: 4Mi}}
+      resources: {requests: {cpu: 10m, memory: 4Mi}}

@@ -13,4 +13,4 @@ spec:
       image: {{ image }}
       imagePullPolicy: IfNotPresent
       command: [/bin/busybox, sleep, "3600"]
-      resources: {requests: {cpu: 1m, memory: 4Mi}}
+      resources: {requests: {cpu: 10m, memory: 4Mi}}

@@ -19,4 +19,4 @@ spec:
           command: [/bin/sh, -c, "sleep 3600"]
           env:
             - {name: VALUE, valueFrom: {secretKeyRef: {name: {{ name }}, key: value}}}
-          resources: {requests: {cpu: 1m, memory: 4Mi}}
+          resources: {requests: {cpu: 10m, memory: 4Mi}}

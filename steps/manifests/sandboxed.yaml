@@ -13,4 +13,4 @@ spec:
       image: {{ image }}
       imagePullPolicy: IfNotPresent
       command: [/bin/sh, -c, "sleep 3600"]
-      resources: {requests: {cpu: 1m, memory: 32Mi}}
+      resources: {requests: {cpu: 10m, memory: 32Mi}}

@@ -23,7 +23,7 @@ spec:
       imagePullPolicy: IfNotPresent
       command: [/bin/sh, -c, "sleep 3600"]
       volumeMounts: [{name: shared, mountPath: /shared}]
-      resources: {requests: {cpu: 1m, memory: 4Mi}}
+      resources: {requests: {cpu: 10m, memory: 4Mi}}
   volumes:
     - {name: shared, persistentVolumeClaim: {claimName: {{ name }}}}
 {% endfor %}

@@ -17,6 +17,7 @@ from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.network import greeting
 from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.networking.rules import POD_NOT_REACHED, SERVICE_NOT_REACHED
 from clusterspec.steps.vocabulary import places, subjects
@@ -64,9 +65,10 @@ class ServiceCalls:
 
     def answers(self, count: int, pods: Mapping[str, Pod] | None = None) -> Mapping[str, Balanced]:
         """Call it `count` times from each pod, until one call fails. pods: those that are to answer, by node."""
-        return {
-            node: call_from_pod(client, self.host, count, pods or {}) for node, client in self.clients.items()
-        }
+        # In turn, the calls of busy nodes would use up the whole wait, and one late answer would be final.
+        return at_once(
+            lambda node: call_from_pod(self.clients[node], self.host, count, pods or {}), self.clients
+        )
 
 
 @given(parsers.re("an echo pod runs on (?P<where>the .+)"), target_fixture="greeters")

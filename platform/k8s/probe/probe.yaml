@@ -23,7 +23,7 @@ spec:
           image: ${image_busybox}
           imagePullPolicy: IfNotPresent
           command: [/bin/sh, -c, "trap 'exit 0' TERM; while :; do sleep 3600 & wait $!; done"]
-          resources: {requests: {cpu: 1m, memory: 4Mi}}
+          resources: {requests: {cpu: 10m, memory: 4Mi}}
           securityContext: {privileged: true}
 ---
 apiVersion: apps/v1
@@ -42,4 +42,4 @@ spec:
           image: ${image_busybox}
           imagePullPolicy: IfNotPresent
           command: [/bin/sh, -c, "trap 'exit 0' TERM; while :; do sleep 3600 & wait $!; done"]
-          resources: {requests: {cpu: 1m, memory: 4Mi}}
+          resources: {requests: {cpu: 10m, memory: 4Mi}}

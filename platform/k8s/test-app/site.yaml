@@ -40,7 +40,7 @@ spec:
           command: [httpd, -f, -p, "8080", -h, /www]
           ports: [{containerPort: 8080, name: http, protocol: TCP}]
           readinessProbe: {httpGet: {path: /, port: http}, periodSeconds: 2, timeoutSeconds: 3}
-          resources: {requests: {cpu: 1m, memory: 4Mi}, limits: {memory: 32Mi}}
+          resources: {requests: {cpu: 10m, memory: 4Mi}, limits: {memory: 32Mi}}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

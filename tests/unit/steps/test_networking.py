@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
@@ -25,6 +26,7 @@ from clusterspec.probes.web.exposure import Visit
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.steps.decisions.cni_is_infrastructure import CNI
+from clusterspec.steps.networking.cni import ServiceCalls
 from clusterspec.steps.nodes.kernel import _without, addresses_of, undecided
 from clusterspec.steps.vocabulary.ingress_answers import named, redirected
 from clusterspec.steps.vocabulary.load_balancers import Balanced, balanced, call_from_pod
@@ -133,6 +135,17 @@ def test_a_pod_that_never_answers_through_its_service_is_called_directly(code, f
     found = call_from_pod(SimpleNamespace(run=run), "echo", 16, pods)
     assert found == Balanced(frozenset({Greeting("n", "a", "a")}), failure)
     assert asked == ["http://echo/", "http://10.244.1.2:8080/"]
+
+
+def test_all_nodes_call_a_service_at_the_same_time() -> None:
+    together = threading.Barrier(3, timeout=30)
+
+    def run(_argv, **_limits):
+        together.wait()
+        return Completed((), 0, '{"namespace":"n","pod":"a","node":"a"}\n', "")
+
+    calls = ServiceCalls(dict.fromkeys("abc", SimpleNamespace(run=run)), "echo")
+    assert calls.answers(1) == dict.fromkeys("abc", Balanced(frozenset({Greeting("n", "a", "a")})))
 
 
 def test_ranges_are_compared_and_not_their_notation() -> None:
