@@ -17,11 +17,10 @@ from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.network import greeting
 from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.networking.rules import POD_NOT_REACHED, SERVICE_NOT_REACHED
 from clusterspec.steps.vocabulary import places, subjects
-from clusterspec.steps.vocabulary.load_balancers import CALLS, Balanced, call_from_pod
+from clusterspec.steps.vocabulary.load_balancers import CALLS, Balanced, ServiceCalls
 from clusterspec.steps.vocabulary.name_rules import CLUSTER_DNS_FAILS
 from clusterspec.steps.vocabulary.outside import Clients
 from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
@@ -54,21 +53,6 @@ class Resolver:
 
     def resolve(self, service: str, namespace: str) -> Answer | NetworkFailure:
         return dns.query(self.vantage, self.server, f"{service}.{namespace}.{ZONE}", "A")
-
-
-@dataclass(frozen=True, slots=True)
-class ServiceCalls:
-    """Calls to one host from a client pod on each node. clients: by the name of the node."""
-
-    clients: Mapping[str, Vantage]
-    host: str
-
-    def answers(self, count: int, pods: Mapping[str, Pod] | None = None) -> Mapping[str, Balanced]:
-        """Call it `count` times from each pod, until one call fails. pods: those that are to answer, by node."""
-        # In turn, the calls of busy nodes would use up the whole wait, and one late answer would be final.
-        return at_once(
-            lambda node: call_from_pod(self.clients[node], self.host, count, pods or {}), self.clients
-        )
 
 
 @given(parsers.re("an echo pod runs on (?P<where>the .+)"), target_fixture="greeters")

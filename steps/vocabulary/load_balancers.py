@@ -19,6 +19,7 @@ from clusterspec.probes.network import address_requests, greeting
 from clusterspec.probes.network.address_requests import Holder
 from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.outcomes import NetworkFailure, TimedOut, Unreachable
+from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Completed, Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.pods import Greeters
@@ -83,6 +84,21 @@ def call_from_pod(client: Vantage, host: str, count: int, pods: Mapping[str, Pod
 def _repeated(client: Vantage, address: str, count: int) -> Balanced:
     program = ["sh", "-c", REPEATED, "calls", f"http://{address}/", str(count)]
     return balanced(client.run(program, timeout=60.0))
+
+
+@dataclass(frozen=True, slots=True)
+class ServiceCalls:
+    """Calls to one host from a client pod on each node. clients: by the name of the node."""
+
+    clients: Mapping[str, Vantage]
+    host: str
+
+    def answers(self, count: int, pods: Mapping[str, Pod] | None = None) -> Mapping[str, Balanced]:
+        """Call it `count` times from each pod, until one call fails. pods: those that are to answer, by node."""
+        # In turn, the calls of busy nodes would use up the whole wait, and one late answer would be final.
+        return at_once(
+            lambda node: call_from_pod(self.clients[node], self.host, count, pods or {}), self.clients
+        )
 
 
 def call(vantage: Vantage, host: str, greeters: Greeters) -> Balanced:

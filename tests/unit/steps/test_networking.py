@@ -26,10 +26,9 @@ from clusterspec.probes.web.exposure import Visit
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.steps.decisions.cni_is_infrastructure import CNI
-from clusterspec.steps.networking.cni import ServiceCalls
 from clusterspec.steps.nodes.kernel import _without, addresses_of, undecided
 from clusterspec.steps.vocabulary.ingress_answers import named, redirected
-from clusterspec.steps.vocabulary.load_balancers import Balanced, balanced, call_from_pod
+from clusterspec.steps.vocabulary.load_balancers import Balanced, ServiceCalls, balanced, call_from_pod
 from clusterspec.steps.vocabulary.logins import is_answer, requested, unprotected
 from clusterspec.steps.vocabulary.websites import OwnAnswers, Websites
 from tests.recorded import answers
