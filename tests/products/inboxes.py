@@ -50,13 +50,14 @@ def room(lab: Lab) -> Iterator[Inbox]:
 
 @contextmanager
 def repository(lab: Lab) -> Iterator[Inbox]:
-    """A new user with a repository, and a token that may only write issues; all are removed afterwards."""
+    """A new user with a private repository, and a token that may only write issues; all are removed afterwards."""
     api, name = f"https://{lab.inventory.services['gitea'].host}/api/v1", _name()
     administer = partial(_ask, lab, auth=(gitea.APPLICATION.administrator, _secret(lab, "gitea-admin")))
     user = {"username": name, "email": f"{name}@example.org", "password": secrets.token_hex()}
     administer("POST", f"{api}/admin/users", {**user, "must_change_password": False})
     try:
-        made = administer("POST", f"{api}/admin/users/{name}/repos", {"name": "cluster"})["full_name"]
+        private = {"name": "cluster", "private": True}
+        made = administer("POST", f"{api}/admin/users/{name}/repos", private)["full_name"]
         token = administer("POST", f"{api}/users/{name}/tokens", {"name": name, "scopes": ["write:issue"]})[
             "sha1"
         ]

@@ -63,7 +63,10 @@ OWN_RIGHTS = {
     "reason": "the nights of conformance need these rights",
     "expires": date.max,
 }
-OWN_ROLES = "*Role*clusterspec*"
+OWN_OBJECTS = ("*Role*clusterspec*", "Gitea * nights-*")
+"""What the nights add outside Git: their roles, and the user and repository of their issues."""
+DRILLS = {"gitea-restore", "identity-provider-restore", "powerdns-restore"}
+"""A night runs one of them."""
 EXPORTER = 19100
 """The lab's own node_exporter has the usual port."""
 OF_A_SHARD = 2**30
@@ -348,21 +351,17 @@ def _describe(kept: Kept, lab: Lab, folder: Path, repository: str) -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-def _settings_with_own_roles(kept: Kept) -> str:
-    """Accept the roles of the nights in a copy of the lab's settings, and return it."""
+def _settings_accepting(kept: Kept, *patterns: str) -> str:
+    """Accept the objects that match in a copy of the lab's settings, and return it."""
     inventory = kept.variant("nights", {})
     settings = baseline.file_of(inventory)
     shutil.copy(baseline.file_of(kept.inventory), settings)
-    accept = (
-        sys.executable,
-        "-m",
-        "clusterspec",
-        "drift",
-        f"--inventory={inventory}",
-        f"--accept={OWN_ROLES}",
-    )
-    done = subprocess.run(accept, cwd=ROOT, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
+    drift = (sys.executable, "-m", "clusterspec", "drift", f"--inventory={inventory}")
+    for pattern in patterns:
+        done = subprocess.run(
+            (*drift, f"--accept={pattern}"), cwd=ROOT, capture_output=True, text=True, check=False
+        )
+        assert done.returncode == 0, done.stdout + done.stderr
     return settings.read_text()
 
 
@@ -434,13 +433,14 @@ def test_the_whole_conformance_has_the_verdicts_that_are_pinned_for_outside(
     kept: Kept, nights: Nights
 ) -> None:
     nights.apply(*WIDE)
-    accepted = nights.copy_inventory("accepted", {SETTINGS: _settings_with_own_roles(kept)})
+    accepted = nights.copy_inventory("accepted", {SETTINGS: _settings_accepting(kept, *OWN_OBJECTS)})
     job = nights.start("conformance", 3, inventory=accepted, tier="conformance")
     assert nights.end(job) == "Complete", nights.said(job)
     pinned = pins.parse(labs.INVENTORY.with_suffix(pins.SUFFIX).read_text())
     outside = {name for name, pin in pinned.items() if (pin.profile, pin.expected) == ("conformance", "run")}
     inside = {name for name, verdict in nights.verdicts().items() if verdict == "pass"}
-    assert outside - inside == {*BY_TCP_ONLY, BY_TOKEN}
+    assert outside - inside - DRILLS == {*BY_TCP_ONLY, BY_TOKEN}
+    assert len(inside & DRILLS) == 1
 
 
 def test_a_night_from_outside_notices_its_planted_fault(kept: Kept, tmp_path: Path) -> None:
