@@ -36,7 +36,7 @@ NOT_COMPARED = Rule(
     "NotCompared",
     summary="A part of the original could not be compared, or the copy lacks it and nothing shows that this is a loss.",
     remediation="What may be newer is settled by a drill of the next backup. "
-    'What needs no backup is named in the sentence: `, except "…"`',
+    "Name what needs no backup after `except` in the scenario.",
     failing="The backup is told to exclude a folder.",
     harmless="The scenario names that folder as an exception.",
     level="warning",
