@@ -330,7 +330,7 @@ def _describe(kept: Kept, lab: Lab, folder: Path, repository: str) -> None:
         "issues": issues,
     }
     (overlay / "cluster.toml").write_text(tomli_w.dumps(document))
-    shutil.copy(kept.inventory.with_suffix(baseline.SUFFIX), overlay / SETTINGS)
+    shutil.copy(baseline.file_of(kept.inventory), overlay / SETTINGS)
     pinned, why = (
         labs.INVENTORY.with_suffix(pins.SUFFIX).read_text(),
         "as seen in a run: the kubeconfig has no client certificate",
