@@ -1,5 +1,7 @@
 @bootstrap @requires:rebuild
 Feature: One command bootstraps the platform from scratch
+  The bootstrap deploys the workloads and, on a cluster with Flux, every object that Flux applies.
+
   When this fails, the report's timeline ends at the failed unit.
   Not covered: the time for downloads and compilation; a service of Talos that died and runs again, which Talos does not count.
 
@@ -11,11 +13,11 @@ Feature: One command bootstraps the platform from scratch
     Then the layers 00-persistent-auth, 01-infrastructure, 02-services, 03-configuration completed in this order
 
   @id:units-converge-without-help
-  @needs:accounts=gitea @needs:acme @needs:credentials.identity-admin @needs:gitops @needs:internet @needs:nodes
+  @needs:accounts=gitea @needs:acme @needs:credentials.identity-admin @needs:internet @needs:nodes
   Scenario: Bootstrap from scratch succeeds
     Then every unit of the plan was ready at the first attempt
     And every node of the inventory is Ready
-    And all that Flux applies is Ready
+    And everything that the bootstrap deploys is Ready
     And a new user can sign in to Gitea
 
   @id:bootstrap-without-crash

@@ -82,8 +82,17 @@ def operator_creates_config_map(
 
 
 def _opened(api: Api, inventory: Planned) -> Mapping[str, SecretDigests | None]:
-    seals = has_layer_00(inventory) or any(served.kind == "SealedSecret" for served in listable(api)[0])
+    seals = _must_have_sealed_secrets(inventory) or any(
+        served.kind == "SealedSecret" for served in listable(api)[0]
+    )
     return sealed.opened(api) if seals else {}
+
+
+def _must_have_sealed_secrets(inventory: Planned) -> bool:
+    """A lab's inventory lists all its services, whereas an owner's may omit Sealed Secrets."""
+    if inventory.cluster.provider == "lab":
+        return "sealed-secrets" in inventory.services
+    return has_layer_00(inventory)
 
 
 def _create(target: Target, name: str) -> tuple[str, ...]:
@@ -133,7 +142,9 @@ def _config_maps(api: Api) -> list[str]:
 @then("every SealedSecret of the old cluster is decrypted to the same values")
 def sealed_secrets_open(rebuilt: Api, before: OldCluster, eventually: Wait, inventory: Planned) -> None:
     with blaming(NONE_EXISTS, Ref("SealedSecret", "", "")):
-        assert before.opened or not has_layer_00(inventory), "the old cluster had no SealedSecret"
+        assert before.opened or not _must_have_sealed_secrets(inventory), (
+            "the old cluster had no SealedSecret"
+        )
     with blaming(
         SEALED_SECRET_NOT_OPENED,
         first_named("SealedSecret", (name for name, secret in before.opened.items() if secret is None)),

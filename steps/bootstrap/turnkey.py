@@ -11,6 +11,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.health.gitops import settling
 from clusterspec.inventory import Planned
+from clusterspec.inventory.planned import as_written
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn, Start
@@ -25,7 +26,12 @@ from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP, troubled_unit, tr
 from clusterspec.steps.vocabulary.people import People
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
-from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED, LOGIN_NOT_STARTED, NONE_EXISTS
+from clusterspec.steps.vocabulary.rules import (
+    LOGIN_NOT_COMPLETED,
+    LOGIN_NOT_STARTED,
+    NONE_EXISTS,
+    WORKLOAD_INCOMPLETE,
+)
 from clusterspec.steps.vocabulary.subjects import first, first_named
 from clusterspec.steps.wiring import Bootstrap, ServicesOn, Wait
 
@@ -52,6 +58,20 @@ def every_unit_was_ready(bootstrap: Bootstrap, record: Recorder) -> None:
     with blaming(UNIT_NOT_READY, troubled_unit(bootstrap)):
         assert bootstrap.phases, "no unit has run"
         assert not (found := troubles(bootstrap)), "\n".join(found)
+
+
+@then("everything that the bootstrap deploys is Ready")
+def wait_for_deployed_objects(api: Api, inventory: Planned, eventually: Wait) -> None:
+    if as_written(inventory).gitops:
+        flux_has_finished(api, inventory, eventually)
+        return
+    with blaming(WORKLOAD_INCOMPLETE, BOOTSTRAP):
+        eventually(
+            lambda: settling.observe(api),
+            lambda workloads: workloads.objects > 0 and not workloads.pending,
+            expected="every workload has its pods",
+            timeouts="workload",
+        )
 
 
 @then("all that Flux applies is Ready")
