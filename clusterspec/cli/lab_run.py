@@ -57,7 +57,7 @@ def _run(given: argparse.Namespace) -> Answer | Status:
     from clusterspec.cli import session
     from clusterspec.inventory import load
     from clusterspec.inventory.problem import Problem
-    from clusterspec.provisioning.lab import fixed
+    from clusterspec.provisioning.lab import fixed, variants
     from clusterspec.provisioning.lab.artifacts import build
 
     given.inventory = inventory_of(given)
@@ -66,7 +66,8 @@ def _run(given: argparse.Namespace) -> Answer | Status:
         raise Problem(f"{given.inventory} does not describe a lab", "run it by `clusterspec run`")
     fixed.check(inventory)
     # It checks this machine before it installs anything, and says itself what is wrong.
-    setup = ["bash", str(paths.ROOT / "setup.sh"), sys.executable, "-", "lab"]
+    level = "minimal" if variants.find_subset(inventory.cluster.variants) else "lab"
+    setup = ["bash", str(paths.ROOT / "setup.sh"), sys.executable, "-", level]
     if subprocess.run(setup, stdout=sys.stderr.fileno(), check=False).returncode:
         return Status.USAGE
     # Scenarios use kubectl, which this machine need not have. The bootstrap builds what the cache lacks.

@@ -26,6 +26,7 @@ from clusterspec.probes.waiting import pause
 from clusterspec.provisioning import credentials
 from clusterspec.provisioning.consent import PLAN_OPTION, Consent
 from clusterspec.provisioning.lab.artifacts import tools as lab_tools
+from clusterspec.provisioning.lab.variants import composition
 from clusterspec.reports import ignoring, store
 from clusterspec.runner import layout
 
@@ -112,6 +113,14 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         choices=("lab", "existing", "terraform"),
         help="build the lab, attach to a running cluster, or also rebuild it (default: the inventory's provider)",
     )
+    group.addoption(
+        "--variant",
+        dest="lab_variants",
+        action="append",
+        default=[],
+        metavar="NAME",
+        help="a variant of the lab, such as minimal (repeatable)",
+    )
     group.addoption("--keep", action="store_true", help="keep the lab after the run")
     group.addoption(
         "--confirm-target",
@@ -178,13 +187,14 @@ def pytest_configure(config: pytest.Config) -> None:
     find_own_tools()
     if given:
         die_with_the_parent()
+    inventory_file = _choose_inventory(config)
     keeps = bool(config.getoption("report"))
     out = config.getoption("run_dir") or paths.runs(config.rootpath)
     if not keeps:
         out = Path(given.get("clusterspec_out") or tempfile.mkdtemp(prefix="clusterspec-run-"))
     config.stash[SETTINGS] = Settings(
         root=config.rootpath,
-        inventory=config.getoption("inventory") or layout.usual_inventory(config),
+        inventory=inventory_file,
         provider=config.getoption("target"),
         keep=bool(config.getoption("keep")),
         confirmed=config.getoption("confirm_target"),
@@ -195,6 +205,21 @@ def pytest_configure(config: pytest.Config) -> None:
         run_id=given.get("clusterspec_run") or store.new_run_id(),
         worker=given.get("workerid", ""),
     )
+
+
+def _choose_inventory(config: pytest.Config) -> Path:
+    """Return the run's inventory file, with the lab variants of the command line applied."""
+    file: Path = config.getoption("inventory") or layout.usual_inventory(config)
+    if not (variants := config.getoption("lab_variants")):
+        return file
+    try:
+        if load(file, note=lambda _: None).cluster.provider != "lab":
+            raise pytest.UsageError(
+                f"--variant applies only to the lab, but {file} describes another cluster"
+            )
+        return composition.inventory(variants, file)
+    except (Problem, InventoryErrors) as error:
+        raise pytest.UsageError(str(error)) from None
 
 
 @pytest.hookimpl(optionalhook=True)

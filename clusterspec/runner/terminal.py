@@ -132,7 +132,8 @@ class Terminal:
             self.display.stage(stage)
         self._config.stash[listening.WATCH] = units.Watch(self.display, stage, verbose=self._verbosity > 0)
         try:
-            with watching.on(self.display, reference.slowness()):
+            variants = options.inventory(self._config).cluster.variants
+            with watching.on(self.display, reference.slowness(), variants):
                 yield
         finally:
             del self._config.stash[listening.WATCH]

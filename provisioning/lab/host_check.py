@@ -25,6 +25,8 @@ ROOM = 3 * GIB
 """Disk space that a running lab may need (logs, etcd, container layers)."""
 ROOM_TO_BUILD = 10 * GIB
 """Disk space for the Debian system, Go's caches and the artifacts, until these are built."""
+MINIMAL_MEMORY, MINIMAL_ROOM_TO_BUILD = 3.5 * GIB, 5 * GIB
+"""`MEMORY` and `ROOM_TO_BUILD` for the minimal lab."""
 CONTROLLERS = ("cpu", "cpuset", "memory", "pids")
 """The cgroup controllers that the kubelet and runc need."""
 LIMITS = {
@@ -118,7 +120,7 @@ def default_cache() -> Path:
     return Path(base).expanduser().absolute() / "clusterspec"
 
 
-def obstacles(system: System, state: Path, cache: Path) -> list[Obstacle]:
+def obstacles(system: System, state: Path, cache: Path, *, minimal: bool = False) -> list[Obstacle]:
     """Return all that prevents a lab with these folders, except missing tools."""
     if system.kernel != "Linux":
         return [Obstacle(f"the lab needs Linux, and this is {system.kernel}", _VIRTUAL_MACHINE)]
@@ -130,8 +132,8 @@ def obstacles(system: System, state: Path, cache: Path) -> list[Obstacle]:
         *_modules(system),
         *_cgroups(system),
         *_settings(system),
-        *_memory(system),
-        *_disks(system, state, cache),
+        *_memory(system, minimal=minimal),
+        *_disks(system, state, cache, minimal=minimal),
     ]
 
 
@@ -241,20 +243,25 @@ def _settings(system: System) -> Iterator[Obstacle]:
         yield Obstacle("there is no /dev/kmsg, without which no kubelet starts", _PRIVILEGED)
 
 
-def _memory(system: System) -> Iterator[Obstacle]:
+def _memory(system: System, *, minimal: bool) -> Iterator[Obstacle]:
     sizes = [int(system.value("proc/meminfo", "MemTotal").split()[0]) * 1024]
     limits = (system.read(f"sys/fs/cgroup/{name}") for name in ("memory.max", "memory/memory.limit_in_bytes"))
     sizes += [int(limit) for limit in limits if limit.isdigit()]
-    if min(sizes) < MEMORY:
-        yield Obstacle(f"this machine has {min(sizes) / GIB:.1f} GiB of memory", "give it 8 GiB")
+    if min(sizes) < (MINIMAL_MEMORY if minimal else MEMORY):
+        yield Obstacle(
+            f"this machine has {min(sizes) / GIB:.1f} GiB of memory", f"give it {4 if minimal else 8} GiB"
+        )
 
 
-def _disks(system: System, state: Path, cache: Path) -> Iterator[Obstacle]:
-    built = any((system.root / cache.relative_to("/")).glob("artifacts/image-seed-*"))
+def _disks(system: System, state: Path, cache: Path, *, minimal: bool) -> Iterator[Obstacle]:
+    artifacts = system.root / cache.relative_to("/") / "artifacts"
+    # Both labs have images, but only the full lab has compiled programs such as flannel.
+    built = any(artifacts.glob("image-seed-*")) and (minimal or any(artifacts.glob("flannel-*")))
+    room_to_build = MINIMAL_ROOM_TO_BUILD if minimal else ROOM_TO_BUILD
     needed: dict[Path, int] = {}
     for folder, room, other in (
         (state, ROOM, f"mount a volume with ext4, XFS or Btrfs at {HOME}"),
-        (cache, 0 if built else ROOM_TO_BUILD, "set CLUSTERSPEC_CACHE to a folder on ext4, XFS or Btrfs"),
+        (cache, 0 if built else room_to_build, "set CLUSTERSPEC_CACHE to a folder on ext4, XFS or Btrfs"),
     ):
         mount = system.mount(Path(os.path.realpath(folder)))
         needed[mount.point] = needed.get(mount.point, 0) + room
@@ -280,5 +287,5 @@ def report(found: list[Obstacle]) -> str:
 
 
 if __name__ == "__main__":
-    _found = obstacles(System(), HOME, default_cache())
+    _found = obstacles(System(), HOME, default_cache(), minimal="--minimal" in sys.argv)
     sys.exit(report(_found) if _found else 0)

@@ -77,6 +77,11 @@ class Lab:
         return self.inventory.cluster.variants
 
     @property
+    def is_subset(self) -> bool:
+        """Whether it is a smaller lab, which has no Flux, cert-manager or other controller of the platform."""
+        return variants.find_subset(self.variants) is not None
+
+    @property
     def repository(self) -> Path:
         """The files of the platform's repository, as its variants have changed them."""
         return composition.repository(self.variants)

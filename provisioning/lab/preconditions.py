@@ -23,14 +23,18 @@ TOOLS = {
 PATH = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"
 
 
-def check(state: Path) -> None:
+def check(state: Path, *, minimal: bool = False) -> None:
     """Raise one Problem that lists everything to change, or return.
 
     Args:
         state: the folder of the lab, which need not exist; its file system is checked.
+        minimal: check for the minimal lab, which needs less memory and disk space.
 
     """
-    found = [*host_check.obstacles(host_check.System(), state, cache.default_root()), *_tools()]
+    found = [
+        *host_check.obstacles(host_check.System(), state, cache.default_root(), minimal=minimal),
+        *_tools(),
+    ]
     if found:
         says = "; ".join(says for says, _ in found)
         changes = dict.fromkeys(change for _, change in found)

@@ -167,6 +167,8 @@ class LabProvider:
             "sealing_certificate": self.persistent / "sealing.crt",
             **(control.files(self.state) if inventory.tailnet else {}),
         }
+        if variants.find_subset(inventory.cluster.variants):
+            files = {name: file for name, file in files.items() if not name.startswith("git-")}
         # An owner keeps this key in a keyring, which only a command can read.
         key = Credential(command=("cat", str(self.persistent / "sealing.key")))
         return {**{name: Credential(file=file) for name, file in files.items()}, "sealing_key": key}
@@ -186,6 +188,11 @@ class LabProvider:
         """The names of the lab's variants."""
         return self.inventory.cluster.variants
 
+    @property
+    def has_layers(self) -> bool:
+        """Whether OpenTofu and `bootstrap.sh` build this lab. Otherwise its units run directly."""
+        return not (variants.standalone(self.variants) or variants.find_subset(self.variants))
+
     def units(self) -> tuple[Unit[Lab], ...]:
         """Return the units of its bootstrap."""
         return discovery.discover(self.variants)
@@ -197,7 +204,7 @@ class LabProvider:
 
     def check(self) -> None:
         """Raise one Problem that says why the lab cannot be built here."""
-        preconditions.check(self.state)
+        preconditions.check(self.state, minimal=bool(variants.find_subset(self.variants)))
         fixed.check(self.inventory)
 
     def _check_variants(self) -> None:
@@ -223,7 +230,7 @@ class LabProvider:
         with self._exclusively():
             if not self.generation():
                 sweep.sweep(self.name)
-            if variants.standalone(self.variants):
+            if not self.has_layers:
                 self._operations().converge_all()
             elif self.variants or self.generation():
                 workspace.bootstrap(self._operations())
@@ -279,9 +286,9 @@ class LabProvider:
             return workspace.run(self._operations(), argv)
 
     def _check_layers(self) -> None:
-        if other := variants.standalone(self.variants):
+        if not self.has_layers:
             raise Problem(
-                f"the variant {other.name} is not built by OpenTofu and bootstrap.sh",
+                f"the variant {self.variants[0]} is not built by OpenTofu and bootstrap.sh",
                 "build it anew by `clusterspec lab down` and `clusterspec lab up`",
             )
 

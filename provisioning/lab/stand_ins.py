@@ -69,6 +69,8 @@ _OF_THE_DEFAULT_LAB = {
 def of(chosen: Sequence[str]) -> dict[str, tuple[str, str]]:
     """The stand-ins of a lab with these variants: for each the product that it stands for, and the reason."""
     found = {} if variants.standalone(chosen) else dict(_OF_THE_DEFAULT_LAB)
+    if subset := variants.find_subset(chosen):
+        found = {name: found[name] for name in subset.stand_ins}
     for one in variants.load(chosen):
         found = {name: why for name, why in found.items() if name not in one.without_stand_ins}
         found |= one.stand_ins

@@ -27,6 +27,6 @@ def shown(provider: LabProvider) -> Generator[Path]:
     details = artifacts.emptied(f"{provider.name}.log")
     display = Display(sys.stderr, outlook, details=details, redact=known.text)
     provider.options = replace(provider.options, listener=units.Watch(display, stage))
-    with secret.heard_by(known.know), display, artifacts.on(display):
+    with secret.heard_by(known.know), display, artifacts.on(display, variants=provider.variants):
         display.stage(stage)
         yield details

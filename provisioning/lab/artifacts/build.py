@@ -117,7 +117,7 @@ def begun(
     place = Place(root or cache.default_root())
     pins = pinned.load(variants=variants)
     installed, images = pins.installed(kubernetes), definitions.load(variants=variants)
-    go = toolchain.find(pins.toolchain)
+    go = toolchain.find_if_needed(pins)
     system = systems.folder_of(pins, place)
     folders = trees.of(pins, go, _series(pins), system)
     made = Made(
@@ -133,24 +133,25 @@ def begun(
         versions.update({pin.name: pin.version for pin in pinned_here})
 
     def last() -> None:
-        supply.wait([*compiled, *fetched], supply.lanes.go_on)
-        gobuild.discard(place.build_cache)  # the images need its room
+        supply.wait([*compiled, *fetched, *prebuilt], supply.lanes.go_on)
+        if compiled:
+            gobuild.discard(place.build_cache)  # the images need its room
         supply.job(IMAGES, partial(_seed, images, made, versions, place))()
 
     def jobs(makers: Mapping[str, Callable[[Task], object]]) -> list[Callable[[], None]]:
         return [supply.job(name, make) for name, make in makers.items()]
 
     compiled = {one.name: partial(program, one, go, place) for one in pins.modules}
+    prebuilt = {one.name: partial(conda.obtain, one, place) for one in installed}
     fetched = {
         systems.NAME: with_its_series,  # first: its programs build the folders
-        **{one.name: partial(conda.obtain, one, place) for one in installed},
         **{one.name: partial(_carried, one, place) for one in pins.wheels},
         MANIFESTS: partial(_manifests, pins, go, place),
         **{one.name: partial(one.obtain, place) for one in folders},
     }
-    supply = Supply([*compiled, *fetched, IMAGES], progress)
+    supply = Supply([*compiled, *fetched, *prebuilt, IMAGES], progress)
     downloads = _downloads(pins, go, place, supply.lanes)
-    with supply.running([*jobs(compiled), last], jobs(fetched), downloads, niceness=niceness):
+    with supply.running([*jobs(compiled), last], jobs(fetched), jobs(prebuilt), downloads, niceness=niceness):
         supply.wait([systems.NAME])
         artifacts = Artifacts(
             bin=made.binaries,
@@ -166,7 +167,7 @@ def begun(
 def programs(kubernetes: str | None = None, variants: Sequence[str] = ()) -> Path:
     """Return `Artifacts.bin` without building anything: its links lead to programs that may not exist yet."""
     pins = pinned.load(variants=variants)
-    go = toolchain.find(pins.toolchain)
+    go = toolchain.find_if_needed(pins)
     return _gather(pins, pins.installed(kubernetes), go, Place(cache.default_root()))
 
 
@@ -177,7 +178,7 @@ def debian_system(progress: Progress = silent, root: Path | None = None) -> Path
 
 def _system(pins: Pins, place: Place, task: Task) -> Path:
     system = systems.obtain(pins, place, task)
-    tools.provide(system, place.root)
+    tools.provide(system, place.root, is_partial=bool(pins.system_packages))
     return system
 
 
@@ -232,12 +233,12 @@ def laid_out(name: str, root: Path | None = None) -> Path:
     return source.lay_out(module, toolchain.find(pins.toolchain), place.build_cache, folder)
 
 
-def status(root: Path | None = None) -> tuple[Status, ...]:
+def status(root: Path | None = None, variants: Sequence[str] = ()) -> tuple[Status, ...]:
     """Return the artifacts that do not depend on this machine, and whether each is cached; nothing is built."""
-    pins = pinned.load()
+    pins = pinned.load(variants=variants)
     place = Place(root or cache.default_root())
     store, system = place.store, systems.folder_of(pins, place)
-    go = toolchain.find(pins.toolchain)
+    go = toolchain.find_if_needed(pins)
     keys = [(module.name, module.version, gobuild.key(module, go)) for module in pins.modules]
     keys += [(one.name, one.version, conda.key(one)) for one in pins.installed()]
     keys += [(wheel.name, wheel.version, wheels.key(wheel)) for wheel in pins.wheels]

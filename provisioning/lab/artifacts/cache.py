@@ -180,6 +180,17 @@ def difference(expected: Mapping[str, Mapping[str, Any]], folder: Path) -> str |
     return None
 
 
+def is_intact(folder: Path) -> bool:
+    """Return whether a folder at the top of a cache entry matches the entry's manifest."""
+    try:
+        files = json.loads(folder.with_name(MANIFEST).read_bytes())["files"]
+    except (OSError, ValueError, KeyError):
+        return False
+    prefix = f"{folder.name}/"
+    expected = {path.removeprefix(prefix): facts for path, facts in files.items() if path.startswith(prefix)}
+    return difference(expected, folder) is None
+
+
 def refuse_mounts(folder: Path) -> None:
     """Raise Problem if anything is mounted below a folder: removing the folder would remove what is mounted."""
     table, top = Path("/proc/self/mountinfo"), folder.resolve()

@@ -13,7 +13,7 @@ from typing import Any
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
-from clusterspec.provisioning.lab.variants import having, taken
+from clusterspec.provisioning.lab.variants import Subset, find_subset, having, taken
 
 HERE = Path(__file__).parent
 PINS = HERE / "pins.toml"
@@ -270,6 +270,7 @@ class Pins:
     tools: tuple[CondaPrograms, ...] = ()
     libraries: tuple[GoModule, ...] = ()
     unpacked: tuple[DebianTree, ...] = ()
+    system_packages: tuple[str, ...] = ()  # replaces debian-packages.txt, unless it is empty
 
     def conda(self, name: str, version: str | None = None) -> CondaPrograms:
         """The programs from conda-forge under ``name``, by default in the first version; Problem lists the others."""
@@ -303,11 +304,26 @@ def load(path: Path = PINS, modules: Path = MODULES, variants: Sequence[str] = (
     Raises one Problem that lists all errors, each with its key.
     """
     pins = _load(path, modules, None)
+    if subset := find_subset(variants):
+        pins = _select_subset(pins, subset)
     for file in having(variants, PINS.name):
         pins = _load(file, file.with_name(MODULES.name), pins)
     for variant, name in taken(variants):
         pins = _with(pins, name, load(path, modules, [variant]))
     return pins
+
+
+def _select_subset(pins: Pins, subset: Subset) -> Pins:
+    """Return the pins that a smaller lab keeps. It installs a listed tool like any other program."""
+    return Pins(
+        toolchain=pins.toolchain,
+        modules=(),
+        wheels=(),
+        packages=tuple(pin for pin in pins.packages if pin.package in subset.packages),
+        mavens=tuple(pin for pin in pins.mavens if pin.name in subset.programs),
+        condas=tuple(pin for pin in (*pins.condas, *pins.tools) if pin.name in subset.programs),
+        system_packages=tuple(subset.packages),
+    )
 
 
 def _with(pins: Pins, name: str, of: Pins) -> Pins:

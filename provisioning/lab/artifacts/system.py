@@ -40,11 +40,15 @@ _OF_THIS_MACHINE = (
 )
 """What an installation takes from the machine that makes it, or generates for one machine."""
 _FONT_CACHE = "var/cache/fontconfig"
+_DOWNLOADS = "downloads"
+"""The folder in which a smaller lab's system keeps its .deb files for the next, larger system."""
 
 
 def packages(pins: Pins) -> list[str]:
-    """The packages of debian-packages.txt but for its level host, and those that only a variant pins."""
+    """Return the pinned packages, plus a smaller lab's own list or debian-packages.txt without its level host."""
     level, listed = "", {pin.package for pin in pins.packages}
+    if pins.system_packages:
+        return sorted({*listed, *pins.system_packages})
     for line in (paths.ROOT / "debian-packages.txt").read_text().splitlines():
         if line.startswith("# level "):
             level = line.split()[2].rstrip(":")
@@ -67,14 +71,27 @@ def obtain(pins: Pins, place: Place, task: Task) -> Path:
     """Return the folder of the system, from the cache or installed now; needs root. Problem if that fails."""
 
     def make(folder: Path) -> None:
-        _install(packages(pins), folder, place.log(NAME), task)
+        _install(packages(pins), folder, place.log(NAME), task, _download_options(pins, place, folder))
         _finish(folder / "root")
 
     places.obtain(NAME, key(pins), make, place, task)
     return folder_of(pins, place)
 
 
-def _install(names: Iterable[str], folder: Path, log: Path, task: Task) -> None:
+def _download_options(pins: Pins, place: Place, folder: Path) -> list[str]:
+    """Return mmdebstrap's options that reuse the .deb files of cached systems, and keep those of a smaller lab."""
+    archives = '"$1"/var/cache/apt/archives'
+    options = ["--skip=download/empty", "--skip=essential/unlink", f"--setup-hook=mkdir -p {archives}"]
+    # apt compares only the size of a file that it finds, so a damaged one must not get there.
+    cached = filter(cache.is_intact, sorted(place.store.root.glob(f"{NAME}-*/{_DOWNLOADS}")))
+    options += [f"--setup-hook=cp -a {shlex.quote(str(downloads))}/. {archives}" for downloads in cached]
+    if pins.system_packages:
+        target = shlex.quote(str(folder / _DOWNLOADS))
+        options.append(f"--customize-hook=mkdir {target} && mv {archives}/*.deb {target}")
+    return options
+
+
+def _install(names: Iterable[str], folder: Path, log: Path, task: Task, options: Sequence[str]) -> None:
     if os.geteuid() != 0:
         raise Problem("only root can build the lab's Debian system", "run the command as root")
     log.parent.mkdir(parents=True, exist_ok=True)
@@ -102,6 +119,7 @@ def _install(names: Iterable[str], folder: Path, log: Path, task: Task) -> None:
             *source.command,
             *("--mode=root", "--variant=minbase", "--format=directory", f"--include={','.join(names)}"),
             *(f"--dpkgopt={option}" for option in _DPKG_OPTIONS),
+            *options,
             *(mirrors.SUITE, str(folder / "root"), *source.mirrors),
         ],
         log=log,

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab.artifacts import processes
-from clusterspec.provisioning.lab.artifacts.pins import BuildSettings, Toolchain
+from clusterspec.provisioning.lab.artifacts.pins import BuildSettings, Pins, Toolchain
 
 # The variables for downloads and caches, which the machine may set; any other GO* could change the result.
 _MACHINE = ("GOPROXY", "GOMODCACHE", "GOPATH", "GONOPROXY")
@@ -42,6 +42,13 @@ def find(wanted: Toolchain) -> Go:
     if version != f"go{wanted.version}":
         raise Problem(f"{program} is {version}, but go{wanted.version} is pinned", change)
     return Go(Path(root, "bin", "go"), version, architecture)
+
+
+def find_if_needed(pins: Pins) -> Go:
+    """Return the toolchain for these pins. If they have no Go module, it is never run and need not be installed."""
+    if pins.modules or pins.libraries:
+        return find(pins.toolchain)
+    return Go(Path("go"), f"go{pins.toolchain.version}", "")
 
 
 def environment(settings: BuildSettings, build_cache: Path) -> dict[str, str]:

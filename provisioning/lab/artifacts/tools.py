@@ -31,8 +31,17 @@ def folder(root: Path | None = None) -> Path:
     return (root or cache.default_root()) / _LINK / "bin"
 
 
-def provide(system: Path, root: Path) -> None:
-    """Make `folder` that of this system. root: the cache."""
+def provide(system: Path, root: Path, *, is_partial: bool = False) -> None:
+    """Point `folder` to the programs of this system. root: the cache.
+
+    A partial system does not replace a complete one, whose other programs a running lab may need.
+    """
+    if (
+        is_partial
+        and (root / _LINK / _SYSTEM).exists()
+        and all((folder(root) / name).exists() for name in PROGRAMS)
+    ):
+        return
     # Every run imports this module, and only a build needs that one.
     from clusterspec.provisioning.lab.artifacts import system as systems  # noqa: PLC0415
 

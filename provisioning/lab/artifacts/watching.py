@@ -8,11 +8,12 @@ import json
 import re
 import sys
 import time
-from collections.abc import Callable, Generator, Iterable, Mapping
+from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import build, cache, progress, system, tools
+from clusterspec.provisioning.lab.artifacts import build, cache, pins, progress, system
+from clusterspec.provisioning.lab.artifacts.places import Place
 from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Tick
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.display import Display
@@ -182,14 +183,21 @@ def to_build(cached: Iterable[str], factor: float = 1.0) -> Artifacts:
     )
 
 
-def on(display: Display, factor: float = 1.0) -> contextlib.AbstractContextManager[None]:
+def on(
+    display: Display, factor: float = 1.0, variants: Sequence[str] = ()
+) -> contextlib.AbstractContextManager[None]:
     """Show on this display the artifacts that a build of the lab obtains by itself."""
-    return progress.redirected(Watch(display, lambda: to_build(_cached(), factor), cache.default_root()))
+    return progress.redirected(
+        Watch(display, lambda: to_build(_cached(variants), factor), cache.default_root())
+    )
 
 
-def _cached() -> list[str]:
-    built = [system.NAME] if tools.folder().is_dir() else []
-    return [*built, *(each.name for each in build.status() if each.cached)]
+def _cached(variants: Sequence[str] = ()) -> list[str]:
+    """Return the artifacts of the reference that take no time: they are cached, or this lab does not have them."""
+    missing = {build.IMAGES, *(each.name for each in build.status(variants=variants) if not each.cached)}
+    if not system.folder_of(pins.load(variants=variants), Place(cache.default_root())).exists():
+        missing.add(system.NAME)
+    return [name for name in reference.load().artifacts if name not in missing]
 
 
 @contextlib.contextmanager

@@ -19,7 +19,7 @@ from pathlib import Path, PurePosixPath
 from typing import Any
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.variants import having, standalone, taken
+from clusterspec.provisioning.lab.variants import find_subset, having, standalone, taken
 
 _HERE = Path(__file__).parent
 REGISTRY = "clusterspec.lab"
@@ -83,7 +83,7 @@ def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...
     for variant, name in taken(variants):
         files = (one / f"{name}.toml" for one in having([variant], _HERE.name))
         images |= {file.stem: _read(file) for file in files if file.exists()}
-    if other := standalone(variants):
+    if other := standalone(variants) or find_subset(variants):
         wanted = {*other.images, *(path.stem for one in folders[1:] for path in one.glob("*.toml"))}
         images = {name: image for name, image in images.items() if name in wanted}
     bases = {name: image.base for name, image in images.items() if image.base}

@@ -123,7 +123,8 @@ class Operations:
 
     def converge_all(self) -> None:
         """Commit the repository and run every layer, for a platform without `bootstrap.sh`."""
-        repository.publish(self.lab)
+        if not self.lab.is_subset:
+            repository.publish(self.lab)
         for layer in Layer:
             self.converge(str(layer))
 

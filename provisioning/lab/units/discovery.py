@@ -31,6 +31,8 @@ def discover(chosen: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
     timeouts, after = _joined("TIMEOUTS", chosen), _joined("AFTER", chosen)
     anew = kustomization.units(more, timeouts, composition.repository(chosen), after)
     named = {unit.name: unit for unit in (*(one for one in found if one.name not in of_flux), *anew)}
+    if subset := variants.find_subset(chosen):
+        named = {name: named[name] for name in subset.units}
     for variant in variants.load(chosen):
         several = (unit for units in _of(variant, "UNITS") for unit in units)
         named = {name: unit for name, unit in named.items() if name not in variant.without_units}

@@ -19,6 +19,8 @@ SUFFIX = "-outputs"
 
 def publish(lab: Lab, unit: str, values: Mapping[str, str]) -> None:
     """Apply the ConfigMap of a unit; no value may be a secret. Raises as `Lab.kubectl`."""
+    if lab.is_subset:
+        return
     metadata = {
         "name": unit.replace("_", "-") + SUFFIX,
         "namespace": "flux-system",

@@ -52,6 +52,8 @@ def unserved(
 
 def uncertified(lab: Lab, service: str) -> tuple[str, ...]:
     """Return why the Certificates in a service's namespace are not ready."""
+    if lab.is_subset:
+        return ()
     path = f"/apis/cert-manager.io/v1/namespaces/{lab.inventory.services[service].namespace}/certificates"
     found = lab.api().list("Certificates", path)
     lacks = tuple(f"{one['metadata']['name']}: {why}" for one in found if (why := readiness.why_not(one)))

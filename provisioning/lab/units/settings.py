@@ -34,7 +34,9 @@ _CHARTS = ("cert-manager", "external-dns", "external-secrets", "metallb", "seale
 
 def values(lab: Lab) -> dict[str, str]:
     """Return the values by name. Lists and texts of several lines are JSON: Flux removes line breaks."""
-    found = _of_cluster(lab) | _of_services(lab) | _of_backups(lab)
+    found = _of_cluster(lab) | _of_services(lab)
+    if not lab.is_subset:
+        found |= _full_lab_values(lab) | _of_backups(lab)
     for more in discovery.of_variants("variables", lab.variants):
         found |= more(lab)
     return found | _checksums(lab, found)
@@ -59,7 +61,6 @@ def _of_cluster(lab: Lab) -> dict[str, str]:
         "sealing_checksum": hashlib.sha256((lab.persistent / "sealing.crt").read_bytes()).hexdigest(),
         "storage_class": lab.storage.class_name,
         "vps_address": str(lab.inventory.lab.vps_public),
-        **{f"version_{_variable(name)}": lab.artifacts.versions[name] for name in _CHARTS},
         **{f"image_{_variable(name)}": reference for name, reference in lab.artifacts.images.items()},
     }
 
@@ -73,8 +74,6 @@ def _of_services(lab: Lab) -> dict[str, str]:
     return {
         "acme_authority": encoded(acme.https_authority(lab)),
         "acme_directory": lab.acme.chosen.directory,
-        "alert_receiver": alert_receiver.URL,
-        "attic_sealed": sealed_files.encrypted(lab)[sealed_files.KEY],
         "clients": json.dumps(clients),
         "identity_administrator": identity.administrator,
         "identity_origin": origin(identity),
@@ -82,11 +81,19 @@ def _of_services(lab: Lab) -> dict[str, str]:
         "ingress_replicas": str(lab.ingress.replicas),
         "ingress_vip": str(inventory.vips.ingress),
         "node_interface": inventory.node.interface,
+        "userinfo": identity_provider.userinfo(lab),
+        **{f"{_variable(name)}_host": one.host for name, one in inventory.services.items() if one.host},
+    }
+
+
+def _full_lab_values(lab: Lab) -> dict[str, str]:
+    return {
+        "alert_receiver": alert_receiver.URL,
+        "attic_sealed": sealed_files.encrypted(lab)[sealed_files.KEY],
         "registry_prefix": registry_mirrors.PREFIX,
         "upstream_authority": json.dumps(upstream_registry.authority(lab).read_text()),
         "upstream_registry": upstream_registry.name(lab),
-        "userinfo": identity_provider.userinfo(lab),
-        **{f"{_variable(name)}_host": one.host for name, one in inventory.services.items() if one.host},
+        **{f"version_{_variable(name)}": lab.artifacts.versions[name] for name in _CHARTS},
     }
 
 

@@ -18,12 +18,14 @@ that it names, and has these too:
 
     inventory.toml       the description from which it is built
     *.py                 `topology(inventory)`, its hosts and networks
+
+A variant with a `[subset]` table is a smaller lab. It keeps only the parts of the default lab that the table lists.
 """
 
 from __future__ import annotations
 
 import tomllib
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -48,6 +50,23 @@ class Edit:
 
 
 @dataclass(frozen=True, slots=True)
+class Subset:
+    """The parts of the default lab that a smaller lab keeps. Its units run directly, without OpenTofu or Flux."""
+
+    notice: str
+    """Tells the reader of a report what this lab leaves out."""
+    programs: Collection[str]
+    """Names of prebuilt programs in pins.toml."""
+    packages: Collection[str]
+    """Debian packages, instead of those in debian-packages.txt."""
+    images: Collection[str]
+    units: Collection[str]
+    stand_ins: Collection[str]
+    scenarios: Collection[str]
+    """Patterns of the shipped scenarios that must pass. The other shipped scenarios are deselected."""
+
+
+@dataclass(frozen=True, slots=True)
 class Variant:
     """One variant."""
 
@@ -56,7 +75,7 @@ class Variant:
     inventory: Mapping[str, Any] = field(default_factory=dict[str, Any])
     """Keys that the lab's inventory gets. An array of tables is appended."""
     without_keys: Iterable[str] = ()
-    """Keys that it loses, such as `identity.allowed_group`."""
+    """Keys that are removed before those are added, such as `identity.allowed_group`."""
     without_files: Iterable[str] = ()
     """Files and folders of `platform/` that are left out."""
     without_units: Iterable[str] = ()
@@ -76,6 +95,7 @@ class Variant:
     """Pins, images and folders of `platform/k8s` of other variants, by name: "gateway/oauth2-proxy"."""
     built: Iterable[str] = ()
     """Planned scenarios that must pass with it. They are added to `cluster.built`."""
+    subset: Subset | None = None
 
     @property
     def name(self) -> str:
@@ -97,9 +117,10 @@ def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
     """Return these variants, each once and before its items; a later one overrules an earlier one. Raises Problem."""
     loaded = tuple(_read(folder) for name in dict.fromkeys(chosen) for folder in _folders(name))
     for variant in loaded:
-        if variant.standalone and len(loaded) > 1:
+        if (variant.standalone or variant.subset) and len(loaded) > 1:
+            kind = "another platform" if variant.standalone else "a smaller lab"
             raise Problem(
-                f"the variant {variant.name} is another platform, and cannot be combined with a variant",
+                f"the variant {variant.name} is {kind}, and cannot be combined with a variant",
                 f"choose only --variant={variant.name}",
             )
     return loaded
@@ -108,6 +129,11 @@ def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
 def standalone(chosen: Iterable[str]) -> Variant | None:
     """Return the variant if it is another platform. Raises Problem."""
     return next((variant for variant in load(chosen) if variant.standalone), None)
+
+
+def find_subset(chosen: Iterable[str]) -> Subset | None:
+    """Return the parts of the default lab that these variants keep, or None if they keep all. Raises Problem."""
+    return next((variant.subset for variant in load(chosen) if variant.subset), None)
 
 
 def having(chosen: Iterable[str], name: str) -> list[Path]:
@@ -138,6 +164,7 @@ def _read(folder: Path) -> Variant:
         data = tomllib.loads(file.read_text(encoding="utf-8"))
         data["edits"] = [Edit(**edit) for edit in data.get("edits", ())]
         data["stand_ins"] = {one: (of, why) for one, (of, why) in data.get("stand_ins", {}).items()}
+        data["subset"] = Subset(**data["subset"]) if "subset" in data else None
         return Variant(file.parent, **data)
     except (ValueError, TypeError) as error:
         raise Problem(f"{file} cannot be read: {error}", "correct that file") from error

@@ -31,11 +31,11 @@ def inventory(chosen: Sequence[str], file: Path = paths.LAB_INVENTORY) -> Path:
         return file if had else other.folder / "inventory.toml"
     document: dict[str, Any] = userfiles.toml(file)
     for variant in variants.load(name for name in chosen if name not in had):
+        for key in variant.without_keys:
+            _drop(document, key.split("."))
         _merge(document, variant.inventory)
         if variant.built:
             document["cluster"]["built"] = [*document["cluster"].get("built", ()), *variant.built]
-        for key in variant.without_keys:
-            _drop(document, key.split("."))
     every = document["cluster"]["variants"] = list(dict.fromkeys((*had, *chosen)))
     for variant in variants.load(every):
         for name in variant.inventory_with.keys() & every:

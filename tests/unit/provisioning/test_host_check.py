@@ -145,7 +145,7 @@ def test_an_obstacle_is_named_with_its_cure(
 
 
 def test_built_artifacts_need_no_room(tmp_path: Path) -> None:
-    built = {f"{CACHE.relative_to('/')}/artifacts/image-seed-0123/root": ""}
+    built = {f"{CACHE.relative_to('/')}/artifacts/{name}-0123/root": "" for name in ("image-seed", "flannel")}
     assert found(tmp_path, built, free=lambda _: 5 * GIB) == []
 
 

@@ -221,7 +221,8 @@ def test_a_login_without_its_application_makes_no_line_hold(named):
 
 def test_the_shipped_one_names_the_parts_that_stand_ins_replace():
     """A line that forgot one would hold "with real parts"."""
-    labs = [[], *([name] for name in variants.names())]
+    # A smaller lab records no roadmap.
+    labs = [[], *([name] for name in variants.names() if not variants.find_subset([name]))]
     replaced = {part for chosen in labs for part, _ in stand_ins.of(chosen).values()}
     parts = {part for line in roadmap.read(roadmap.SHIPPED).lines for part in line.parts or ()}
     assert parts - replaced == set()

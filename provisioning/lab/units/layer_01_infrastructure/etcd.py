@@ -15,8 +15,8 @@ if TYPE_CHECKING:
 PKI = "/etc/kubernetes/pki/etcd"
 
 
-def start(lab: Lab) -> None:
-    """Declare the members; all of them are in the initial cluster."""
+def start(lab: Lab, newer_flags: tuple[str, ...] = ("--snapshot-catchup-entries=1000",)) -> None:
+    """Declare the members; all of them are in the initial cluster. newer_flags: flags that etcd 3.4 lacks."""
     founders = ",".join(f"{host.name}=https://{host.address}:2380" for host in lab.controlplanes)
     for host in lab.controlplanes:
         lab.declare(
@@ -48,7 +48,7 @@ def start(lab: Lab) -> None:
             "--unsafe-no-fsync",
             # The entries since the last snapshot stay in memory.
             "--snapshot-count=2000",
-            "--snapshot-catchup-entries=1000",
+            *newer_flags,
             "--logger=zap",
             "--log-level=warn",
         )

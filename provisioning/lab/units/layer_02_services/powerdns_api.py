@@ -65,9 +65,8 @@ class PowerDns:
 
 def key(lab: Lab) -> Secret:
     """Return the key of the API, created if missing, and copied to every namespace that needs it."""
-    return credentials.keep(
-        lab, "powerdns-api-key", "PDNS_API_KEY", NAMESPACE, "external-dns", "cert-manager"
-    )
+    clients = () if lab.is_subset else ("external-dns", "cert-manager")
+    return credentials.keep(lab, "powerdns-api-key", "PDNS_API_KEY", NAMESPACE, *clients)
 
 
 def connect(lab: Lab) -> PowerDns:

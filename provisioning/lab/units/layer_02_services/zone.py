@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from clusterspec.inventory import Strict
     from clusterspec.provisioning.lab.lab import Lab
     from clusterspec.provisioning.lab.units.layer_02_services.powerdns_api import PowerDns
+    from clusterspec.provisioning.secret import Secret
 
 TTL = 3600
 """The TTL in seconds of the records that this unit writes; the platform's."""
@@ -103,10 +104,16 @@ def correct(lab: Lab) -> None:
     _let_updates_in(lab, server, path)
 
 
+def ensure_tsig_key(lab: Lab) -> Secret:
+    """Return the TSIG key for dynamic updates of the zone, creating it if it is missing."""
+    clients = () if lab.is_subset else ("cert-manager",)
+    return credentials.keep(
+        lab, "powerdns-tsig", "TSIG_KEY", NAMESPACE, *clients, make=credentials.symmetric_key
+    )
+
+
 def _let_updates_in(lab: Lab, server: PowerDns, path: str) -> None:
-    key = credentials.keep(
-        lab, "powerdns-tsig", "TSIG_KEY", NAMESPACE, "cert-manager", make=credentials.symmetric_key
-    ).reveal()
+    key = ensure_tsig_key(lab).reveal()
     body = {"name": UPDATER, "algorithm": "hmac-sha256", "key": key}
     known = server.get(f"tsigkeys/{UPDATER}.")
     if known is None:

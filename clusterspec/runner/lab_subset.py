@@ -1,0 +1,57 @@
+"""Limits a run on a smaller lab, such as the minimal lab, to the scenarios that its variant lists."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+import pytest
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab import variants
+from clusterspec.reports.judge import profiles
+from clusterspec.reports.model import Pin
+from clusterspec.reports.pins import RUN
+from clusterspec.runner import layout, options, scenarios
+
+
+def find_subset(config: pytest.Config) -> variants.Subset | None:
+    """Return the description of the run's smaller lab, or None for any other target."""
+    try:
+        return variants.find_subset(options.inventory(config).cluster.variants)
+    except Problem as problem:
+        raise pytest.UsageError(str(problem)) from None
+
+
+def derive_pins(config: pytest.Config) -> dict[str, Pin]:
+    """Return the expected results on a smaller lab by scenario id, or nothing for any other target.
+
+    A listed scenario must run, so it cannot become unsupported unnoticed. A user's own scenario is always selected.
+    """
+    if (subset := find_subset(config)) is None:
+        return {}
+    return {
+        str(name): Pin(next(iter(profiles(tags)), ""), "" if suite.own else RUN)
+        for suite in layout.of(config)
+        for name, tags in scenarios.named(suite.features, lambda: options.inventory(config)).items()
+        if suite.own or any(map(name.matches, subset.scenarios))
+    }
+
+
+def deselect_unsupported(
+    config: pytest.Config, items: list[pytest.Item], requested: Mapping[str, Sequence[pytest.Item]]
+) -> None:
+    """Deselect the scenarios that need the full lab. requested: the scenarios of each ``--scenario`` option."""
+    if not (supported := derive_pins(config)):
+        return
+    unsupported = {item for item in scenarios.among(items) if str(scenarios.name(item)) not in supported}
+    for name, matches in requested.items():
+        if unsupported.issuperset(matches):
+            raise pytest.UsageError(f"{name} needs the full lab: run it without --variant")
+    config.hook.pytest_deselected(items=[item for item in items if item in unsupported])
+    items[:] = [item for item in items if item not in unsupported]
+
+
+def list_notices(config: pytest.Config) -> tuple[str, ...]:
+    """Return the text that tells a report's reader what the lab leaves out."""
+    subset = find_subset(config)
+    return (subset.notice,) if subset else ()

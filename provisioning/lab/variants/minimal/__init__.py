@@ -1,0 +1,1 @@
+"""The minimal lab: one node, the VPS and the simulated internet, from prebuilt packages only."""

@@ -1,0 +1,99 @@
+"""Applies the platform's own manifests with kubectl, and creates the Secrets that Vault provides in the full lab."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials, login_start, rollout, settings
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme
+from clusterspec.provisioning.lab.units.layer_02_services import identity_provider, powerdns_api
+from clusterspec.provisioning.lab.units.layer_03_configuration import identity_published, relying_parties
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+_VARIABLE = re.compile(r"\$\{(\w+)\}")
+
+
+def variables(lab: Lab) -> dict[str, str]:
+    """Return the manifest variables that units pass to Flux in the full lab."""
+    roots = acme.roots(lab, lab.acme.environment).read_text()
+    return {
+        **relying_parties.values(lab),
+        "public_roots": json.dumps(roots),
+        "roots_checksum": hashlib.sha256(roots.encode()).hexdigest(),
+    }
+
+
+def apply_folder(lab: Lab, folder: str) -> None:
+    """Build a folder of `platform/k8s`, substitute its variables as Flux does, and apply it."""
+    values = settings.values(lab)
+    manifest = lab.run(["kubectl", "kustomize", lab.repository / "k8s" / folder])
+    lab.apply(_VARIABLE.sub(lambda match: values[match[1]], manifest))
+
+
+def create_secrets(lab: Lab) -> None:
+    """Generate the passwords and the OIDC client secret that do not exist yet."""
+    identity = identity_provider.namespace(lab)
+    powerdns_api.key(lab)
+    credentials.keep(lab, "mariadb", "MARIADB_PASSWORD", powerdns_api.NAMESPACE)
+    credentials.keep(lab, identity_provider.ADMINISTRATOR, "password", identity)
+    client_secret = credentials.keep(lab, relying_parties.CLIENTS, "gitea", identity)
+    credentials.keep(lab, "gitea-oauth-client-secret", "secret", "gitea", make=client_secret.reveal)
+    credentials.keep(lab, "gitea-admin-password", "password", "gitea")
+    # Not by `credentials.add`: reports would then redact these public names.
+    for secret, public_values in (
+        ("gitea-oauth-client-secret", {"key": lab.inventory.relying_parties["gitea"].client_id}),
+        ("gitea-admin-password", {"username": "gitea-admin"}),
+    ):
+        lab.kubectl(
+            "patch", "secret", secret, "--namespace=gitea", "-p", json.dumps({"stringData": public_values})
+        )
+
+
+def _define_service(folder: str, gate: Gate[Lab]) -> Unit[Lab]:
+    return Unit(
+        name=folder.replace("-", "_"),
+        layer=Layer.SERVICES,
+        needs=("acme", "coredns", "platform_secrets", "service_vips", "storage"),
+        start=partial(apply_folder, folder=folder),
+        gate=gate,
+    )
+
+
+UNITS: tuple[Unit[Lab], ...] = (
+    Unit(name="platform_secrets", layer=Layer.SERVICES, needs=("operator_access",), start=create_secrets),
+    _define_service(
+        "authentik", rollout.complete("identity", "deployment/keycloak", timeouts="identity_provider")
+    ),
+    _define_service(
+        "ingress-nginx", rollout.complete("ingress-system", "deployment/ingress-nginx-controller")
+    ),
+    _define_service("powerdns", rollout.complete("dns-system", "statefulset/mariadb", "deployment/powerdns")),
+    _define_service(
+        "probe", rollout.complete("clusterspec-probe", "daemonset/node-probe", "daemonset/pod-probe")
+    ),
+    replace(identity_published.UNIT, needs=("realm", "certificates", "ingress_nginx", "vps_proxy")),
+    replace(relying_parties.UNIT, needs=("realm", "identity_published")),
+    Unit(
+        name="gitea",
+        layer=Layer.CONFIGURATION,
+        needs=("relying_parties",),
+        start=partial(apply_folder, folder="gitea"),
+        gate=Gate(
+            observe=lambda lab: (
+                rollout.lacking(lab, "gitea", "deployment/gitea") or login_start.astray(lab, "gitea")
+            ),
+            expected="Gitea is rolled out, and its login redirects to the identity provider",
+            timeouts="test_site",
+            abort_if=rollout.abort_if,
+        ),
+    ),
+)
