@@ -4,6 +4,8 @@
     python -m bench.targets ../earlier run test
 
 `run` and `test` are timed with a warm cache, `cold` is `make run` with an empty one. Run it as root on an idle machine.
+`quickstart` compares `make quickstart` with the other checkout's `make run`. `first-quickstart` and `first-test` run in
+fresh clones with empty caches, and include the set-up.
 """
 
 from __future__ import annotations
@@ -26,6 +28,12 @@ from clusterspec.runner.terminal import DETAILS
 
 PARTS = {"run": ("artifacts", "run"), "cold": ("setup", "run"), "test": ("setup-test", "test")}
 """The target that prepares a part, and the one that is timed."""
+COMPARISONS = {
+    "quickstart": ("quickstart", "run"),
+    "first-quickstart": ("quickstart", "run"),
+    "first-test": ("test", "test"),
+}
+"""Further parts: the target of this checkout, and the target of the other one."""
 PAGE = "run, until the page has smoke"
 _DECIDED = re.compile(r"the page has the bootstrap and smoke decided, at (\S+)")
 
@@ -45,8 +53,31 @@ def measure(checkout: Path, part: str) -> dict[str, float]:
     return {part: ended - begun, PAGE: (decided(checkout) or ended) - begun}
 
 
-def _make(checkout: Path, target: str, environment: Mapping[str, str]) -> None:
+def measure_pair(other: Path, part: str) -> tuple[dict[str, float], dict[str, float]]:
+    """Return the seconds of one part in this checkout and in the other one."""
+    if part in PARTS:
+        return measure(paths.ROOT, part), measure(other, part)
+    time_target = _time_first_run if part.startswith("first-") else _time_second_run
+    own_target, other_target = COMPARISONS[part]
+    return {part: time_target(paths.ROOT, own_target)}, {part: time_target(other, other_target)}
+
+
+def _time_first_run(checkout: Path, target: str) -> float:
+    with tempfile.TemporaryDirectory() as clone, tempfile.TemporaryDirectory() as cache:
+        subprocess.run(["git", "clone", "--quiet", str(checkout), clone], check=True)
+        return _make(Path(clone), target, os.environ | {"CLUSTERSPEC_CACHE": cache, "XDG_CACHE_HOME": cache})
+
+
+def _time_second_run(checkout: Path, target: str) -> float:
+    _make(checkout, target, os.environ)
+    return _make(checkout, target, os.environ)
+
+
+def _make(checkout: Path, target: str, environment: Mapping[str, str]) -> float:
+    """Run a make target, and return its duration in seconds."""
+    start = time.monotonic()
     subprocess.run(["make", target], cwd=checkout, env=environment, stdout=sys.stderr, check=True)
+    return time.monotonic() - start
 
 
 def decided(checkout: Path) -> float | None:
@@ -69,17 +100,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
     """Print the table; 1 if a target has failed."""
     parser = argparse.ArgumentParser(prog="python -m bench.targets", description=__doc__)
     parser.add_argument("other", type=Path, help="the checkout to compare with")
-    parser.add_argument("parts", nargs="+", choices=PARTS)
+    parser.add_argument("parts", nargs="+", choices=[*PARTS, *COMPARISONS])
     parser.add_argument("--runs", type=int, default=1, help="pairs of measurements (1)")
     given = parser.parse_args(arguments)
     if not (given.other / "Makefile").is_file():
         parser.error(f"{given.other} is no checkout")
     try:
-        pairs = [
-            (measure(paths.ROOT, part), measure(given.other, part))
-            for part in given.parts
-            for _ in range(given.runs)
-        ]
+        pairs = [measure_pair(given.other, part) for part in given.parts for _ in range(given.runs)]
     except subprocess.CalledProcessError as error:
         sys.stderr.write(f"error: {' '.join(error.cmd)} has failed\n")
         return 1
