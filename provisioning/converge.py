@@ -18,6 +18,7 @@ from typing import Any, Protocol, TypeVar
 
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
+from clusterspec.probes.deadlines import HOST_OVERLOADED, Overload
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import (
     REPEAT,
@@ -95,6 +96,7 @@ class ProvisioningFailed(Problem):
         log: Path | None = None,
         never_started: Sequence[str] = (),
         others: Sequence[str] = (),
+        overload: Overload | None = None,
     ) -> None:
         self.unit = unit.name
         self.layer: Layer = unit.layer
@@ -103,9 +105,11 @@ class ProvisioningFailed(Problem):
         self.log = log
         self.never_started = tuple(never_started)
         self.others = tuple(others)
-        super().__init__(
-            f"unit '{unit.name}' (layer {unit.layer}) did not become ready", f"see {log}" if log else ""
-        )
+        subject = f"unit '{unit.name}' (layer {unit.layer})"
+        if overload:
+            super().__init__(f"{overload}, so the state of {subject} is unknown", HOST_OVERLOADED.remediation)
+        else:
+            super().__init__(f"{subject} did not become ready", f"see {log}" if log else "")
 
     def __str__(self) -> str:
         lines = self.cause.splitlines() or [""]
@@ -376,11 +380,12 @@ class _Build:
 
     def _failure(self) -> ProvisioningFailed:
         unit, error = self.failures[0]
-        last = error.history[-1].value if isinstance(error, NeverHappened | NeverObserved) else None
+        report = error.story if isinstance(error, NeverHappened | NeverObserved) else None
         return ProvisioningFailed(
             unit,
             _text(error),
-            last=last,
+            last=report.history[-1].value if report else None,
+            overload=report.overload if report else None,
             log=self.context.log(unit.name),
             never_started=sorted(self.waiting_to_start),
             others=[other.name for other, _ in self.failures[1:]],

@@ -7,7 +7,9 @@ from typing import NoReturn
 
 from clusterspec.inventory import Inventory, Strict
 from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.probes import deadlines
 from clusterspec.probes.cluster.kubeapi import is_forbidden
+from clusterspec.probes.cluster.labs import is_local_lab
 from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
@@ -54,12 +56,14 @@ class ExistingProvider:
         """Return the target, after ``check`` unless the options have its identity."""
         access, verified = self._access()
         places = vantages.with_a_client(self.inventory)
+        cluster_id = verified or self._identified(access, places["workstation"])
+        deadlines.set_compensation(enabled=is_local_lab(cluster_id))
         return Target(
             name=self.inventory.cluster.name,
             provider="existing",
             inventory=Strict.of(self.inventory),
             kubeconfig=access.path,
-            identity=verified or self._identified(access, places["workstation"]),
+            identity=cluster_id,
             vantages=places,
             capabilities=self.capabilities,
             power=CommandPower.of(self.inventory) if self.inventory.capabilities.power else None,

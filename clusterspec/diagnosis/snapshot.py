@@ -22,14 +22,13 @@ from typing import Any, TypeVar, cast
 
 from clusterspec.diagnosis import chapters
 from clusterspec.inventory import Strict
-from clusterspec.probes import kubernetes
+from clusterspec.probes import deadlines, kubernetes
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.probes.describe import describe
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import SYSTEM
 
 T = TypeVar("T")
 SECONDS = 30.0
@@ -189,9 +188,10 @@ def _snapshots(
     workers = [threading.Thread(target=work, name="snapshot", daemon=True) for _ in range(_AT_ONCE)]
     for worker in workers:
         worker.start()
-    deadline = SYSTEM.now() + within
+    deadline = deadlines.Deadline(within)
     for worker in workers:
-        worker.join(max(deadline - SYSTEM.now(), 0.0))
+        while worker.is_alive() and deadline.remaining:
+            worker.join(deadline.remaining)
     now = dict(found)
     return {
         chapter: kind(**{name: now[chapter, name] for name in collectors})

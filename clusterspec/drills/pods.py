@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from clusterspec.drills.site import Site
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.probes import deadlines
 
 ROLE = "clusterspec/drill"
 """The label that tells a "restorer", which has the way to the backups, from a "copy" of an application."""
@@ -222,7 +223,7 @@ def with_own_settings(site: Site, namespace: str, source: JsonObject) -> JsonObj
 
 def deadline_seconds(site: Site) -> int:
     """Return after how long a copy ends by itself."""
-    return round(_WAITS_OF_A_DRILL * site.inventory.timeouts["restored"].within)
+    return round(_WAITS_OF_A_DRILL * deadlines.compute_cap(site.inventory.timeouts["restored"].within))
 
 
 def transient(site: Site, spec: Mapping[str, object]) -> JsonObject:

@@ -10,6 +10,8 @@ import ssl
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
+from clusterspec.probes import deadlines
+
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
@@ -151,6 +153,12 @@ _NO_ROUTE = {
 _DEPTH = 12
 
 
+def record_timeout(seconds: float) -> TimedOut:
+    """Return the failure for an expired timeout, and note whether an overloaded lab host explains it."""
+    deadlines.record_expiry(seconds)
+    return TimedOut(seconds)
+
+
 def classify(exc: BaseException, *, after: float = 0.0) -> NetworkFailure | None:
     """Return the network failure that an exception is or wraps; None if it has another cause.
 
@@ -184,7 +192,7 @@ def _one(exc: BaseException, after: float) -> NetworkFailure | None:  # noqa: C9
         case socket.gaierror():
             return Unresolvable("", exc.strerror or str(exc))
         case TimeoutError():
-            return TimedOut(after)
+            return record_timeout(after)
         case ConnectionRefusedError():
             return Refused()
         case http.client.RemoteDisconnected():  # before its bases BadStatusLine and ConnectionResetError

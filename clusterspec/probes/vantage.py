@@ -15,7 +15,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Protocol, runtime_checkable
 
-from clusterspec.probes import memory
+from clusterspec.probes import deadlines, memory
 from clusterspec.probes.network import namespaces, relay
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -174,7 +174,7 @@ class ExecVantage:
 
     def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
         """See `Vantage.dial`."""
-        return relay.dial(self.name, self.prefix, host, port, timeout)
+        return relay.dial(self.name, self.prefix, host, port, deadlines.scale_timeout(timeout))
 
 
 @dataclass(frozen=True, slots=True)
@@ -232,7 +232,7 @@ def _run(
         raise CannotObserve(what, vantage, str(error)) from error
     with process:
         try:
-            out, err = process.communicate(stdin, timeout=timeout)
+            out, err = _collect_output(process, stdin, timeout)
         except BaseException as error:
             _end(process)
             if isinstance(error, subprocess.TimeoutExpired):
@@ -240,6 +240,27 @@ def _run(
                 raise CannotObserve(what, vantage, why) from error
             raise
     return Completed(called, process.returncode, _decoded(out), _decoded(err), time.monotonic() - began)
+
+
+def _collect_output(
+    process: subprocess.Popen[bytes], stdin: bytes | None, timeout: float
+) -> tuple[bytes, bytes]:
+    """Return standard output and standard error once the process exits. Raises TimeoutExpired."""
+    deadline = deadlines.Deadline(timeout)
+    if stdin:
+        # A second call of communicate() would not send the rest of the input.
+        try:
+            return process.communicate(stdin, timeout=deadlines.scale_timeout(timeout))
+        except subprocess.TimeoutExpired:
+            deadlines.record_expiry(timeout)
+            raise
+    while True:
+        try:
+            return process.communicate(timeout=deadline.remaining)
+        except subprocess.TimeoutExpired:
+            if not deadline.remaining:
+                deadline.record_expiry()
+                raise
 
 
 def _end(process: subprocess.Popen[bytes]) -> None:

@@ -2,16 +2,18 @@
 
 `eventually` waits until a condition becomes true and stays true for a stated time; `holds` requires it from the first
 observation. A report lists only the observations that changed, with their times. What happens between two observations
-(`Timeouts.every`) is not seen. A wait ends at once if a server refuses a credential (`refusals`).
+(`Timeouts.every`) is not seen. A wait ends at once if a server refuses a credential (`refusals`). On a lab, time lost
+to CPU starvation does not count against `Timeouts.within` (`deadlines`).
 """
 
 from __future__ import annotations
 
+import math
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Protocol, TypeVar
 
-from clusterspec.probes import refusals
+from clusterspec.probes import deadlines, refusals
 from clusterspec.probes.describe import describe
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -120,6 +122,7 @@ class WaitReport:
     elapsed: float
     held: float = 0.0
     gave_up: str | None = None
+    overload: deadlines.Overload | None = None
 
     def __str__(self) -> str:
         last = self.history[-1]
@@ -234,6 +237,7 @@ class _Wait:
         self.clock = clock
         self.progress = progress
         self.start = clock.now()
+        self.deadline = deadlines.Deadline(timeouts.within)
         self.history: list[Seen] = []
         self.looks = 0
         self.held = 0.0
@@ -254,13 +258,13 @@ class _Wait:
             try:
                 value = observe()
             except CannotObserve as unseen:
-                ended = self._elapsed()
+                is_expired = self.deadline.limit <= self._elapsed()
                 self._record(began, unseen)
                 since = None
                 if (reason := refused() or abort_unseen(unseen)) is not None:
                     raise NeverObserved(self._report(reason)) from None
             else:
-                ended = self._elapsed()
+                is_expired = self.deadline.limit <= self._elapsed()
                 self._record(began, value)
                 if until(value):
                     since = self._elapsed() if since is None else since
@@ -274,9 +278,9 @@ class _Wait:
                     if reason is not None:
                         raise NeverHappened(self._report(reason))
             # By the observation's own end: `abort_if` may have taken so long that it is out of date.
-            if since is None and ended >= self.timeouts.within:
+            if since is None and is_expired:
                 raise self._failure()
-            self.end = self.timeouts.within if since is None else since + self.timeouts.hold
+            self.end = self.deadline.limit if since is None else since + self.timeouts.hold
             every = self.timeouts.pause_after(self._elapsed()) if since is None else self.timeouts.every
             self._pause(min(self._elapsed() + every, self.end))
 
@@ -296,7 +300,11 @@ class _Wait:
         elapsed, last = self._elapsed(), self.history[-1]
         if elapsed >= QUIET and (len(self.history) > self.reported or elapsed - self.reported_at >= REPEAT):
             self.reported, self.reported_at = len(self.history), elapsed
-            self.progress(self.expected, last.value, elapsed, max(self.end, self.timeouts.within))
+            self.progress(self.expected, last.value, elapsed, max(self.end, self._round_limit()))
+
+    def _round_limit(self) -> float:
+        """Return the timeout plus its extension in whole seconds, for display."""
+        return self.timeouts.within + math.ceil(self.deadline.limit - self.timeouts.within)
 
     def _pause(self, until: float) -> None:
         """Sleep, and report progress in long pauses."""
@@ -318,4 +326,5 @@ class _Wait:
 
     def _failure(self) -> NeverHappened | NeverObserved:
         unseen = isinstance(self.history[-1].value, CannotObserve)
-        return NeverObserved(self._report()) if unseen else NeverHappened(self._report())
+        report = replace(self._report(), overload=self.deadline.record_expiry())
+        return NeverObserved(report) if unseen else NeverHappened(report)

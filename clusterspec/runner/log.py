@@ -22,7 +22,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverHappened, NeverObserved
 from clusterspec.reports.causes import cause_of
 from clusterspec.reports.model import Attachment, NotJudged, Observation, Scenario, Step, Verdict, Violation
-from clusterspec.runner import asserted, scenarios, verdicts
+from clusterspec.runner import asserted, overload, scenarios, verdicts
 from clusterspec.runner.verdicts import Outcome
 from clusterspec.suites import FEATURES
 
@@ -127,6 +127,10 @@ class Log:
     def _add_error(self, error: BaseException, compared: tuple[str, str] | None) -> None:
         details: dict[str, Any] = {}
         message = verdicts.described(error)
+        if finding := overload.get_finding(error):
+            self._change(verdict=Verdict.UNKNOWN, error=message)
+            self.scenario = replace(self.scenario, diagnosis=(cause_of(finding),))
+            return
         if isinstance(error, NeverHappened | NeverObserved):
             last = error.history[-1].value if error.history else "nothing"
             details = {

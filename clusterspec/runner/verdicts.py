@@ -2,6 +2,7 @@
 
 * ``AssertionError``: *fail*, the observation contradicts the specification
 * ``CannotObserve``: *unknown*, no observation was possible
+* either of these after the lab's host exhausted a timeout (`overload`): *unknown*
 * ``NotRun``: *not run*, a prerequisite is missing
 * ``Unsupported``, ``LeftOut``, ``CannotDrill``: *unsupported*, the target or the inventory lacks something
 * any other exception: *unknown*, an error of the suite; so is a ``pytest.skip`` or ``pytest.xfail`` in a step
@@ -26,7 +27,7 @@ from clusterspec.drills.model import CannotDrill
 from clusterspec.inventory import LeftOut
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.reports.model import Verdict
-from clusterspec.runner import scenarios
+from clusterspec.runner import overload, scenarios
 from clusterspec.text import first_line
 
 
@@ -78,6 +79,8 @@ NOT_RUN = pytest.StashKey[str]()
 
 def of(error: BaseException) -> Verdict:
     """The verdict for an exception."""
+    if overload.get_finding(error):
+        return Verdict.UNKNOWN
     match error:
         case NotRun():
             return Verdict.NOT_RUN
@@ -93,6 +96,8 @@ def of(error: BaseException) -> Verdict:
 
 def described(error: BaseException) -> str:
     """The message of an exception; an unexpected one has its type too."""
+    if finding := overload.get_finding(error):
+        return f"{finding.message}\n{error}"
     if isinstance(error, pytest.skip.Exception | pytest.xfail.Exception):
         return f"a step skipped the rest ({error.msg}); only @requires:… and unsupported(…) may"
     if isinstance(error, _FORESEEN):

@@ -5,6 +5,8 @@
 3. A broken hop stays only if no known issue explains it.
 4. A known issue that is only a suspect is named if there is nothing else.
 5. What the step itself blames follows the suspects, unless something is confirmed or the failure is a consequence.
+
+An overloaded lab host excludes all of these: its timeouts look like many known issues.
 """
 
 from __future__ import annotations
@@ -19,6 +21,7 @@ from clusterspec.diagnosis.known_issue import EACH, filled, never
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
 from clusterspec.findings.finding import Finding
 from clusterspec.health.references.missing import KEY_NOT_FOUND, covers
+from clusterspec.probes.deadlines import HOST_OVERLOADED
 from clusterspec.reports.causes import cause_of, finding_of, headline
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.tracing import failed_step
@@ -32,6 +35,8 @@ def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None
 
     Without any, it may be a consequence of a known issue. settings: the keys of the inventory with their values.
     """
+    if any(cause.reason == HOST_OVERLOADED.reason for cause in scenario.diagnosis):
+        return replace(scenario, causes=(HOST_OVERLOADED.reason,), root=HOST_OVERLOADED.reason)
     settings = settings or {}
     slugs = naming.causes(scenario)
     if not slugs and _cannot_be_named_again(scenario):

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 from clusterspec import paths
 from clusterspec.inventory import Credential, Inventory, Strict, as_existing, with_roots, write
 from clusterspec.inventory.problem import Problem, Refusal
-from clusterspec.probes import kubernetes
+from clusterspec.probes import deadlines, kubernetes
 from clusterspec.provisioning import vantages
 from clusterspec.provisioning.converge import Lacking, all_there, at_rest
 from clusterspec.provisioning.events import Everyone, Pauses, PhaseLog
@@ -295,6 +295,7 @@ class LabProvider:
         self._check_variants()
         units = {unit.name: unit for batch in plan(self.units()) for unit in batch}
         host_settings.prepare()
+        deadlines.set_compensation(enabled=True)
         self._artifacts = coming or self._artifacts
         lab, pauses, begun = self._lab(verified=not coming), Pauses(), time.time()
         listener = Everyone((PhaseLog(self.state / "phases.jsonl"), pauses, self.options.listener))
@@ -346,6 +347,7 @@ class LabProvider:
         self._check_variants()
         if not network.namespaces(self.name):  # its files outlast a boot of this machine
             raise self.absent()
+        deadlines.set_compensation(enabled=True)
         lab = self._lab()
         return Target(
             name=self.inventory.cluster.name,

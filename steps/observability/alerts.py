@@ -11,7 +11,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.inventory.observability import WATCHDOG
-from clusterspec.probes import kubernetes
+from clusterspec.probes import deadlines, kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import alertmanager, dispatch, flows, notifications, rules
 from clusterspec.probes.observability.deliveries import Followed, inbox
@@ -68,7 +68,7 @@ def pod_fails(scratch: Scratch, pod_image: str, api: Api, eventually: Wait, time
 def _lifetime(timeouts: Table) -> int:
     """Return the seconds until the scenario deletes the pod at the latest: it starts, fires, and is delivered."""
     waits = (timeouts[name] for name in ("pod_ready", "alert", "alert"))
-    return math.ceil(sum(wait.within + wait.hold for wait in waits))
+    return math.ceil(sum(deadlines.compute_cap(wait.within) + wait.hold for wait in waits))
 
 
 @then("its alert fires")

@@ -13,7 +13,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.health.network.load_balancers import NO_ADDRESS
 from clusterspec.inventory import Node, Planned, Pool
-from clusterspec.probes import kubernetes
+from clusterspec.probes import deadlines, kubernetes
 from clusterspec.probes.kubernetes import Api, Pod, Service
 from clusterspec.probes.network import address_requests, greeting
 from clusterspec.probes.network.address_requests import Holder
@@ -41,8 +41,8 @@ CALLS = 8
 
 _POOL_DIFFERS = "Compare the pool's addresses with the inventory, and read the log of MetalLB's controller."
 _SECONDS = 3
-REPEATED = f"""for _ in $(seq "$2"); do timeout {_SECONDS} wget -qO- "$1" || exit; echo; done"""
-"""A program for pods, with a URL and a number of calls: it prints one answer a line, until a call fails."""
+REPEATED = f"""for _ in $(seq "$2"); do timeout "${{3:-{_SECONDS}}}" wget -qO- "$1" || exit; echo; done"""
+"""A program for pods, with a URL, a number of calls and an optional timeout: one response a line, until one fails."""
 _TERMINATED = 143
 """The exit code of a shell whose program was ended by `timeout`."""
 
@@ -82,7 +82,8 @@ def call_from_pod(client: Vantage, host: str, count: int, pods: Mapping[str, Pod
 
 
 def _repeated(client: Vantage, address: str, count: int) -> Balanced:
-    program = ["sh", "-c", REPEATED, "calls", f"http://{address}/", str(count)]
+    seconds = round(deadlines.scale_timeout(_SECONDS))
+    program = ["sh", "-c", REPEATED, "calls", f"http://{address}/", str(count), str(seconds)]
     return balanced(client.run(program, timeout=60.0))
 
 

@@ -13,7 +13,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlsplit
 
-from clusterspec.probes import refusals
+from clusterspec.probes import deadlines, refusals
 from clusterspec.probes.browser import forms
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused, Stuck
@@ -118,7 +118,8 @@ class _Login:
         """Watch until a move is made, and return None then."""
         window, last = self._window, None
         began = changed = idle = time.monotonic()
-        while (now := time.monotonic()) < began + SECONDS:
+        deadline = deadlines.Deadline(SECONDS)
+        while (now := time.monotonic()) < began + deadline.limit:
             screen = window.look()
             # A look waits for a busy page, and that is no time for which the page was at rest.
             seen = time.monotonic()
@@ -139,8 +140,11 @@ class _Login:
                 )
                 if now - changed >= self._patience * (_ARRIVAL_SHARE if is_clear else 2):
                     return self._at_website(screen)
-            elif now - idle >= self._patience or (window.failure and not window.is_loading):
+            elif now - idle >= deadlines.scale_timeout(self._patience) or (
+                window.failure and not window.is_loading
+            ):
                 return self._ended(screen)
+        deadline.record_expiry()
         return self._ended(last or Screen(window.page.url))
 
     @property
@@ -208,9 +212,9 @@ class _Login:
 
     def _fill(self, control: Control, text: str) -> None:
         element = self._window.element(control)
-        element.fill(text, timeout=_ACTION_MILLISECONDS)
+        element.fill(text, timeout=deadlines.scale_timeout(_ACTION_MILLISECONDS))
         # Some forms enable their button only after a key.
-        element.press("End", timeout=_ACTION_MILLISECONDS)
+        element.press("End", timeout=deadlines.scale_timeout(_ACTION_MILLISECONDS))
 
     def _send(self, screen: Screen, last: Control) -> None:
         """Send the fields in one way only, since a second could be another attempt."""
@@ -219,7 +223,9 @@ class _Login:
         button = forms.submit_button(now, last) if now and now.url == screen.url else None
         if not self._clicked(button):
             with suppress(BrowserError):  # the next look tells what has happened
-                typed_in.press("Enter", timeout=_ACTION_MILLISECONDS, no_wait_after=True)
+                typed_in.press(
+                    "Enter", timeout=deadlines.scale_timeout(_ACTION_MILLISECONDS), no_wait_after=True
+                )
 
     def _clicked(self, button: Control | None) -> bool:
         if button is not None:

@@ -6,8 +6,9 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, cast
 
+from clusterspec.probes import deadlines
 from clusterspec.probes.browser.outcomes import Landed, Refused, SignedIn, Stuck
-from clusterspec.probes.browser.session import BrowserError, BrowserTimedOut, Visitor, place
+from clusterspec.probes.browser.session import SECONDS, BrowserError, BrowserTimedOut, Visitor, place
 from clusterspec.probes.browser.site import halted
 from clusterspec.probes.outcomes import NetworkFailure
 
@@ -109,6 +110,7 @@ def _asked(visitor: Visitor, application: Pages, provider: Provider, site: Site)
 
 def _broken(visitor: Visitor, error: BrowserError) -> Stuck | NetworkFailure:
     if isinstance(error, BrowserTimedOut):
+        deadlines.record_expiry(SECONDS)
         because = error.message.splitlines()[0]
         shown = [one for one in visitor.context.pages if not one.is_closed()]
         last = shown[-1] if shown else visitor.page

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Self
 from urllib.parse import urlsplit
 
 from clusterspec import extras
+from clusterspec.probes import deadlines
 from clusterspec.probes.browser import priority, trust
 from clusterspec.probes.browser.errors import BrowserError, BrowserTimedOut
 from clusterspec.probes.browser.socks import LOOPBACK, Relay
@@ -22,10 +23,10 @@ from clusterspec.probes.outcomes import (
     CannotObserve,
     Malformed,
     NetworkFailure,
-    TimedOut,
     TlsFailed,
     Unreachable,
     Untrusted,
+    record_timeout,
 )
 
 if TYPE_CHECKING:
@@ -92,7 +93,9 @@ class Visitor:
         self._relay, self._roots = relay, roots
         self._console: list[str] = []
         self._sure: set[str] = set()
-        context.set_default_timeout(SECONDS * 1000)
+        self._scale_timeout()
+        # Playwright fixes an action's timeout when the action begins, so follow the load from request to request.
+        context.on("request", lambda _request: self._scale_timeout())
         context.on("console", self._listen)
         self.page: Page = context.new_page()
 
@@ -110,7 +113,7 @@ class Visitor:
         if where.scheme == "https" and where.hostname and (foreign := self._foreign(where.hostname)):
             return foreign
         try:
-            text = self.page.locator("body").inner_text(timeout=1000)[:_TEXT]
+            text = self.page.locator("body").inner_text(timeout=deadlines.scale_timeout(1000))[:_TEXT]
             title = self.page.title()
         except BrowserError:
             text = title = ""
@@ -126,7 +129,7 @@ class Visitor:
     def failure(self, error: BrowserError) -> NetworkFailure:
         """Return the network failure behind a browser's error."""
         if isinstance(error, BrowserTimedOut):
-            return TimedOut(SECONDS)
+            return record_timeout(SECONDS)
         found = _NET_ERROR.search(error.message)
         code = found[1] if found else ""
         if code == "ERR_CERT_AUTHORITY_INVALID":
@@ -162,6 +165,9 @@ class Visitor:
                 for name, value in page.evaluate("() => Object.entries(localStorage)"):
                     if found := _TOKEN.search(value):
                         yield f"the token {name}", found[1] or found[2]
+
+    def _scale_timeout(self) -> None:
+        self.context.set_default_timeout(deadlines.scale_timeout(SECONDS) * 1000)
 
     def _foreign(self, host: str) -> NetworkFailure | None:
         if self._roots is None or host in self._sure or host == LOOPBACK:
@@ -255,11 +261,13 @@ class Browser:
                 chromium_sandbox=False,
                 args=list(FLAGS),
                 proxy={"server": _NOWHERE},
-                timeout=_STARTS * 1000,
+                timeout=deadlines.scale_timeout(_STARTS) * 1000,
                 env={**os.environ, "HOME": str(self.folder), "TMPDIR": str(self.folder)},
                 traces_dir=self.folder / "traces",
             )
         except BrowserError as error:
+            if isinstance(error, BrowserTimedOut):
+                deadlines.record_expiry(_STARTS)
             why = error.message.splitlines()[0]
             raise CannotObserve("anything in a browser", "this machine", f"Chromium: {why}") from error
         priority.raise_session(self._chromium)

@@ -15,6 +15,7 @@ import struct
 import threading
 from typing import TYPE_CHECKING, cast
 
+from clusterspec.probes import deadlines
 from clusterspec.probes.outcomes import (
     CannotObserve,
     NetworkFailure,
@@ -110,7 +111,7 @@ class Relay:
             with client:
                 self._keep(client)
                 with contextlib.suppress(OSError, _NotSocks):
-                    client.settimeout(_HELLO)
+                    client.settimeout(deadlines.compute_cap(_HELLO))
                     self._converse(client)
         finally:
             with self._lock:
@@ -199,10 +200,10 @@ def _pass_on(one: socket.socket, other: socket.socket) -> None:
     """Copy bytes both ways until both sides have ended; the end of one side is signalled to the other."""
     with selectors.DefaultSelector() as waiting:
         for source, towards in ((one, other), (other, one)):
-            source.settimeout(_IDLE)
+            source.settimeout(deadlines.compute_cap(_IDLE))
             waiting.register(source, selectors.EVENT_READ, towards)
         while waiting.get_map():
-            ready = waiting.select(_IDLE)
+            ready = waiting.select(deadlines.compute_cap(_IDLE))
             if not ready:
                 return
             for key, _ in ready:

@@ -12,6 +12,7 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from clusterspec.probes import deadlines
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Untrusted
 from clusterspec.probes.pki import authorities, tls
 
@@ -83,6 +84,13 @@ def _program() -> str:
 
 def _certutil(store: Path, *arguments: str, stdin: str = "") -> None:
     argv = [_program(), "-d", f"sql:{store}", *arguments]
-    done = subprocess.run(argv, input=stdin, capture_output=True, text=True, timeout=_SECONDS, check=False)
+    done = subprocess.run(
+        argv,
+        input=stdin,
+        capture_output=True,
+        text=True,
+        timeout=deadlines.compute_cap(_SECONDS),
+        check=False,
+    )
     if done.returncode:
         raise CannotObserve("anything in a browser", "this machine", f"certutil: {done.stderr.strip()}")

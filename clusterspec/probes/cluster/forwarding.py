@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any
 
 import websocket
 
+from clusterspec.probes import deadlines
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -70,14 +71,14 @@ class Forwarded:
         except (websocket.WebSocketException, OSError) as error:
             raise CannotObserve(what, self.name, _refusal(error)) from None
         ours, theirs = socket.socketpair()
-        ours.settimeout(timeout)
+        ours.settimeout(deadlines.scale_timeout(timeout))
         threading.Thread(target=self._relay, args=(tunnel, theirs), daemon=True).start()
         return ours
 
     def _upgraded(self, what: str, path: str, timeout: float) -> websocket.WebSocket:
         sock, headers = self.api.connect(what)
         try:
-            sock.settimeout(timeout)
+            sock.settimeout(deadlines.scale_timeout(timeout))
             tunnel: Any = websocket.WebSocket(skip_utf8_validation=True)
             tunnel.connect(
                 f"ws{self.api.server.removeprefix('http')}{path}",

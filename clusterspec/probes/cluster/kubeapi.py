@@ -17,7 +17,7 @@ from urllib.parse import urlencode, urlsplit
 import urllib3
 
 from clusterspec.jsonobjects import JsonObject, parsed, part, parts
-from clusterspec.probes import sent
+from clusterspec.probes import deadlines, sent
 from clusterspec.probes.cluster import kubeauth, kubeclient, labs, rights
 from clusterspec.probes.cluster import kubeconfig as kubeconfigs
 from clusterspec.probes.cluster.kubefiles import Unusable
@@ -292,7 +292,10 @@ class Api:
                     self.server + path,
                     body=None if body is None else json.dumps(body).encode(),
                     headers=headers,
-                    timeout=urllib3.Timeout(connect=min(_CONNECT_TIMEOUT, self._timeout), read=self._timeout),
+                    timeout=urllib3.Timeout(
+                        connect=min(_CONNECT_TIMEOUT, self._timeout),
+                        read=deadlines.scale_timeout(self._timeout),
+                    ),
                     redirect=False,
                     retries=False,
                 )

@@ -65,6 +65,13 @@ class Guard:
             raise OutsideTheLab("the Kubernetes API", vantage.name, because, _way_into(lab))
 
 
+def is_local_lab(identity: str) -> bool:
+    """Return whether the cluster with this identity is a lab on this host, whichever inventory describes it."""
+    with contextlib.suppress(OSError):  # only root may read a lab's files
+        return bool(identity) and any(file.read_text() == identity for file in _HOME.glob("*/identity"))
+    return False
+
+
 def _lab_of(access: Kubeconfig) -> str:
     """The name of the lab; "" for another cluster. What is malformed is reported when it is used."""
     with contextlib.suppress(OSError, TypeError, ValueError):

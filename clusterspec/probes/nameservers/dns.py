@@ -17,7 +17,8 @@ import dns.query
 import dns.rcode
 import dns.update
 
-from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
+from clusterspec.probes import deadlines
+from clusterspec.probes.outcomes import Malformed, NetworkFailure, classify, record_timeout
 from clusterspec.probes.vantage import DatagramVantage
 
 if TYPE_CHECKING:
@@ -163,10 +164,16 @@ def exchange(
             with vantage.dial(server, port, timeout=timeout) as sock:
                 return _answer(_over_tcp(question, sock, timeout), "tcp", began)
         with vantage.dial_udp(server, port, timeout=timeout) as sock:
-            reply = dns.query.udp(question, sock.getpeername()[0], timeout=timeout, port=port, sock=sock)
+            reply = dns.query.udp(
+                question,
+                sock.getpeername()[0],
+                timeout=deadlines.scale_timeout(timeout),
+                port=port,
+                sock=sock,
+            )
             return _answer(reply, "udp", began)
     except dns.exception.Timeout:
-        return TimedOut(timeout)
+        return record_timeout(timeout)
     except dns.exception.DNSException as error:
         return Malformed(f"{type(error).__name__}: {error}")
     except (OSError, EOFError) as error:
@@ -178,7 +185,7 @@ def exchange(
 
 def _over_tcp(question: dns.message.Message, sock: socket.socket, timeout: float) -> dns.message.Message:
     sock.settimeout(0.0)  # dnspython waits itself, for `timeout` seconds in total
-    return dns.query.tcp(question, "", timeout=timeout, sock=sock)
+    return dns.query.tcp(question, "", timeout=deadlines.scale_timeout(timeout), sock=sock)
 
 
 def _answer(reply: dns.message.Message, transport: str, began: float) -> Answer:

@@ -19,6 +19,7 @@ import dns.rdataclass
 import dns.rdatatype
 import dns.wire
 
+from clusterspec.probes import deadlines
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, Truncated, classify
 
 if TYPE_CHECKING:
@@ -166,7 +167,8 @@ def fetch(
     try:
         with vantage.dial(server, port, timeout=timeout) as sock:
             sock.sendall(len(wire).to_bytes(_LENGTH, "big") + wire)
-            _receive(sock, question, received, (timeout, idle, began + within))
+            first, between, whole = map(deadlines.scale_timeout, (timeout, idle, within))
+            _receive(sock, question, received, (first, between, began + whole))
     except _Refused as refused:
         return RefusedTransfer(str(refused))
     except _Cut as cut:
@@ -267,6 +269,7 @@ def _more(sock: socket.socket, patience: float, received: _Received) -> bytes:
     try:
         piece = sock.recv(_CHUNK)
     except TimeoutError:
+        deadlines.record_expiry(patience)
         raise _Cut("silent", time.monotonic() - began) from None
     except ConnectionResetError:
         raise _Cut("reset", time.monotonic() - began) from None

@@ -24,6 +24,7 @@ import dns.query
 import dns.rcode
 import dns.rdatatype
 
+from clusterspec.probes import deadlines
 from clusterspec.probes.outcomes import CannotResolve
 
 if TYPE_CHECKING:
@@ -91,6 +92,7 @@ def dial(
         CannotEnter: the namespace does not exist, or this process may not enter it.
 
     """
+    timeout = deadlines.scale_timeout(timeout)
     deadline = time.monotonic() + timeout
     found = addresses(namespace, host, timeout, nameservers, cgroup)
     for more, address in reversed(list(enumerate(reversed(found)))):
@@ -217,6 +219,7 @@ def _asked(
                 for address in _ask(namespace, host, rdtype, server, timeout / len(nameservers) / 2, cgroup)
             ]
         except (dns.exception.Timeout, TimeoutError):
+            deadlines.record_expiry(timeout)
             trouble = f"name server {server} did not answer"
         except (OSError, dns.exception.DNSException) as error:
             trouble = f"name server {server}: {error or type(error).__name__}"

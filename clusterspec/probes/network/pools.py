@@ -9,7 +9,6 @@ import os
 import socket
 import ssl
 import threading
-import time
 from contextvars import ContextVar
 from functools import lru_cache
 from pathlib import Path
@@ -21,7 +20,7 @@ from urllib3.connectionpool import HTTPConnectionPool, HTTPSConnectionPool
 from urllib3.exceptions import ConnectTimeoutError, NameResolutionError, NewConnectionError
 from urllib3.util import create_urllib3_context, resolve_cert_reqs
 
-from clusterspec.probes import memory, sent
+from clusterspec.probes import deadlines, memory, sent
 from clusterspec.probes.network.verification import as_clients_do
 
 if TYPE_CHECKING:
@@ -212,11 +211,10 @@ class Bounded:
         self.seconds = seconds
         self.expired = False
         self.peer: str | None = None
-        self._deadline = 0.0
+        self._deadline = deadlines.Deadline(0.0)
         self._lock = threading.Lock()
         self._guards: list[socket.socket] = []
-        self._timer = threading.Timer(seconds, self._expire)
-        self._timer.daemon = True
+        self._finished = threading.Event()
 
     @property
     def name(self) -> str:
@@ -224,14 +222,16 @@ class Bounded:
         return self.vantage.name
 
     def __enter__(self) -> Self:
-        self._deadline = time.monotonic() + self.seconds
-        self._timer.start()
+        self._deadline = deadlines.Deadline(self.seconds)
+        threading.Thread(
+            target=self._deadline.call_on_expiry, args=(self._expire, self._finished), daemon=True
+        ).start()
         self._outer = _limit.set(self)
         return self
 
     def __exit__(self, *_error: object) -> None:
         _limit.reset(self._outer)
-        self._timer.cancel()
+        self._finished.set()
         with self._lock:
             for guard in self._guards:
                 guard.close()
@@ -243,10 +243,12 @@ class Bounded:
 
     def dial(self, host: str, port: int, *, timeout: float = _CONNECT_TIMEOUT) -> socket.socket:
         """See `Vantage.dial`."""
-        left = max(self._deadline - time.monotonic(), 0.001)
+        left = max(self._deadline.remaining, 0.001)
         sock = self.vantage.dial(host, port, timeout=min(timeout, left))
         try:
-            sock.settimeout(timeout)
+            # A timeout as long as the whole limit must not expire before the limit, which may still be extended.
+            extend = deadlines.compute_cap if timeout >= self.seconds else deadlines.scale_timeout
+            sock.settimeout(extend(timeout))
             self.peer = _peer(sock)
             self.guard(sock)
         except BaseException:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.probes import deadlines
 from clusterspec.probes.nameservers.search_list import Lookup
 from clusterspec.probes.network.greeting import PORT
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -51,9 +52,7 @@ POD_CANNOT_RESOLVE = Rule(
 
 _SILENT_SECONDS, _MOST_SECONDS = 10, 60.0
 _WRITES = 'head -c "$1" /dev/zero > /tmp/www/large'
-_DOWNLOADS = (
-    f'for file in index.html large; do timeout {_SILENT_SECONDS} wget -q -O - "$1/$file" | wc -c; done'
-)
+_DOWNLOADS = 'for file in index.html large; do timeout {seconds:.0f} wget -q -O - "$1/$file" | wc -c; done'
 _WITHOUT_ADDRESS = "bad address"
 """What BusyBox says of a name that does not resolve."""
 _ALL_NODES = Ref("PodNetwork", "", "of all nodes")
@@ -82,7 +81,8 @@ def stalled(pods: Mapping[str, Vantage], addresses: Mapping[str, str], size: int
     def sizes(node: str) -> list[str]:
         address = addresses[following[node]]
         origin = f"http://{f'[{address}]' if ':' in address else address}:{PORT}"
-        return pods[node].run(["sh", "-c", _DOWNLOADS, "sh", origin], timeout=_MOST_SECONDS).stdout.split()
+        script = _DOWNLOADS.format(seconds=deadlines.scale_timeout(_SILENT_SECONDS))
+        return pods[node].run(["sh", "-c", script, "sh", origin], timeout=_MOST_SECONDS).stdout.split()
 
     found: dict[str, Finding] = {}
     for node, received in at_once(sizes, nodes).items():
@@ -102,7 +102,8 @@ def shut_in(
     pods: Mapping[str, Vantage], host: str, port: int, lookups: Lookups | None = None
 ) -> Iterator[Finding]:
     """Yield each node whose pod gets no connection to a server. lookups: what each pod has got for its name."""
-    connects = ["sh", "-c", f'nc -w {_SILENT_SECONDS} "$1" "$2" </dev/null', "sh", host, str(port)]
+    seconds = deadlines.scale_timeout(_SILENT_SECONDS)
+    connects = ["sh", "-c", f'nc -w {seconds:.0f} "$1" "$2" </dev/null', "sh", host, str(port)]
     nameless, found = _nameless(lookups or {}, host), dict[str, Finding]()
     for node, done in at_once(lambda node: pods[node].run(connects, timeout=_MOST_SECONDS), pods).items():
         if done.returncode:

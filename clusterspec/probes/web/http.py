@@ -13,6 +13,7 @@ from urllib.parse import urlsplit
 import requests
 from requests.adapters import HTTPAdapter
 
+from clusterspec.probes import deadlines
 from clusterspec.probes.describe import describe
 from clusterspec.probes.network.pools import Bounded, dial_from
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
@@ -76,7 +77,10 @@ class _Adapter(HTTPAdapter):
         dial_from(self.poolmanager, vantage, reuse=True)
 
     def send(self, request: requests.PreparedRequest, *args: Any, **kwargs: Any) -> requests.Response:
-        kwargs["timeout"] = kwargs.get("timeout") or self._timeout  # requests has no default timeout
+        timeout = kwargs.get("timeout") or self._timeout  # requests has no default timeout
+        # The vantage point scales the connect timeout.
+        is_single = isinstance(timeout, int | float)
+        kwargs["timeout"] = (timeout, deadlines.scale_timeout(timeout)) if is_single else timeout
         url = urlsplit(request.url or "")
         address = url.netloc.rpartition("@")[2].lower()
         named = f"{address} of {self._vantage.name}" if url.hostname in _LOOPBACK else address
@@ -155,7 +159,8 @@ def request(
         try:
             # `Connection: close` ends a response without a length, and leaves no connection open.
             sent = {"Connection": "close", **headers}
-            reply = web.request(method, url, headers=sent, data=body, allow_redirects=False)
+            limits = (timeout, deadlines.compute_cap(timeout))  # `bounded` ends the read
+            reply = web.request(method, url, headers=sent, data=body, allow_redirects=False, timeout=limits)
         except (requests.RequestException, OSError) as error:
             if bounded.expired:
                 return TimedOut(timeout)

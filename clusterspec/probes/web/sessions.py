@@ -8,6 +8,7 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from clusterspec.probes import deadlines
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, classify
 from clusterspec.probes.pki.tls import trusting
 
@@ -75,7 +76,7 @@ class Session:
 
     def announce(self, size: int) -> Announced | NetworkFailure:
         """Announce a POST with so many bytes, and return the first answer. No byte of it is sent."""
-        self.secure.settimeout(_AWAITED)
+        self.secure.settimeout(deadlines.scale_timeout(_AWAITED))
         try:
             self.secure.sendall(
                 _request("POST", self.host, f"Content-Length: {size}", "Expect: 100-continue")
@@ -87,7 +88,7 @@ class Session:
 
     def status(self, timeout: float = 10.0) -> int | NetworkFailure:
         """Send a GET for "/" on this connection, and return the status of the answer."""
-        self.secure.settimeout(timeout)
+        self.secure.settimeout(deadlines.scale_timeout(timeout))
         try:
             self.secure.sendall(_request("GET", self.host, "Connection: close"))
             return _answer(self.secure)
