@@ -32,7 +32,9 @@ class Dealer(LoadScheduling):
 
     def __init__(self, config: pytest.Config, log: Any = None) -> None:
         super().__init__(config, log)
-        self._places = places.Places(places.usual(config), places.processors())
+        self._places = places.Places(
+            places.usual(config), places.processors(), is_adaptive=places.is_automatic(config)
+        )
         self._homes: dict[str, Any] = {}
         self._lock = threading.RLock()
         self._ended = threading.Event()
@@ -66,7 +68,7 @@ class Dealer(LoadScheduling):
                 is_same = self._check_nodes_have_same_collection()
                 self.collection = next(iter(self.node2collection.values()))
                 self.pending[:] = range(len(self.collection)) if is_same else ()
-                if len(self.nodes) > self._places.usual:
+                if self._places.is_adaptive or len(self.nodes) > self._places.usual:
                     threading.Thread(target=self._watch, daemon=True, name="watch of the processors").start()
             self._deal()
 

@@ -1,8 +1,9 @@
 """How many scenarios run at once.
 
 ``-n NUMBER`` is that many. ``-n auto`` follows the machine: there are many more workers than processors, and beyond
-the usual number a scenario starts whenever a processor is idle. So one that only waits holds up no other. Idle
-processors say nothing about a cluster elsewhere, which therefore gets a fixed number.
+the usual number a scenario starts whenever a processor is idle. So one that only waits holds up no other. While the
+host is starved of CPU, fewer than the usual number run. The local CPUs say nothing about a cluster elsewhere, which
+therefore gets a fixed number.
 """
 
 from __future__ import annotations
@@ -18,16 +19,21 @@ from typing import Any
 
 import pytest
 
+from clusterspec.probes import deadlines
 from clusterspec.runner import forks, options
 
 ON_A_CLUSTER = 6
 """The most scenarios at once on a cluster other than the lab; this bounds its requests and its pods."""
 _USUAL, _WORKERS, _MOST = 3, 8, 32
-"""For each processor: scenarios that may always run, and workers. The most workers of any machine."""
+"""For each processor: scenarios that usually run, and workers. The most workers of any machine."""
 SAMPLE = 0.4
 """Seconds over which the processors are observed before one more scenario starts."""
 _IDLE = 0.25
 """So much of one processor must have been idle then."""
+_LOAD_WINDOW = 3.0
+"""Seconds over which CPU starvation is averaged before it holds a scenario back."""
+_MIN_CONCURRENCY = 2
+"""Scenarios that run under any load, so that one long wait does not stall the run."""
 _SENT_AS = "clusterspec_places"
 _AUTOMATIC = pytest.StashKey[bool]()
 _USUAL_NUMBER = pytest.StashKey[int]()
@@ -50,7 +56,7 @@ def busy_seconds() -> float:
 
 
 def numbers(found: int, *, lab: bool, forked: bool) -> tuple[int, int]:
-    """For so many processors: the scenarios that may always run at once, and the workers."""
+    """For so many processors: the scenarios that usually run at once, and the workers."""
     if not lab:
         return min(found, ON_A_CLUSTER), min(found, ON_A_CLUSTER)
     usual = min(_USUAL * found, _MOST // 2)
@@ -59,18 +65,23 @@ def numbers(found: int, *, lab: bool, forked: bool) -> tuple[int, int]:
 
 @dataclass(slots=True)
 class Places:
-    """Admits scenarios: the usual number at any time, and one more for each sample with an idle processor."""
+    """Admits scenarios: the usual number, and one more for each sample with an idle CPU.
+
+    is_adaptive: the usual number is divided by the slowdown of a starved lab host.
+    """
 
     usual: int
     processors: int = 1
     busy: Callable[[], float] = busy_seconds
     clock: Callable[[], float] = time.monotonic
     _since: tuple[float, float] | None = None
+    is_adaptive: bool = False
 
     def admits(self, running: int) -> bool:
         """Whether a scenario may start beside so many; it then does."""
         if running < self.usual:
-            return True
+            slowdown = deadlines.measure_slowdown(_LOAD_WINDOW) if self.is_adaptive else 1.0
+            return running < max(self.usual / slowdown, _MIN_CONCURRENCY)
         now = self.clock()
         if self._since is not None and now - self._since[0] < SAMPLE:
             return False
@@ -108,8 +119,13 @@ def pytest_configure_node(node: Any) -> None:
     node.workerinput[_SENT_AS] = usual(node.config)
 
 
+def is_automatic(config: pytest.Config) -> bool:
+    """Return whether the user left the number of workers open, with ``-n auto``."""
+    return _USUAL_NUMBER in config.stash
+
+
 def usual(config: pytest.Config) -> int:
-    """The number of scenarios that may always run at once."""
+    """The number of scenarios that run at once on a host that is neither idle nor starved."""
     workers = len(getattr(config.option, "tx", None) or ()) or 1
     given = getattr(config, "workerinput", {}).get(_SENT_AS)
     return given or min(config.stash.get(_USUAL_NUMBER, workers), workers)
