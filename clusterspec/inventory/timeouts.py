@@ -12,6 +12,7 @@ DEFAULTS: Mapping[str, Waiting] = {
     "address_assigned": Waiting(60.0),
     "alert": Waiting(1500.0, every=10.0),
     "announcement_moves": Waiting(60.0, hold=3.0),
+    # A benchmark: exceeding it is a warning. A value in the inventory is enforced.
     "bootstrap": Waiting(420.0),
     "certificate_issued": Waiting(600.0, every=10.0),
     "etcd": Waiting(60.0),

@@ -26,4 +26,6 @@ Feature: One command bootstraps the platform from scratch
 
   @id:bootstrap-within-time @requires:units
   Scenario: The bootstrap ends in time
+    A slow bootstrap is only a warning, unless `timeouts.bootstrap` is set.
+
     Then the bootstrap ended in time

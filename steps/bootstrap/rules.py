@@ -18,7 +18,8 @@ UNIT_OUT_OF_ORDER = Rule(
 )
 BOOTSTRAP_TOO_SLOW = Rule(
     "BootstrapTooSlow",
-    summary="A bootstrap takes longer than the inventory allows.",
+    summary="A bootstrap takes longer than timeouts.bootstrap. It is only a warning unless the inventory sets "
+    "that limit.",
     remediation="Find the slowest units in the report. If their times are right, raise timeouts.bootstrap in the "
     "inventory.",
 )

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
 
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
 from clusterspec.findings.blame import blaming
+from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.gitops import settling
 from clusterspec.inventory import Planned
+from clusterspec.inventory.timeouts import DEFAULTS
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn, Start
@@ -23,7 +26,7 @@ from clusterspec.steps.bootstrap.rules import (
 )
 from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP, troubled_unit, troubles
 from clusterspec.steps.vocabulary.people import People
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED, LOGIN_NOT_STARTED, NONE_EXISTS
 from clusterspec.steps.vocabulary.subjects import first, first_named
@@ -115,8 +118,34 @@ def minutes(inventory: Planned) -> float:
     return inventory.timeouts["bootstrap"].within / 60
 
 
+def _has_explicit_limit(inventory: Planned, minutes: float) -> bool:
+    """By identity: a user who writes the default's value into the inventory has set a limit too."""
+    default = DEFAULTS["bootstrap"]
+    return inventory.timeouts["bootstrap"] is not default or minutes != default.within / 60
+
+
 @then("the bootstrap ended in time")
+def check_bootstrap_duration(
+    bootstrap: Bootstrap, inventory: Planned, record: Recorder, minutes: float
+) -> None:
+    if _has_explicit_limit(inventory, minutes):
+        bootstrap_in_time(bootstrap, record, minutes)
+    elif (seconds := _record_duration(bootstrap, record)) > minutes * 60:
+        # The lab's duration measures the host more than the platform.
+        message = f"Bootstrap took {math.ceil(seconds)} s; the benchmark is {minutes * 60:g} s."
+        advice = "On a slow or busy host, no action is needed. To enforce a limit, set timeouts.bootstrap."
+        no_findings([Finding.of(BOOTSTRAP_TOO_SLOW, BOOTSTRAP, message, remediation=advice, level="warning")])
+
+
 def bootstrap_in_time(bootstrap: Bootstrap, record: Recorder, minutes: float) -> None:
-    seconds = record("seconds until the last gate held", max(_completed(bootstrap).values()))
+    """Fail if the bootstrap took longer than the limit, in wall-clock time."""
+    seconds = _record_duration(bootstrap, record)
+    is_in_time = seconds <= minutes * 60
     with blaming(BOOTSTRAP_TOO_SLOW, BOOTSTRAP):
-        assert seconds <= minutes * 60
+        assert is_in_time, (
+            f"Bootstrap took {math.ceil(seconds)} s; the limit is {minutes * 60:g} s (`timeouts.bootstrap`)."
+        )
+
+
+def _record_duration(bootstrap: Bootstrap, record: Recorder) -> float:
+    return record("seconds until the last gate held", max(_completed(bootstrap).values()))

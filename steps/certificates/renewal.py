@@ -141,7 +141,9 @@ def certificate_is_renewed(eventually: Wait, api: Api, website: Website, first: 
     renewed = _renewed(eventually, api, website, first)
     with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", website.namespace, website.secret)):
         assert (renewed.serial != first.serial, renewed.sans) == (True, first.sans)
-        assert renewed.not_before > first.not_before
+        assert renewed.not_before > first.not_before, (
+            f"the new certificate starts at {renewed.not_before}, and the old one at {first.not_before}"
+        )
 
 
 def _renewed(eventually: Wait, api: Api, website: Website, first: Handshake) -> Certificate:

@@ -168,10 +168,8 @@ def ns_answer_fits(
     answer = record("the NS records", _ns_records(speaking(internet, "UDP"), names, size), internet)
     with blaming(ZONE_NOT_SERVED, subjects.host(names.vps)):
         assert isinstance(answer, Answer), str(answer)
-        assert (_named(answer, names), answer.size <= size) == (
-            tuple(sorted(inventory.dns.nameservers)),
-            True,
-        )
+        assert _named(answer, names) == tuple(sorted(inventory.dns.nameservers))
+        assert answer.size <= size, f"the NS response has {answer.size} bytes; the limit is {size} bytes"
 
 
 def _ns_records(vantage: Vantage, names: Names, size: int) -> Answer | NetworkFailure:

@@ -176,7 +176,8 @@ def services_have_policy(api: Api, inventory: Planned, names: Names, record: Rec
 def pod_has_sysctl(in_powerdns: Callable[[], Vantage], record: Recorder, name: str, value: str) -> None:
     inside = in_powerdns()
     with blaming(POWERDNS_SETTING_DIFFERS, _POWERDNS):
-        assert record(name, powerdns.sysctl(inside, name), inside) == value
+        actual = record(name, powerdns.sysctl(inside, name), inside)
+        assert actual == value, f"the sysctl {name} is {actual}, not {value}"
 
 
 @then("its namespace admits privileged pods")

@@ -116,9 +116,13 @@ def _records(name: str, rdtype: str, answer: object) -> Iterable[Record]:
 @then("the primary and the VPS have the planned refresh and retry")
 def soa_is_planned(names: Names, inventory: Planned, record: Recorder) -> None:
     soas = {"the primary": names.soa(names.at_primary), "the VPS": names.soa(names.at_vps)}
-    found = {name: (soa.refresh, soa.retry) for name, soa in record("the SOAs", soas).items()}
+    found = {name: _describe_timers(soa.refresh, soa.retry) for name, soa in record("the SOAs", soas).items()}
     with blaming(SOA_DIFFERS, names.zone):
-        assert found == dict.fromkeys(soas, (inventory.dns.refresh, inventory.dns.retry))
+        assert found == dict.fromkeys(soas, _describe_timers(inventory.dns.refresh, inventory.dns.retry))
+
+
+def _describe_timers(refresh: float, retry: float) -> str:
+    return f"refresh {refresh:.12g} s, retry {retry:.12g} s"
 
 
 @then(parsers.parse("the VPS refuses an AXFR to {client}"))
@@ -175,7 +179,7 @@ def zone_with_records(scratch_zone: ScratchZone, count: str) -> frozenset[Record
     with blaming(
         ZONE_NOT_SERVED, Ref("Zone", "", scratch_zone.name), "Read PowerDNS' log of the requests to its API."
     ):
-        assert f"{len(records):,}" == count
+        assert f"{len(records):,}" == count, f"the zone has {len(records):,} records, not {count} records"
     return records
 
 

@@ -228,7 +228,9 @@ def issued_now(signed_in: SignedIn, seconds: int, record: Recorder) -> None:
     ahead = round(float(signed_in.signed.claims.get("iat", 0)) - signed_in.at, 1)
     record("how far the provider's clock is ahead, in seconds", ahead, signed_in.as_client.internet)
     with blaming(TOKEN_TIMES_WRONG, signed_in.as_client.provider):
-        assert abs(ahead) <= seconds
+        assert abs(ahead) <= seconds, (
+            f"the ID token's issue time is {abs(ahead):g} s off this machine's clock; the limit is {seconds} s"
+        )
 
 
 @then("it has not expired, and has no time in the future")

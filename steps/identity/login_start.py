@@ -95,5 +95,7 @@ def two_clients_start_login(relying_party: GetParty, name: str, record: Recorder
 def states_differ(both: tuple[Begun, Begun], size: int) -> None:
     states = {begun.start.state for begun in both}
     # Only lengths are compared, so that a failure shows no state.
+    are_distinct, shortest = len(states) == len(both), min(map(len, states))
     with blaming(STATE_PREDICTABLE, both[0].party.ref):
-        assert (len(states), min(map(len, states)) >= size) == (2, True)
+        assert are_distinct, "both logins have the same state"
+        assert shortest >= size, f"a state has {shortest} characters; the minimum is {size} characters"

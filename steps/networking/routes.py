@@ -97,4 +97,6 @@ def route_has_mtu(vps: Vantage, inventory: Planned, record: Recorder, size: int)
     route = record("the route to the API VIP", routes.path_to(vps, str(inventory.vips.api)), vps)
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
         assert isinstance(route, NetworkPath), str(route)
-        assert route.mtu == size
+        assert route.mtu == size, (
+            f"the route to the API VIP has an MTU of {route.mtu} bytes, not {size} bytes"
+        )

@@ -77,7 +77,8 @@ def create_config_map(scratch: Scratch) -> None:
 @given("a secret in Vault")
 def write_secret(scratch_kv: ScratchKv) -> None:
     with blaming(SECRET_NOT_WRITTEN, VAULT):
-        assert scratch_kv.write(NAME, **{KEY: ORIGINAL}) == 1
+        version = scratch_kv.write(NAME, **{KEY: ORIGINAL})
+        assert version == 1, f"Vault stored the secret as version {version}, not version 1"
 
 
 @when("a snapshot of etcd is taken")
@@ -98,7 +99,8 @@ def change_config_map(scratch: Scratch) -> None:
 @when("the secret in Vault is changed")
 def change_secret(scratch_kv: ScratchKv) -> None:
     with blaming(SECRET_NOT_WRITTEN, VAULT):
-        assert scratch_kv.write(NAME, **{KEY: CHANGED}) == 2  # noqa: PLR2004 - the second version of it
+        version = scratch_kv.write(NAME, **{KEY: CHANGED})
+        assert version == 2, f"Vault stored the secret as version {version}, not version 2"  # noqa: PLR2004 - the second version of it
 
 
 @when("a new etcd restores the newest snapshot", target_fixture="restored")

@@ -36,7 +36,8 @@ def _values(session: Session, path: str, record: Recorder) -> object:
 @given("a new secret in the store", target_fixture="secret_path")
 def new_secret(scratch_kv: ScratchKv) -> str:
     with blaming(VAULT_WRITE_FAILS, vault.VAULT):
-        assert scratch_kv.write(NAME, **VALUES) == 1
+        version = scratch_kv.write(NAME, **VALUES)
+        assert version == 1, f"Vault stored the secret as version {version}, not version 1"
     return f"/v1/{scratch_kv.mount}/data/{scratch_kv.path(NAME)}"
 
 

@@ -74,7 +74,10 @@ def serves_the_certificate(
 ) -> None:
     found = record("the served certificate", sealed_secrets.served(api, controller_namespace))
     with blaming(SEALING_KEY_DIFFERS, Ref("Namespace", "", controller_namespace)):
-        assert found.serial == sealing_pair_before.certificate.serial
+        assert found.serial == sealing_pair_before.certificate.serial, (
+            f"the served certificate has the serial number {found.serial}; "
+            f"the sealing certificate has {sealing_pair_before.certificate.serial}"
+        )
 
 
 @then("every SealedSecret is Synced")

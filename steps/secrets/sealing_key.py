@@ -28,5 +28,9 @@ def key_is_strong(sealing_pair_before: Pair, record: Recorder, bits: int) -> Non
 def certificate_is_valid(sealing_pair_before: Pair, record: Recorder, days: int) -> None:
     certificate = record("the sealing certificate", sealing_pair_before.certificate)
     with blaming(SEALING_KEY_UNFIT, _CERTIFICATE):
-        assert certificate.not_before <= datetime.now(UTC)
-        assert certificate.not_after >= datetime.now(UTC) + timedelta(days=days)
+        assert certificate.not_before <= datetime.now(UTC), (
+            f"the sealing certificate is not valid before {certificate.not_before}"
+        )
+        assert certificate.not_after >= datetime.now(UTC) + timedelta(days=days), (
+            f"the sealing certificate expires at {certificate.not_after}, in less than {days} days"
+        )

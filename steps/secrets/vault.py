@@ -32,6 +32,7 @@ from clusterspec.steps.vocabulary.certificates import roots_of
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.vault import VAULT, ScratchKv, VaultServers, again_if_late, cluster
 from clusterspec.steps.wiring import SayUnsupported, Wait
+from clusterspec.text import counted
 
 scenarios("secrets/vault.feature")
 
@@ -75,7 +76,10 @@ def own_volumes(administered_vault: VaultServers, api: Api, record: Recorder) ->
         assert {
             name: list(map(str, claims)) for name, claims in found.items() if not _is_one_rwo(claims)
         } == {}
-        assert len({claim.volume for claims in found.values() for claim in claims}) == len(found)
+        volumes = {claim.volume for claims in found.values() for claim in claims}
+        assert len(volumes) == len(found), (
+            f"{len(found)} Vault servers share {counted(len(volumes), 'volume')}"
+        )
 
 
 def _volumes(servers: VaultServers, api: Api) -> Mapping[str, list[Claim]]:
@@ -96,13 +100,15 @@ def _is_one_rwo(claims: list[Claim]) -> bool:
 @given("a secret in Vault")
 def secret_in_vault(scratch_kv: ScratchKv) -> None:
     with blaming(VAULT_WRITE_FAILS, VAULT):
-        assert scratch_kv.write(NAME, **{KEY: OLD}) == 1
+        version = scratch_kv.write(NAME, **{KEY: OLD})
+        assert version == 1, f"Vault stored the secret as version {version}, not version 1"
 
 
 @when("a new value is written")
 def write_new_value(scratch_kv: ScratchKv) -> None:
     with blaming(VAULT_WRITE_FAILS, VAULT):
-        assert scratch_kv.write(NAME, **{KEY: NEW}) == 2  # noqa: PLR2004 - the second version
+        version = scratch_kv.write(NAME, **{KEY: NEW})
+        assert version == 2, f"Vault stored the secret as version {version}, not version 2"  # noqa: PLR2004 - the second version
 
 
 @then("version 2 has the new value and version 1 the old value")
