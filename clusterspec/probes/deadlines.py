@@ -78,6 +78,11 @@ def set_compensation(*, enabled: bool) -> None:
         use_monitor(None)
 
 
+def is_compensating() -> bool:
+    """Return whether timeouts in this process can be extended."""
+    return _state.monitor is not None
+
+
 def measure_slowdown(seconds: float) -> float:
     """Return the factor by which starvation slowed the last `seconds`; 1 while compensation is off."""
     return _state.monitor.measure_slowdown(seconds) if _state.monitor else 1.0

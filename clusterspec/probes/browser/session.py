@@ -94,8 +94,9 @@ class Visitor:
         self._console: list[str] = []
         self._sure: set[str] = set()
         self._scale_timeout()
-        # Playwright fixes an action's timeout when the action begins, so follow the load from request to request.
-        context.on("request", lambda _request: self._scale_timeout())
+        if deadlines.is_compensating():
+            # Playwright fixes an action's timeout when the action begins, so follow the load from request to request.
+            context.on("request", lambda _request: self._scale_timeout())
         context.on("console", self._listen)
         self.page: Page = context.new_page()
 
