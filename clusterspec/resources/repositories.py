@@ -15,7 +15,7 @@ from typing import Any
 from clusterspec.findings.finding import Finding, Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes import memory
+from clusterspec.probes import deadlines, memory
 from clusterspec.probes.browser.socks import Relay
 from clusterspec.probes.gitops import git
 from clusterspec.probes.oidc.pages import elements, written
@@ -60,9 +60,10 @@ _SETTINGS = (
     *("user.name=clusterspec", "user.email=clusterspec@localhost"),
     # Random bytes cannot be compressed.
     "core.compression=0",
-    # A transfer that stalls for a minute has failed.
-    *("http.lowSpeedLimit=1", "http.lowSpeedTime=60"),
+    "http.lowSpeedLimit=1",
 )
+_STALL_SECONDS = 60.0
+"""A transfer that stalls for this long has failed."""
 _TOO_LARGE = "raise `nginx.ingress.kubernetes.io/proxy-body-size` of Gitea's Ingress"
 
 
@@ -83,7 +84,13 @@ class Repository:
         (own / "random").write_bytes(os.urandom(megabytes * 1_000_000))
         for words in (("init", "--quiet"), ("add", "--all"), ("commit", "--quiet", "--message=Random bytes")):
             self._git("-C", str(own), *words)
-        self._transfer(PUSH_REFUSED, "-C", str(own), "push", "--quiet", self.url, "HEAD:refs/heads/main")
+        # git streams a request that exceeds this buffer. Over HTTP/2, libcurl 7.84 to 8.4 then reads past the end of
+        # the stream if flow control holds back its last 2 KiB, and git deadlocks.
+        # See https://github.com/curl/curl/pull/12363
+        buffer = f"http.postBuffer={megabytes + 1}m"
+        self._transfer(
+            PUSH_REFUSED, "-c", buffer, "-C", str(own), "push", "--quiet", self.url, "HEAD:refs/heads/main"
+        )
         return self._git("-C", str(own), "rev-parse", "HEAD")
 
     def clone(self) -> str:
@@ -119,7 +126,8 @@ class Repository:
     def _command(self, remote: git.Remote, *arguments: str) -> tuple[str, ...]:
         # The user's own configuration could sign the commit, run hooks, or store the token.
         alone = ("GIT_CONFIG_GLOBAL=/dev/null", "GIT_CONFIG_NOSYSTEM=1", "no_proxy=", "NO_PROXY=")
-        settings = (word for setting in _SETTINGS for word in ("-c", setting))
+        stall = f"http.lowSpeedTime={deadlines.scale_timeout(_STALL_SECONDS):.0f}"
+        settings = (word for setting in (*_SETTINGS, stall) for word in ("-c", setting))
         return ("env", *alone, *remote.command(*settings, *arguments))
 
 

@@ -1,7 +1,7 @@
 @conformance
 Feature: Users keep their repositories in Gitea
   When this fails, a user can sign in, but cannot push or clone.
-  Not covered: ssh, LFS, pull requests.
+  Not covered: ssh, LFS, pull requests, a push without a Content-Length header.
 
   @id:git-push-and-clone
   @needs:accounts=gitea @needs:acme @needs:credentials.identity-admin @needs:internet @needs:program=git

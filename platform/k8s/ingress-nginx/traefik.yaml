@@ -75,6 +75,8 @@ spec:
             - --entrypoints.traefik.address=:8080
             - --entrypoints.web.address=:8000
             - --entrypoints.websecure.address=:8443
+            # By default a whole upload must arrive within 60 s. ingress-nginx limits only the pause between two reads.
+            - --entrypoints.websecure.transport.respondingtimeouts.readtimeout=600s
             # After SIGTERM it is not ready, but serves until no client is sent to it any more.
             - --entrypoints.web.transport.lifecycle.requestacceptgracetimeout=5s
             - --entrypoints.web.transport.lifecycle.gracetimeout=10s
