@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from clusterspec.jsonobjects import parts
+import secrets
+
+from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.target import Target
+from clusterspec.resources import objects
 from clusterspec.resources.drills import Drill
 from clusterspec.resources.run import Run
 
@@ -16,6 +19,26 @@ class BackupRuns(Drill):
     def __init__(self, target: Target, api: Api, namespace: str, cron_job: str, run: Run) -> None:
         super().__init__(target, api, namespace, run)
         self.cron_job = cron_job
+
+    def start_owned_job(self) -> str:
+        """Start a Job that the CronJob owns and keeps, as `kubectl create job --from` does; return its name.
+
+        Restore tests read the start of the backup from that Job. Raises CannotObserve.
+        """
+        path = f"/apis/batch/v1/namespaces/{self.namespace}/cronjobs/{self.cron_job}"
+        cron_job = self._api.get(f"the CronJob {self.namespace}/{self.cron_job}", path) or {}
+        name = f"{self.cron_job}-{secrets.token_hex(3)}"
+        owner = {"apiVersion": "batch/v1", "kind": "CronJob", "controller": True}
+        owner |= {"name": self.cron_job, "uid": cron_job["metadata"]["uid"]}
+        metadata = {
+            "name": name,
+            "annotations": {"cronjob.kubernetes.io/instantiate": "manual"},
+            "ownerReferences": [owner],
+        }
+        spec = part(cron_job, "spec", "jobTemplate", "spec")
+        job = {"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": spec}
+        objects.send(self._api, "POST", self._jobs, f"the Job {name}", job)
+        return name
 
     def variable(self, name: str) -> str:
         """Return the value of an environment variable of its containers. Raises CannotObserve."""

@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
+from clusterspec.health.workloads.jobs import JOB_FAILED
 from clusterspec.inventory import Planned
 from clusterspec.probes import refusals
+from clusterspec.probes.cluster import backups
+from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn
 from clusterspec.probes.oidc.walk import Walker, host_of
 from clusterspec.steps.bootstrap.rules import DATA_NOT_REBUILT
@@ -68,6 +73,22 @@ def user_is_back(
             expected="the restored Gitea has the user's account",
             timeouts="service_answers",
         )
+
+
+@then("new backups of the restored data succeed")
+def back_up_restored_data(
+    identity_data: IdentityData, gitea_data: GiteaData, api: Api, eventually: Wait
+) -> None:
+    jobs = [Ref("Job", data.namespace, data.replace_backup()) for data in (gitea_data, identity_data)]
+    for ref in jobs:
+        with blaming(JOB_FAILED, ref):
+            job = eventually(
+                partial(backups.job, api, ref.namespace, ref.name),
+                lambda job: bool(job.succeeded or job.over),
+                expected=f"{ref} has finished",
+                timeouts="snapshot_taken",
+            )
+            assert job.succeeded, str(job)
 
 
 @then("the user signs in to Gitea with the same password", target_fixture="visitor")

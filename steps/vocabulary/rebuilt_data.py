@@ -30,6 +30,10 @@ class GiteaData(Protocol):
         """Run the platform's backup now; return the name of its Job."""
         ...
 
+    def replace_backup(self) -> str:
+        """Start a backup whose Job outlasts the scenario; return the name of the Job."""
+        ...
+
     def note_backed_up(self, pushed: Pushed) -> None:
         """Tell the scenarios after the rebuild that this commit is in the newest backup."""
         ...
@@ -60,6 +64,10 @@ class IdentityData(Protocol):
 
     def back_up(self) -> str:
         """Run the platform's backup now; return the name of its Job."""
+        ...
+
+    def replace_backup(self) -> str:
+        """Start a backup whose Job outlasts the scenario; return the name of the Job."""
         ...
 
     def note_backed_up(self, username: str) -> None:
