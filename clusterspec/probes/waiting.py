@@ -303,8 +303,9 @@ class _Wait:
             self.progress(self.expected, last.value, elapsed, max(self.end, self._round_limit()))
 
     def _round_limit(self) -> float:
-        """Return the timeout plus its extension in whole seconds, for display."""
-        return self.timeouts.within + math.ceil(self.deadline.limit - self.timeouts.within)
+        """Return the timeout for display, in whole seconds if it was extended."""
+        limit = self.deadline.limit
+        return math.ceil(limit) if limit > self.timeouts.within else limit
 
     def _pause(self, until: float) -> None:
         """Sleep, and report progress in long pauses."""

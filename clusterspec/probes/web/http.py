@@ -159,7 +159,7 @@ def request(
         try:
             # `Connection: close` ends a response without a length, and leaves no connection open.
             sent = {"Connection": "close", **headers}
-            limits = (timeout, deadlines.compute_cap(timeout))  # `bounded` ends the read
+            limits = (deadlines.compute_cap(timeout), deadlines.compute_cap(timeout))  # `bounded` ends it
             reply = web.request(method, url, headers=sent, data=body, allow_redirects=False, timeout=limits)
         except (requests.RequestException, OSError) as error:
             if bounded.expired:

@@ -1,0 +1,44 @@
+"""The bootstrap duration is a benchmark unless the inventory sets a limit."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from clusterspec import paths
+from clusterspec.findings.finding import Finding
+from clusterspec.inventory import Planned, load
+from clusterspec.steps.bootstrap.turnkey import check_bootstrap_duration
+from clusterspec.steps.vocabulary.record import COUNTING
+
+
+def run_step(file: Path, seconds: float) -> list[Finding]:
+    inventory, findings = Planned.of(load(file)), list[Finding]()
+    bootstrap: Any = SimpleNamespace(phases=[SimpleNamespace(started=0, seconds=seconds, layer="03")])
+    record: Any = lambda _what, value: value  # noqa: E731
+    token = COUNTING.set(lambda found: findings.extend(found) or ())
+    try:
+        check_bootstrap_duration(bootstrap, inventory, record, inventory.timeouts["bootstrap"].within / 60)
+    finally:
+        COUNTING.reset(token)
+    return findings
+
+
+def test_slow_lab_only_warns() -> None:
+    assert run_step(paths.LAB_INVENTORY, 300) == []
+    (finding,) = run_step(paths.LAB_INVENTORY, 482.7)
+    assert (finding.level, finding.message) == ("warning", "Bootstrap took 483 s; the benchmark is 420 s.")
+
+
+@pytest.mark.parametrize("limit", [300, 420])
+def test_limit_in_the_inventory_is_enforced(tmp_path: Path, limit: int) -> None:
+    file = tmp_path / "lab.toml"
+    file.write_text(
+        paths.LAB_INVENTORY.read_text().replace("[timeouts]\n", f'[timeouts]\nbootstrap = "{limit}s"\n')
+    )
+    assert run_step(file, limit) == []
+    with pytest.raises(AssertionError, match=f"Bootstrap took 483 s; the limit is {limit} s"):
+        run_step(file, 482.7)
