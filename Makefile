@@ -1,4 +1,5 @@
-# `make run` builds the lab, checks it and writes the report; `make test` needs no lab. `make help` lists the targets.
+# `make quickstart` builds the minimal lab, checks it and writes the report; `make run` does so for the whole platform.
+# `make test` needs no lab. `make help` lists the targets.
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
@@ -22,7 +23,7 @@ REHEARSAL := tests/lab/test_rehearsal.py::test_the_rebuild_was_killed_and_has_su
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: architecture artifacts bench bootstrap corpus help image lab-down lab-purge lab-up lint lock pictures pin plan proof proof-all proof-builds proof-changed proof-faults proof-variants quick reference report rights run setup setup-image setup-lab setup-test test test-all test-elsewhere test-own
+.PHONY: architecture artifacts bench bootstrap corpus help image lab-down lab-purge lab-up lint lock pictures pin plan proof proof-all proof-builds proof-changed proof-faults proof-variants quick quickstart reference report rights run setup setup-image setup-lab setup-minimal setup-test setup-unit test test-all test-elsewhere test-own
 
 architecture: setup ## generate the diagrams in docs/architecture.md from the code
 	$(RUN) -m tests.architecture.diagrams
@@ -98,6 +99,10 @@ proof-variants: setup-lab ## run what is too heavy for CI; NAME: one of the file
 quick: setup-test lint ## run the style and type checks, and the tests that need no lab
 	$(RUN) -m pytest $(OWN) tests/unit tests/architecture -q
 
+quickstart: setup-minimal ## build the minimal lab from prebuilt packages, check it, write reports/out/index.html; KEEP=1: keep the lab
+	@$(RUN) -m clusterspec lab run --variant=minimal $(if $(KEEP),--keep) -- $(OPTIONS)
+	@$(FINISHED)
+
 reference: setup ## generate docs/findings.md, the reference of the inventory and its JSON schema
 	$(RUN) -m inventory.reference
 	$(RUN) -m clusterspec.cli.reference
@@ -116,7 +121,7 @@ run: setup-lab ## build the lab once from nothing, check it, write reports/out/i
 setup: ## make the Python environment, which needs no root; as root also the lab's Debian system
 	@./setup.sh $(PYTHON) $(VENV) $(if $(filter setup,$(MAKECMDGOALS)),,python)
 
-setup-image setup-test:
+setup-image setup-minimal setup-test setup-unit:
 	@./setup.sh $(PYTHON) $(VENV) $(@:setup-%=%)
 
 # Other targets build the lab's Debian system beside the rest of its artifacts, which saves a minute.

@@ -2,11 +2,14 @@
 # Makes the virtual environment from the locked wheels, and provides the Debian packages of a level.
 #   $1 the Python to use, $2 the folder of the virtual environment, or - for none, $3 the level:
 #     python         no packages; needs neither root nor Debian
+#     unit           like python, but only the wheels that `make test` needs
 #     test, image    the packages of that level in debian-packages.txt. If some are missing, root gets them as for
 #                    the lab; without an environment, or where no namespace can be made, they are installed here
 #     lab            checks the machine first, and installs here only what is missing of the level host; the other
 #                    packages are in the lab's Debian system, which is one of its artifacts
+#     minimal        like lab, for the minimal lab, and only the wheels that `make quickstart` needs
 #     (none)         the highest of these that this user can install on this machine
+# Levels add to the same environment; all except unit and minimal install every locked wheel.
 # It also runs in the bash 3.2 of macOS.
 set -euo pipefail
 python=$1 venv=$2 level=${3:-}
@@ -23,7 +26,7 @@ fail() {
 is_root() { [ "$(id -u)" = 0 ]; }
 is_debian() { grep -qsx ID=debian /etc/os-release; }
 has_apt() { command -v apt-get >/dev/null; }
-check_host() { "$python" -I "$here/provisioning/lab/host_check.py"; }
+check_host() { "$python" -I "$here/provisioning/lab/host_check.py" "$@"; }
 can_enter_system() {
     is_root && has_apt && [ "$(uname -sm)" = "Linux x86_64" ] &&
         unshare --mount --pid --fork --mount-proc true 2>/dev/null
@@ -86,48 +89,78 @@ install_packages() (
             "correct that, and run the command again"
 )
 
+# Scenarios look for it beside Python when pytest is started directly.
+install_kubectl() {
+    PYTHONPATH=$here "$venv/bin/python" -P -c '
+import pathlib, sys
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import conda
+try:
+    conda.install(["kubectl"], pathlib.Path(sys.argv[1]))
+except Problem as problem:
+    sys.exit(f"error: {problem}")' "$venv/bin"
+}
+
 install_wheels() {
     echo "installing the locked Python packages"
-    rm -f "$venv/.ready"
+    # The stamps of another lock no longer describe the environment.
+    local other
+    for other in "$venv"/.ready*; do cmp -s "$lock" "$other" || rm -f "$other"; done
+    [ -x "$venv/bin/python" ] || rm -f "$venv"/.ready*
     [ -x "$venv/bin/pip" ] || "$python" -m venv "$venv"
-    local pip=("$venv/bin/python" -m pip --disable-pip-version-check) index
+    local pip=("$venv/bin/python" -m pip --disable-pip-version-check) index wheels=$lock bytecode=--compile-bytecode
+    if [ -n "$subset" ]; then
+        # Compiling the imported modules on first use is faster than compiling all of them now.
+        wheels=$venv/$subset.lock bytecode=--no-compile-bytecode
+        "$venv/bin/python" -I "$here/provisioning/lock_subset.py" "$here" "$subset" >"$wheels"
+    fi
     # uv takes a fraction of pip's time. It does not read pip's settings, so pip is the way out.
     index=${PIP_INDEX_URL:-$("${pip[@]}" config list | sed -n "s/^[a-z]*\.index-url='\(.*\)'$/\1/p" | tail -n 1)}
     [ -z "$index" ] || export UV_DEFAULT_INDEX=${UV_DEFAULT_INDEX:-$index}
     awk '/^[^ ]/ { on = /^uv==/ } on' "$lock" >"$venv/uv.lock"
     {
         "${pip[@]}" install --quiet --require-hashes -r "$venv/uv.lock" &&
-            "$venv/bin/uv" pip install --quiet --no-config --compile-bytecode --python "$venv/bin/python" \
-                --require-hashes -r "$lock"
-    } >/dev/null 2>&1 || "${pip[@]}" install --quiet --require-hashes -r "$lock"
+            "$venv/bin/uv" pip install --quiet --no-config "$bytecode" --python "$venv/bin/python" \
+                --require-hashes -r "$wheels"
+    } >/dev/null 2>&1 || "${pip[@]}" install --quiet --require-hashes -r "$wheels"
     rm "$venv/uv.lock"
     # kubectl and the like, from conda-forge.
-    PYTHONPATH=$here "$venv/bin/python" -m provisioning.lab.artifacts --tools "$venv/bin"
+    case $subset in
+    "") PYTHONPATH=$here "$venv/bin/python" -m provisioning.lab.artifacts --tools "$venv/bin" ;;
+    minimal) install_kubectl ;;
+    esac
     # The command, without an installed copy that would hide this checkout.
     printf '#!/usr/bin/env bash\nPYTHONPATH=%q exec "$(dirname "$0")/python" -P -m clusterspec "$@"\n' \
         "$(realpath "$here")" >"$venv/bin/clusterspec"
     chmod +x "$venv/bin/clusterspec"
     ln -sf clusterspec "$venv/bin/kubectl-clusterspec"
-    cp "$lock" "$venv/.ready"
+    cp "$lock" "$stamp"
 }
 
 command -v "$python" >/dev/null || fail "there is no $python" "install Python 3.11 or newer, or name it: make PYTHON=PATH"
+subset=
 case $level in
 python | test | image) ;;
+unit) subset=unit ;;
+minimal)
+    check_host --minimal
+    subset=minimal
+    ;;
 lab) check_host ;;
 "")
     level=python
     if is_root && has_apt; then level=test; fi
     if check_host 2>/dev/null; then level=lab; fi
     ;;
-*) fail "there is no level $level" "use python, test, image or lab" ;;
+*) fail "there is no level $level" "use python, unit, test, image, minimal or lab" ;;
 esac
 
+stamp=$venv/.ready${subset:+-$subset}
 ready=
-if [ -x "$venv/bin/python" ] && cmp -s "$lock" "$venv/.ready"; then ready=yes; fi
+if [ -x "$venv/bin/python" ] && { cmp -s "$lock" "$venv/.ready" || cmp -s "$lock" "$stamp"; }; then ready=yes; fi
 packages=$(missing "$level" | xargs)
 system=
-if [ "$level" = lab ] || { [ -n "$packages" ] && [ "$venv" != - ] && can_enter_system; }; then
+if [ "$level" = lab ] || [ "$level" = minimal ] || { [ -n "$packages" ] && [ "$venv" != - ] && can_enter_system; }; then
     system=yes
     packages=$(missing host | xargs)
 fi
@@ -168,6 +201,6 @@ if [ -n "$packages" ]; then
 fi
 [ -n "$ready" ] || [ "$venv" = - ] || install_wheels
 [ -z "$apt" ] || wait "$apt"
-# Whoever asks for the level lab builds the system with the other artifacts.
-[ -z "$system" ] || [ "$venv" = - ] || [ "${3:-}" = lab ] ||
+# Whoever asks for the level lab or minimal builds the system with the other artifacts.
+[ -z "$system" ] || [ "$venv" = - ] || [ "${3:-}" = lab ] || [ "$level" = minimal ] ||
     PYTHONPATH=$here "$venv/bin/python" -m provisioning.lab.artifacts --system

@@ -113,11 +113,17 @@ def test_each_extra_installs_the_modules_that_it_is_known_by():
         assert installing <= named(PROJECT["optional-dependencies"][extra]) - named(PROJECT["dependencies"])
 
 
+@pytest.mark.parametrize("extra", ["browser", "repository", "nightly"])
+def test_the_test_group_repeats_the_requirements_of_an_extra(extra):
+    assert set(PROJECT["optional-dependencies"][extra]) <= set(SETTINGS["dependency-groups"]["test"])
+
+
 def test_the_lock_satisfies_every_requirement():
     # Else: make lock
     locked = dict(re.findall(r"^([\w.-]+)==(\S+)", (ROOT / "requirements.lock").read_text(), re.MULTILINE))
     lists = [PROJECT["dependencies"], *PROJECT["optional-dependencies"].values()]
-    asked = [Requirement(one) for each in (*lists, SETTINGS["dependency-groups"]["dev"]) for one in each]
+    lists += SETTINGS["dependency-groups"].values()
+    asked = [Requirement(line) for lines in lists for line in lines if isinstance(line, str)]
     foreign = [each for each in asked if each.name != "clusterspec"]
     assert [
         str(each) for each in foreign if each.name not in locked or locked[each.name] not in each.specifier

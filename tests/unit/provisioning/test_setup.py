@@ -36,6 +36,9 @@ esac""",
     "python": """
 case $* in
 *host_check.py) [ -z "${UNFIT:-}" ] || { echo "$UNFIT" >&2; exit 1; } ;;
+*"host_check.py --minimal") echo "host_check --minimal" >>"$TOP/calls"; [ -z "${UNFIT:-}" ] ;;
+*conda.install*) echo "conda kubectl" >>"$TOP/calls" ;;
+*--tools*) echo "conda all" >>"$TOP/calls" ;;
 *"import ensurepip") exit "${ENSUREPIP_STATUS:-0}" ;;
 *print*) echo python3.13-venv ;;
 "-m venv"*) mkdir -p "$3/bin"; cp "$0" "$TOP/bin/uv" "$3/bin"; cp "$0" "$3/bin/pip" ;;
@@ -127,6 +130,36 @@ def test_a_level_gets_its_missing_packages(
     done = machine.setup(*level, **environment)
     assert (done.returncode, machine.installed() + machine.calls("Debian")) == (0, expected), done.stderr
     assert (machine.top / "venv/.ready").exists()
+
+
+def test_the_unit_level_needs_no_root_and_installs_only_its_wheels(machine: Machine) -> None:
+    assert machine.setup("unit", USER_ID="1000").returncode == 0
+    (call,) = machine.calls("")
+    assert call.endswith("--require-hashes -r venv/unit.lock")
+
+
+def test_the_minimal_level_checks_the_host_and_builds_no_debian_system(machine: Machine) -> None:
+    assert machine.setup("minimal", UNFIT="yes").returncode == 1
+    assert machine.calls("") == ["host_check --minimal"]
+    assert machine.setup("minimal").returncode == 0
+    assert machine.installed() + machine.calls("conda") + machine.calls("Debian") == ["perl", "conda kubectl"]
+    assert machine.calls("uv")[0].endswith("--require-hashes -r venv/minimal.lock")
+
+
+def count_installations(machine: Machine, level: str) -> int:
+    assert machine.setup(level).returncode == 0
+    return len(machine.calls("uv"))
+
+
+def test_levels_add_to_one_environment(machine: Machine) -> None:
+    levels = ("minimal", "minimal", "python", "unit", "minimal")
+    assert [count_installations(machine, level) for level in levels] == [1, 0, 1, 0, 0]
+
+
+def test_a_subset_of_another_lock_invalidates_the_full_environment(machine: Machine) -> None:
+    for lock, level in ((LOCK, "python"), (LOCK.replace("aa", "dd"), "unit"), (LOCK, "python")):
+        (machine.top / "requirements.lock").write_text(lock)
+        assert count_installations(machine, level) == 1
 
 
 def test_an_unfit_machine_is_refused_before_anything_is_installed(machine: Machine) -> None:
