@@ -1,4 +1,4 @@
-"""Writes the commit into a wheel or a source distribution, for ``clusterspec --version`` and the reports."""
+"""Adds the commit to a distribution, for ``clusterspec --version`` and the reports, and the set-up files to a wheel."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from typing import Any
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
 _FILE = "clusterspec/commit.txt"
+_SETUP_FILES = ("debian-packages.txt", "setup.sh")
 
 
 class CommitHook(BuildHookInterface):
@@ -18,6 +19,9 @@ class CommitHook(BuildHookInterface):
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         """Put a copy in the file's place, so that the build changes nothing in the checkout."""
         self._folder = tempfile.TemporaryDirectory(prefix="clusterspec-build-")
+        # In pyproject.toml, force-include would also put a stray `clusterspec` folder into an editable install.
+        if self.target_name == "wheel" and version != "editable":
+            build_data["force_include"].update({name: f"clusterspec/{name}" for name in _SETUP_FILES})
         if version != "editable" and Path(self.root, ".git").exists():
             # The package cannot be imported before it is built.
             commit = runpy.run_path(str(Path(self.root, "clusterspec/paths.py")))["commit"]()

@@ -17,8 +17,8 @@ jobs:
         with: {persist-credentials: false}
       - name: Make the environment
         run: ./setup.sh python3 .venv python
-      - name: Build the wheel
-        run: .venv/bin/python -m hatchling build --target=wheel --directory=dist
+      - name: Build the source distribution, and the wheel from it
+        run: .venv/bin/uv build --no-build-isolation --python=.venv/bin/python
       - name: Check it as a new user would
         run: |
           python3 -m venv "$RUNNER_TEMP/user"

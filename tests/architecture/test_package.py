@@ -16,13 +16,14 @@ from importlib.metadata import packages_distributions
 from pathlib import Path
 
 import pytest
+from hatchling.builders.sdist import SdistBuilder
 from hatchling.builders.wheel import WheelBuilder
 from packaging.requirements import Requirement
 
 from clusterspec import extras, paths
 from clusterspec.findings import catalogue
 from tests import warm
-from tests.architecture.code import PACKAGE, ROOT, tracked
+from tests.architecture.code import PACKAGE, ROOT, copy_files, tracked
 
 SETTINGS = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
 PROJECT = SETTINGS["project"]
@@ -46,7 +47,7 @@ def installed(wheel, tmp_path_factory):
     wheel.extractall(site)
     hidden = ("clusterspec", *ONLY_DEV, *(name for names in extras.MODULES.values() for name in names))
     for each in Path(pytest.__file__).parents[1].iterdir():
-        if not each.name.lstrip("_").startswith(hidden):
+        if not each.name.lstrip("_").removeprefix("editable_impl_").startswith(hidden):
             (site / each.name).symlink_to(each)
     return site
 
@@ -70,6 +71,41 @@ def test_the_wheel_has_the_tracked_files_with_their_modes(wheel):
     assert {name.partition("/")[0].partition("-")[0] for name in packed} == {"clusterspec"}
 
 
+def list_contents(wheel):
+    """Return the name, checksum and mode of each file, except for the two that depend on the commit."""
+    return sorted(
+        (entry.filename, entry.CRC, entry.external_attr)
+        for entry in wheel.infolist()
+        if not entry.filename.endswith(("/commit.txt", "/RECORD"))
+    )
+
+
+def build_contents(source, output, version="standard"):
+    (file,) = WheelBuilder(str(source)).build(directory=str(output), versions=[version])
+    with zipfile.ZipFile(file) as built:
+        return list_contents(built)
+
+
+def test_the_source_distribution_builds_the_same_wheel(wheel, tmp_path):
+    (sdist,) = SdistBuilder(str(ROOT)).build(directory=str(tmp_path))
+    subprocess.run(["tar", "-xf", sdist, "-C", tmp_path], check=True)
+    assert build_contents(sdist.removesuffix(".tar.gz"), tmp_path) == list_contents(wheel)
+
+
+def test_a_zip_archive_with_text_files_for_symlinks_builds_the_same_wheel(wheel, tmp_path):
+    source = tmp_path / "source"
+    copy_files(tracked(), source)
+    for name in LINKED:
+        (source / "clusterspec" / name).unlink()
+        (source / "clusterspec" / name).write_text(f"../{name}")
+    assert build_contents(source, tmp_path) == list_contents(wheel)
+
+
+def test_an_editable_install_only_points_to_the_checkout(tmp_path):
+    names = [name for name, *_ in build_contents(ROOT, tmp_path, "editable")]
+    assert [Path(name).suffix for name in names if ".dist-info/" not in name] == [".pth"]
+
+
 @pytest.mark.parametrize(
     ("name", "packed"),
     [
@@ -82,7 +118,7 @@ def test_the_wheel_has_the_tracked_files_with_their_modes(wheel):
     ],
 )
 def test_what_a_user_keeps_in_a_checkout_is_not_packed(name, packed):
-    assert WheelBuilder(str(ROOT)).config.include_path(f"clusterspec/{name}", explicit=True) is packed
+    assert WheelBuilder(str(ROOT)).config.include_path(name, explicit=True) is packed
 
 
 def test_an_installed_run_has_the_settings_of_a_checkout():

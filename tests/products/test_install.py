@@ -9,7 +9,7 @@ import sys
 import pytest
 
 from tests.apiserver.conftest import apiserver, server_place
-from tests.apiserver.installing import PYTHON, newcomer, require_a_verdict, run
+from tests.apiserver.installing import PYTHON, UV, newcomer, require_a_verdict, run
 from tests.architecture.code import ROOT
 
 __all__ = ["apiserver", "server_place"]
@@ -35,6 +35,20 @@ def test_install_from_git(user, apiserver, python):
     commit = run("git", "rev-parse", "--short=10", "HEAD", cwd=ROOT)
     assert user.clusterspec("--version").stdout.endswith(f"+{commit}")
     require_a_verdict(user, apiserver, f"from-git-{PYTHONS.index(python)}")
+
+
+def test_install_from_a_zip_archive(user, apiserver):
+    archive = user.folder / "clusterspec.zip"
+    run("git", "archive", "--prefix=clusterspec-main/", f"--output={archive}", "HEAD", cwd=ROOT)
+    user.install_by_pip(archive)
+    require_a_verdict(user, apiserver, "from-zip")
+
+
+def test_install_the_wheel_that_uv_builds_from_the_source_distribution(user, apiserver):
+    run(UV, "build", "--no-build-isolation", f"--python={sys.executable}", f"--out-dir={user.folder}", ROOT)
+    (wheel,) = user.folder.glob("*.whl")
+    user.install_by_uv(wheel)
+    require_a_verdict(user, apiserver, "from-sdist")
 
 
 def test_install_with_the_extras_knows_the_lab_and_the_decisions(user):

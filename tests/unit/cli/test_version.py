@@ -11,7 +11,15 @@ from hatchling.builders.wheel import WheelBuilder
 
 from clusterspec import paths
 
-FILES = (".gitattributes", "LICENSE", "README.md", "hatch_build.py", "pyproject.toml")
+FILES = (
+    ".gitattributes",
+    "LICENSE",
+    "README.md",
+    "debian-packages.txt",
+    "hatch_build.py",
+    "pyproject.toml",
+    "setup.sh",
+)
 
 
 def git(folder, *words):
