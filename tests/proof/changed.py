@@ -1,4 +1,4 @@
-"""Run the faults and variants that the changes of this checkout can affect, and print why."""
+"""Run the faults, variants and build tests that the changes of this checkout can affect, and print why."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
 from tests.proof.batches import VARIABLE
+from tests.proof.builds import affects_builds
 from tests.proof.diff import Change, NoDiff, changes
 from tests.proof.placing import MATRIX, Placing, Selected
 from tests.unit.faults.test_catalogue import ROOT
@@ -25,6 +26,12 @@ class Selection:
 
     by_file: Mapping[str, list[Selected]]
     every_test: list[str]
+    build_files: tuple[str, ...] = ()
+    """The changed files that select `make proof-builds`."""
+
+    @property
+    def runs_builds(self) -> bool:
+        return self.is_all or bool(self.build_files)
 
     @property
     def is_all(self) -> bool:
@@ -44,7 +51,9 @@ class Selection:
     def lines(self) -> Iterator[str]:
         """Yield each file with its reasons and what they select, then the sum."""
         for path, found in self.by_file.items():
-            yield path if found else f"{path}: nothing"
+            yield path if found or path in self.build_files else f"{path}: nothing"
+            if path in self.build_files:
+                yield "  the build tests use it: make proof-builds"
             by_reason = defaultdict[str, list[str]](list)
             for each in found:
                 by_reason[each.why].append(each.name or "ALL")
@@ -55,8 +64,10 @@ class Selection:
             yield "selected: every fault and every variant, since a change cannot be placed"
         elif self.faults or self.tests:
             yield f"selected: faults: {len(self.faults)}; other tests: {' '.join(self.tests) or 'none'}"
-        else:
+        elif not self.runs_builds:
             yield "selected: nothing"
+        if self.runs_builds:
+            yield "selected: make proof-builds"
 
     def commands(self) -> Iterator[tuple[list[str], dict[str, str]]]:
         """Yield pytest's arguments and environment: for the default lab, and then for the variants."""
@@ -71,7 +82,9 @@ class Selection:
 
 def select(found: Iterable[Change], placing: Placing) -> Selection:
     """Place each change."""
-    return Selection({change.path: placing(change) for change in found}, placing.tests)
+    found = list(found)
+    build_files = tuple(change.path for change in found if affects_builds(change))
+    return Selection({change.path: placing(change) for change in found}, placing.tests, build_files)
 
 
 def main() -> int:
@@ -92,6 +105,8 @@ def main() -> int:
         subprocess.call([sys.executable, "-m", "pytest", *words], cwd=ROOT, env=os.environ | environment)
         for words, environment in commands
     ]
+    if selection.runs_builds and not chosen.dry_run:
+        failed.append(subprocess.call(["make", "--no-print-directory", "proof-builds"], cwd=ROOT))
     return int(any(failed))
 
 

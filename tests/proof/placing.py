@@ -119,7 +119,9 @@ class Placing:
             yield from self._products("it is data of their tests")
         elif top == "steps" and not readers:
             yield _all("no step names it")
-        elif top == "steps" or not str(path).startswith(("tests/unit/", "tests/corpus/")):
+        elif top == "steps" or not str(path).startswith(
+            ("tests/unit/", "tests/integration/", "tests/corpus/")
+        ):
             yield from self._followed(readers)
         if str(path).startswith("tests/proof/"):
             yield _all("it is a part of the proof")
