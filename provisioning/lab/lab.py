@@ -175,7 +175,7 @@ class Lab:
     def power_on(self, host: Host) -> None:
         """Connect a host to its networks and boot it."""
         network.plug(self.name, self.topology, host)
-        git = self.git_storage if host.role == "parent" else None
+        git = self.git_storage if host.role == "parent" and not self.is_subset else None
         # One folder on all nodes stands for disks that the hypervisor can attach to any of them.
         disks = self.workspace / "disks" if host in self.nodes else None
         if host.role == "parent":
