@@ -15,8 +15,11 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple
 
-NORMAL_TASKS_PER_CPU = 4
-"""Runnable tasks per CPU that the lab's timeouts already allow for. Twice as many are a slowdown of 2."""
+NORMAL_TASKS_PER_CPU = 8
+"""Runnable tasks per CPU that count as no slowdown; twice as many are a slowdown of 2.
+
+A lab's load comes in bursts, so with a shorter average queue its CPUs are still idle part of the time.
+"""
 _SAMPLE_SECONDS = 0.5
 _HISTORY_SAMPLES = 4 * 3600
 
