@@ -35,8 +35,8 @@ BACKUP_INCONSISTENT = Rule(
 NOT_COMPARED = Rule(
     "NotCompared",
     summary="A part of the original could not be compared, or the copy lacks it and nothing shows that this is a loss.",
-    remediation="What may be newer is settled by a drill of the next backup. "
-    "Name what needs no backup after `except` in the scenario.",
+    remediation="Run the restore test again after the next backup. "
+    "If the data needs no backup, list it as an exception in the scenario.",
     failing="The backup is told to exclude a folder.",
     harmless="The scenario names that folder as an exception.",
     level="warning",

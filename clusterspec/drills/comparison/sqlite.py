@@ -218,6 +218,10 @@ def _table(database: sqlite3.Connection, name: str, definition: str) -> Table:
     # Without the keyword, a number is given again, and is often the application's own.
     is_counted = is_counted and "autoincrement" in definition.lower()
     dated = tables.date_column(names) if key else ""
+    # By name, as in `user_id`: many applications, such as Gitea, declare no foreign keys.
+    references = {
+        index: column.removesuffix("_id") for index, column in enumerate(names) if column.endswith("_id")
+    }
     order = ", ".join(str(index + 1) for index in key or range(len(names)))
     selected = f"select {', '.join(map(_quoted, names))} from {_quoted(name)}"  # noqa: S608 - names are quoted
     try:
@@ -226,6 +230,11 @@ def _table(database: sqlite3.Connection, name: str, definition: str) -> Table:
                 _checksum(values),
                 values[key[0]] if is_counted else None,
                 tables.date_of(values[names.index(dated)]) if dated else None,
+                parents=tuple(
+                    (parent, values[index])
+                    for index, parent in references.items()
+                    if isinstance(values[index], int)
+                ),
             )
             for values in database.execute(f"{selected} order by {order} limit {tables.MOST_ROWS}")
         }

@@ -8,6 +8,8 @@ each of which alone has a harmless cause:
 * the copy's table is empty; but the first row may be new. With a date this is no second sign: see the import
 * the table's last transaction began before the backup; but it may have ended after it
 * the copy was last written before the backup, and before that date; but an idle database is too
+
+A missing row without any sign of its age is newer than the backup if it refers to a row that is.
 """
 
 from __future__ import annotations
@@ -37,12 +39,16 @@ _WESTMOST_SECONDS = 12 * 3600
 
 
 class Row(NamedTuple):
-    """content: a checksum. number: its key, if a counter gives that. is_old: the engine knows it to be."""
+    """content: a checksum. number: its key, if a counter gives that. is_old: the engine knows it to be.
+
+    parents: the table and the number of each row that it refers to.
+    """
 
     content: str
     number: int | None = None
     date: float | None = None
     is_old: bool = False
+    parents: tuple[tuple[str, int], ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,7 +172,7 @@ def compare(both: Databases, scope: Scope, result: Comparison) -> None:
 _WORDS = {
     "lost": "lacks what the original already had:",
     "different": "has other values than the original already had in",
-    "undecided": "lacks, or has otherwise, what may be newer than the backup:",
+    "undecided": "has missing or different rows that may be newer than the backup:",
     "excluded": "lacks what the backup is told to exclude:",
     "unread": "is not compared in tables that cannot be read, or have another key now:",
     "excepted": "is not compared in the excepted",
@@ -265,6 +271,7 @@ def _judge_missing(
     )
     # A dump of the schema has no counters.
     has_counted = counter > 0 or both.has_one_writer
+    undecided: list[Row] = []
     for row in missing:
         is_dated, number = _is_dated_before(row, both.start), row.number
         if row.is_old or table.is_unchanged:
@@ -286,4 +293,20 @@ def _judge_missing(
         ):
             verdict.later += 1
         else:
-            verdict.undecided += 1
+            undecided.append(row)
+    newer = _count_children_of_new_rows(both, undecided)
+    verdict.later += newer
+    verdict.undecided += len(undecided) - newer
+
+
+def _count_children_of_new_rows(both: Databases, rows: Sequence[Row]) -> int:
+    """Count the undated rows with a parent that is newer than the backup by both its number and its date."""
+    new_parents = {
+        (name, parent.number)
+        for name in {name for row in rows for name, _ in row.parents}
+        & both.original.keys()
+        & both.copy.keys()
+        for parent in both.original[name].rows.values()
+        if (parent.number or 0) > both.copy[name].counter and (parent.date or 0) >= both.start
+    }
+    return sum(row.date is None and not new_parents.isdisjoint(row.parents) for row in rows)

@@ -48,6 +48,9 @@ MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "vault-snapshot": lambda lab: first_run.lacking(lab, "vault", "vault-snapshot"),
 }
 TIMEOUTS = {"authentik": "identity_provider"}
-AFTER = {"identity-backup": ("vault_oidc",)}
-"""The first backup has the realm and its clients, which the login of Vault needs too."""
+AFTER = {"identity-backup": ("vault_oidc",), "powerdns-backup": ("gitea", "matrix")}
+"""The first backups have the realm with its clients, and the DNS records of the last applications.
+
+A restore test cannot tell the age of a record that was written during the dump.
+"""
 UNITS = kustomization.units(MORE, TIMEOUTS, after=AFTER)
