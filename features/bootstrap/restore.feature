@@ -12,9 +12,7 @@ Feature: A user's account and work come back after a rebuild
     Given a user's commit was backed up, and the platform was destroyed and bootstrapped since
     And neither the new identity provider nor the new Gitea knows the user
     When the old cluster's newest backups of the identity provider and of Gitea are restored
-    And another bootstrap gives the restored identity provider the new client secrets
+    And another bootstrap gives the restored identity provider the new client secrets, and both backups run again
     Then the identity provider has the user with the same subject, and Gitea the account
-    # Until now, the new cluster's backups hold only the data that the restore has replaced.
-    And new backups of the restored data succeed
     And the user signs in to Gitea with the same password
     And the user's clone of the private repository has the same commit

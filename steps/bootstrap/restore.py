@@ -53,7 +53,17 @@ def operator_restores(identity_data: IdentityData, gitea_data: GiteaData) -> Non
     gitea_data.restore()
 
 
-@when("another bootstrap gives the restored identity provider the new client secrets")
+@when(
+    "another bootstrap gives the restored identity provider the new client secrets, and both backups run again"
+)
+def complete_restore(
+    provider: Provider, identity_data: IdentityData, gitea_data: GiteaData, api: Api, eventually: Wait
+) -> None:
+    bootstrap_sets_secrets(provider)
+    # So far, the new cluster's backups hold only the data that the restore has replaced.
+    _back_up_restored_data(identity_data, gitea_data, api, eventually)
+
+
 def bootstrap_sets_secrets(provider: Provider) -> None:
     with refusals.changing():
         provider.build()
@@ -75,8 +85,7 @@ def user_is_back(
         )
 
 
-@then("new backups of the restored data succeed")
-def back_up_restored_data(
+def _back_up_restored_data(
     identity_data: IdentityData, gitea_data: GiteaData, api: Api, eventually: Wait
 ) -> None:
     jobs = [Ref("Job", data.namespace, data.replace_backup()) for data in (gitea_data, identity_data)]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 import pytest
 from pytest_bdd import parsers, scenarios, then
@@ -130,11 +130,16 @@ def check_bootstrap_duration(
 ) -> None:
     if _has_explicit_limit(inventory, minutes):
         bootstrap_in_time(bootstrap, record, minutes)
-    elif (seconds := _record_duration(bootstrap, record)) > minutes * 60:
-        # The lab's duration measures the host more than the platform.
-        message = f"Bootstrap took {math.ceil(seconds)} s; the benchmark is {minutes * 60:g} s."
+    else:
+        no_findings(_compare_with_benchmark(_record_duration(bootstrap, record), minutes * 60))
+
+
+def _compare_with_benchmark(seconds: float, benchmark: float) -> Iterator[Finding]:
+    """Yield at most a warning: the lab's duration measures the host more than the platform."""
+    if seconds > benchmark:
+        message = f"Bootstrap took {math.ceil(seconds)} s; the benchmark is {benchmark:g} s."
         advice = "On a slow or busy host, no action is needed. To enforce a limit, set timeouts.bootstrap."
-        no_findings([Finding.of(BOOTSTRAP_TOO_SLOW, BOOTSTRAP, message, remediation=advice, level="warning")])
+        yield Finding.of(BOOTSTRAP_TOO_SLOW, BOOTSTRAP, message, remediation=advice, level="warning")
 
 
 def bootstrap_in_time(bootstrap: Bootstrap, record: Recorder, minutes: float) -> None:

@@ -168,8 +168,13 @@ def ns_answer_fits(
     answer = record("the NS records", _ns_records(speaking(internet, "UDP"), names, size), internet)
     with blaming(ZONE_NOT_SERVED, subjects.host(names.vps)):
         assert isinstance(answer, Answer), str(answer)
-        assert _named(answer, names) == tuple(sorted(inventory.dns.nameservers))
-        assert answer.size <= size, f"the NS response has {answer.size} bytes; the limit is {size} bytes"
+        assert (_named(answer, names), answer.size <= size) == (
+            tuple(sorted(inventory.dns.nameservers)),
+            True,
+        ), (
+            f"the response of {answer.size} bytes names {_named(answer, names)}; "
+            f"expected {inventory.dns.nameservers} in at most {size} bytes"
+        )
 
 
 def _ns_records(vantage: Vantage, names: Names, size: int) -> Answer | NetworkFailure:

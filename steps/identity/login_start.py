@@ -93,9 +93,10 @@ def two_clients_start_login(relying_party: GetParty, name: str, record: Recorder
 
 @then(parsers.parse("their states differ, and have at least {size:d} characters"))
 def states_differ(both: tuple[Begun, Begun], size: int) -> None:
-    states = {begun.start.state for begun in both}
     # Only lengths are compared, so that a failure shows no state.
-    are_distinct, shortest = len(states) == len(both), min(map(len, states))
+    lengths = [len(state) for state in {begun.start.state for begun in both}]
     with blaming(STATE_PREDICTABLE, both[0].party.ref):
-        assert are_distinct, "both logins have the same state"
-        assert shortest >= size, f"a state has {shortest} characters; the minimum is {size} characters"
+        assert len(lengths) == len(both), "both logins have the same state"
+        assert min(lengths) >= size, (
+            f"a state has {min(lengths)} characters; the minimum is {size} characters"
+        )

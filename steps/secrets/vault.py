@@ -32,7 +32,6 @@ from clusterspec.steps.vocabulary.certificates import roots_of
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.vault import VAULT, ScratchKv, VaultServers, again_if_late, cluster
 from clusterspec.steps.wiring import SayUnsupported, Wait
-from clusterspec.text import counted
 
 scenarios("secrets/vault.feature")
 
@@ -76,9 +75,8 @@ def own_volumes(administered_vault: VaultServers, api: Api, record: Recorder) ->
         assert {
             name: list(map(str, claims)) for name, claims in found.items() if not _is_one_rwo(claims)
         } == {}
-        volumes = {claim.volume for claims in found.values() for claim in claims}
-        assert len(volumes) == len(found), (
-            f"{len(found)} Vault servers share {counted(len(volumes), 'volume')}"
+        assert len({claim.volume for claims in found.values() for claim in claims}) == len(found), (
+            f"some of the {len(found)} Vault servers share a volume"
         )
 
 

@@ -41,8 +41,8 @@ CALLS = 8
 
 _POOL_DIFFERS = "Compare the pool's addresses with the inventory, and read the log of MetalLB's controller."
 _SECONDS = 3
-REPEATED = f"""for _ in $(seq "$2"); do timeout "${{3:-{_SECONDS}}}" wget -qO- "$1" || exit; echo; done"""
-"""A program for pods, with a URL, a number of calls and an optional timeout: one response a line, until one fails."""
+REPEATED = f"""for _ in $(seq "$2"); do timeout "${{limit:-{_SECONDS}}}" wget -qO- "$1" || exit; echo; done"""
+"""A program for pods, with a URL and a number of calls: it prints one answer a line, until a call fails."""
 _TERMINATED = 143
 """The exit code of a shell whose program was ended by `timeout`."""
 
@@ -83,7 +83,7 @@ def call_from_pod(client: Vantage, host: str, count: int, pods: Mapping[str, Pod
 
 def _repeated(client: Vantage, address: str, count: int) -> Balanced:
     seconds = round(deadlines.scale_timeout(_SECONDS))
-    program = ["sh", "-c", REPEATED, "calls", f"http://{address}/", str(count), str(seconds)]
+    program = ["sh", "-c", f"limit={seconds}; {REPEATED}", "calls", f"http://{address}/", str(count)]
     return balanced(client.run(program, timeout=60.0))
 
 
