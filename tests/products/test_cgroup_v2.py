@@ -1,4 +1,4 @@
-"""The smallest lab on a stock host: Debian 13's kernel with cgroup v2 and AppArmor, systemd, and Docker's settings."""
+"""Labs on a stock host: Debian 13's kernel with cgroup v2 and AppArmor, systemd, and Docker's settings."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ import pytest
 from clusterspec import paths
 from clusterspec.provisioning.image import layers
 from clusterspec.provisioning.lab import preconditions
-from clusterspec.provisioning.lab.artifacts import build, debian, pins
+from clusterspec.provisioning.lab.artifacts import build, cache, debian, pins
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.images import definitions, layout, seed
@@ -53,8 +53,21 @@ def artifacts(shared: Path, root: Path, work: Path, system: Path) -> None:
     (shared / "artifacts.json").write_text(json.dumps(record))
 
 
+def copy_minimal_cache(shared: Path, root: Path, _work: Path, _system: Path) -> None:
+    """Put the minimal lab's artifacts into the guest's cache, because the guest has no network."""
+    shared.mkdir()
+    built = build.ensure(variants=["minimal"])
+    entries = [
+        built.system.parent,
+        built.image_seed.parent,
+        *(row.entry for row in build.status(variants=["minimal"])),
+    ]
+    (store := root / "cache" / cache.default_root().name / "artifacts").mkdir(parents=True)
+    subprocess.run(["cp", "--archive", *entries, store], check=True)
+
+
 @pytest.fixture
-def guest(tmp_path_factory: pytest.TempPathFactory) -> Iterator[qemu.Guest]:
+def guest(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[qemu.Guest]:
     missing = [name for tool, name in qemu.TOOLS.items() if not shutil.which(tool, path=preconditions.PATH)]
     assert not missing, f"run: apt-get install --no-install-recommends {' '.join(missing)}"
     top = tmp_path_factory.mktemp("guest")
@@ -66,7 +79,7 @@ def guest(tmp_path_factory: pytest.TempPathFactory) -> Iterator[qemu.Guest]:
         folder.mkdir()
     try:
         qemu.unpack(kernel)
-        artifacts(shared, root, work, system)
+        getattr(request, "param", artifacts)(shared, root, work, system)
         # For the guest's Python, whichever runs this test.
         packages = layers.packages((paths.ROOT / "requirements.lock").read_text())
         packages.fill(python, top / "python.log", Task(silent, "packages", 1, 1))
@@ -118,3 +131,25 @@ def test_cgroup_v2_with_systemd_runs_the_smallest_lab(guest: qemu.Guest) -> None
     assert {kind: left for kind, left in seen["down"].items() if left} == {"lab": "smallest"}
     assert guest.run(HOST) == before
     assert guest.run("lsns --noheadings --type net --type pid --output TYPE | sort | xargs") == "net pid"
+
+
+@pytest.mark.parametrize("guest", [copy_minimal_cache], indirect=True, ids=["minimal"])
+def test_the_minimal_lab_bootstraps_and_transfers_its_zone(guest: qemu.Guest) -> None:
+    assert guest.run("stat -fc %T /sys/fs/cgroup; cat /proc/1/comm").split() == ["cgroup2fs", "systemd"]
+    guest.run(f"{DOCKER} && apparmor_parser --skip-cache /etc/apparmor.d")
+    before = guest.run(HOST)
+    assert "(enforce)" in before
+
+    guest.run(
+        "systemd-run --quiet --scope --slice=user-0 env -C /mnt/checkout HOME=/root CLUSTERSPEC_CACHE=/cache "
+        "PYTHONPATH=/mnt/packages PATH=$PATH:$(echo /cache/*/artifacts/kubernetes-*) "
+        "python3.11 -m pytest -p no:cacheprovider --variant=minimal --run-dir=/out "
+        "steps/bootstrap/turnkey.py steps/dns/zone_replication.py "
+        "--scenario=units-converge-without-help --scenario=axfr-complete 2>&1 | cat >/dev/ttyS0"
+    )
+
+    results = json.loads(guest.run("cat /out/results.json"))
+    verdicts = {scenario["id"]: scenario["verdict"] for scenario in results["scenarios"]}
+    expected = {"units-converge-without-help": "pass", "axfr-complete[the VPS]": "pass"}
+    assert verdicts == expected, guest.console.read_text()[-8000:]
+    assert guest.run(HOST) == before

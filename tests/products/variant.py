@@ -21,7 +21,8 @@ from tests.unit.faults.test_catalogue import TARGET
 class VariantLab:
     """anew: never use the lab that runs."""
 
-    def __init__(self, variant, *, anew=False):
+    def __init__(self, variant, *, anew=False, cluster="lab"):
+        self.cluster = cluster
         self.kept = not anew and variant in _running_variants()
         self.variants = _running_variants() if self.kept else [variant]
         self.name = lab_name() if self.kept else f"{variant}-{labs.CHECKOUT}"
@@ -63,7 +64,7 @@ class VariantLab:
         out = self.reports / report
         (out / "results.json").unlink(missing_ok=True)
         done = self._run(
-            *("pytest", "--keep", "--confirm-target=lab", f"--run-dir={out}", *options),
+            *("pytest", "--keep", f"--confirm-target={self.cluster}", f"--run-dir={out}", *options),
             f"--inventory={inventory or self.home / 'inventory.toml'}",
             *(f"--scenario={name}" for name in only),
             *(f"--fault={fault.slug}" for fault in faults),

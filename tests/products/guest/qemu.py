@@ -196,7 +196,7 @@ def booted(debian: Path, scratch: Path, root: Path, shared: Mapping[str, Path]) 
                 expected="qemu listens",
                 timeouts=Timeouts(within=60.0, every=0.2),
             )
-            port.settimeout(3600)
+            port.settimeout(3 * 3600)
             guest = Guest(port, scratch / "console")
             guest.answer()
             yield guest
