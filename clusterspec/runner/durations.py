@@ -24,7 +24,7 @@ from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.forecast import stretched
 from clusterspec.reports.model import Run, Verdict
-from clusterspec.runner import options, places, scenarios
+from clusterspec.runner import lab_subset, options, places, scenarios
 from clusterspec.runner.scenarios import PHASES
 from clusterspec.runner.shared import Selected
 from clusterspec.state import atomic
@@ -200,7 +200,7 @@ def known(config: pytest.Config) -> Mapping[str, float]:
     """Seconds by scenario id, as the owner of this run read them: of earlier runs, or else the shipped ones."""
     if _KNOWN not in config.stash:
         given = getattr(config, "workerinput", {}).get(_OF_WORKERS)
-        config.stash[_KNOWN] = {**_shipped(), **_read(_file(config))} if given is None else given
+        config.stash[_KNOWN] = {**_shipped(config), **_read(_file(config))} if given is None else given
     return config.stash[_KNOWN]
 
 
@@ -239,9 +239,11 @@ def pytest_configure_node(node: Any) -> None:
         node.workerinput[_OF_WORKERS] = dict(known(node.config))
 
 
-def _shipped() -> Mapping[str, float]:
+def _shipped(config: pytest.Config) -> Mapping[str, float]:
     """The durations of the reference, as they are expected on this machine."""
     found, factor = reference.load(), stretched(_IDLE, reference.slowness())
+    if subset := lab_subset.find_subset(config):
+        factor *= subset.relative_duration
     return {name: seconds * factor for name, seconds in {BUILD: found.build, **found.scenarios}.items()}
 
 

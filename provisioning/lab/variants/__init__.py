@@ -55,6 +55,8 @@ class Subset:
 
     notice: str
     """Tells the reader of a report what this lab leaves out."""
+    relative_duration: float
+    """Scales the default lab's durations for the forecast of a first run."""
     programs: Collection[str]
     """Names of prebuilt programs in pins.toml."""
     packages: Collection[str]

@@ -9,6 +9,9 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
+import yaml
+
+from clusterspec.jsonobjects import part
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import credentials, login_start, rollout, settings
@@ -36,7 +39,17 @@ def apply_folder(lab: Lab, folder: str) -> None:
     """Build a folder of `platform/k8s`, substitute its variables as Flux does, and apply it."""
     values = settings.values(lab)
     manifest = lab.run(["kubectl", "kustomize", lab.repository / "k8s" / folder])
-    lab.apply(_VARIABLE.sub(lambda match: values[match[1]], manifest))
+    manifest = _VARIABLE.sub(lambda match: values[match[1]], manifest)
+    lab.apply(manifest)
+    for item in yaml.safe_load_all(manifest):
+        if vip := part(item, "metadata", "annotations").get("metallb.io/loadBalancerIPs"):
+            _assign_vip(lab, item["metadata"]["namespace"], item["metadata"]["name"], vip)
+
+
+def _assign_vip(lab: Lab, namespace: str, service: str, vip: str) -> None:
+    """Give a LoadBalancer Service its address, as MetalLB's controller does. kube-proxy then forwards it."""
+    patch = json.dumps({"status": {"loadBalancer": {"ingress": [{"ip": vip}]}}})
+    lab.kubectl("patch", "service", service, f"--namespace={namespace}", "--subresource=status", "-p", patch)
 
 
 def create_secrets(lab: Lab) -> None:
