@@ -7,11 +7,19 @@ import sys
 
 import pytest
 from _pytest import pytester
-from hypothesis import HealthCheck, settings
-from hypothesis.internal.conjecture import providers
 
 from clusterspec.provisioning.lab.artifacts import tools
 from tests import unfinished
+
+try:
+    from hypothesis import HealthCheck, settings
+    from hypothesis.internal.conjecture import providers
+except ModuleNotFoundError as error:
+    sys.stderr.write(
+        f"error: the tests need {error.name}, which {sys.executable} lacks\n"
+        "  to do: run `make test`, or with pip 25.1 or newer: pip install -e . --group dev\n"
+    )
+    sys.exit(pytest.ExitCode.USAGE_ERROR)  # pytest prints a traceback for any other exception of this file
 
 pytest_plugins = ["pytester"]
 

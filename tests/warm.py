@@ -45,6 +45,7 @@ def run(
 ) -> subprocess.CompletedProcess[str]:
     """As ``subprocess.run([sys.executable, "-m", *arguments], capture_output=True, text=True)``."""
     words, env = [str(each) for each in arguments], dict(env or os.environ)
+    sys.audit("tests.warm.run", words[0])  # the guard of tests/unit cannot see the server's forks
     differs = {name for name in env.keys() | _FIRST.keys() if env.get(name) != _FIRST.get(name)} - _HARMLESS
     if any(each.startswith(_READ_AT_START) for each in differs) or current_thread() is not main_thread():
         return run_cold(words, cwd=cwd, env=env)

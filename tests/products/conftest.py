@@ -12,8 +12,8 @@ import pytest
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http
+from tests.integration.probes.browser.conftest import authority, browser
 from tests.lab.conftest import kept, pytest_sessionfinish
-from tests.unit.probes.browser.conftest import authority, browser
 from tests.unit.probes.servers import Authority
 
 __all__ = ["authority", "browser", "kept", "pytest_sessionfinish"]

@@ -11,7 +11,7 @@ import pytest
 
 from clusterspec.probes.vantage import NamespaceVantage
 from clusterspec.provisioning.lab.artifacts import build
-from tests.unit.probes.browser.conftest import authority, browser
+from tests.integration.probes.browser.conftest import authority, browser
 from tests.unit.probes.conftest import here
 from tests.unit.probes.servers import Network
 

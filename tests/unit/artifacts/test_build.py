@@ -9,14 +9,12 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab.artifacts import (
     build,
     cache,
     gobuild,
     pins,
     places,
-    processes,
     source,
     toolchain,
 )
@@ -106,26 +104,3 @@ def test_a_changed_product_is_laid_out_anew(tmp_path, monkeypatch):
 def test_lanes_run_side_by_side():
     meeting = threading.Barrier(2, timeout=60)
     Lanes(silent).run([meeting.wait], [meeting.wait])
-
-
-def test_a_failure_ends_the_other_lanes_and_is_the_only_one_told(place):
-    ticks, begun, never = [], threading.Event(), []
-    lanes = Lanes(ticks.append)
-
-    def endless(_):
-        begun.set()
-        processes.run(["sleep", "600"], log=place.root / "log", tick=lambda: slow.says(State.BUILDING))
-
-    def broken(_):
-        begun.wait(60)
-        raise Problem("no such package", "")
-
-    slow, other = Task(lanes.progress, "etcd", 1, 2), Task(lanes.progress, "gitea", 2, 2)
-    with pytest.raises(Problem, match="no such package"):
-        lanes.run(
-            [lambda: places.obtain("etcd", KEY, endless, place, slow), lambda: never.append(1)],
-            [lambda: places.obtain("gitea", KEY, broken, place, other)],
-        )
-    assert [tick.name for tick in ticks if tick.state.final] == ["gitea"]
-    assert not never
-    assert not place.store.holds("etcd", KEY)

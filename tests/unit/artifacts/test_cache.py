@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import signal
 import subprocess
 import sys
 import textwrap
@@ -159,28 +158,6 @@ def builder(root: Path, made: str) -> subprocess.Popen[str]:
     checkout = Path(__file__).parents[3]
     command = [sys.executable, "-c", textwrap.dedent(script)]
     return subprocess.Popen(command, stdout=subprocess.PIPE, text=True, cwd=checkout)
-
-
-def test_killed_build_leaves_nothing_that_is_used(store: cache.Store) -> None:
-    with builder(store.root, "time.sleep(60)") as killed:
-        assert killed.stdout is not None
-        assert killed.stdout.readline() == "begun\n"
-        killed.send_signal(signal.SIGKILL)
-    assert not store.holds("etcd", KEY)
-    entry = store.obtain("etcd", KEY, fill)
-    assert not (entry / "half").exists()
-    assert not any((store.root / ".unfinished").iterdir())
-
-
-def test_two_processes_make_an_entry_once(store: cache.Store) -> None:
-    waited: list[None] = []
-    with builder(store.root, "time.sleep(1.5)") as other:
-        assert other.stdout is not None
-        assert other.stdout.readline() == "begun\n"
-        entry = store.obtain("etcd", KEY, never, lambda: waited.append(None))
-        assert other.stdout.readline() == "done\n"
-    assert (entry / "half").exists()
-    assert waited
 
 
 @pytest.mark.parametrize(

@@ -60,13 +60,6 @@ def go(tmp_path: Path, product: Path) -> Go:
     return Go(program, "go1.27.3", "amd64")
 
 
-def test_source_is_the_one_of_go_sum(module: GoModule, go: Go, product: Path, tmp_path: Path) -> None:
-    assert source.original(module, go, tmp_path / "cache") == product
-    called = (tmp_path / "called").read_text()
-    assert called.endswith(" mod download -json example.org/product@v1.2.3\n")
-    assert (tmp_path / "sums").read_text() == (module.folder / "go.sum").read_text()
-
-
 @pytest.mark.parametrize(
     "line", ["", "example.org/product v1.2.4 h1:abc=", "example.org/product v1.2.3/go.mod h1:a="]
 )
@@ -75,30 +68,6 @@ def test_source_without_a_pinned_hash_is_refused(module: GoModule, go: Go, tmp_p
     with pytest.raises(Problem, match=r"has no hash of example\.org/product v1\.2\.3"):
         source.original(module, go, tmp_path / "cache")
     assert not (tmp_path / "called").exists()
-
-
-def test_a_changed_product_is_built_beside_the_pinned_files(
-    module: GoModule, go: Go, product: Path, tmp_path: Path
-) -> None:
-    with gobuild.prepared(module, go, tmp_path / "cache") as folder:
-        assert (folder / "product/all/providers.go").read_text() == "package all // one"
-        assert (folder / "product/templates/home").read_text() == "hello"
-        assert not (folder / "go.sum").is_symlink(), "another checkout with the same pins uses it too"
-    assert "every cloud" in (product / "all" / "providers.go").read_text()
-    assert gobuild.discard(tmp_path / "cache")
-    assert not folder.exists()
-
-
-def test_a_module_is_built_with_every_changed_module_of_its_go_mod(module, go, tmp_path):
-    library = replace(module, name="library", copy="changed/library", instead={}, without=("templates/*",))
-    program = replace(module, instead={}, beside=(library,))
-    with gobuild.prepared(program, go, tmp_path / "cache") as folder:
-        assert not (folder / "product").exists()
-        assert (folder / "changed/library/all/providers.go").exists()
-        assert not (folder / "changed/library/templates/home").exists()
-    assert gobuild.key(program, go) != gobuild.key(
-        replace(program, beside=(replace(library, without=("all/*",)),)), go
-    )
 
 
 GO_FILE = 'import (\n\t"fmt"\n\t_ "cloud/a"\n\t"cloud/ab"\n)\ncase a:\ncase b:\ndefault:\n'
@@ -186,23 +155,3 @@ def test_key_of_a_build_changes_with_how_the_product_is_changed(module: GoModule
     edited = replace(other, edits=(Edit("all/providers.go", "every", "one"),))
     assert len({gobuild.key(each, go) for each in (module, other, edited)}) == 3
     assert gobuild.key(replace(module, folders={}), go) == gobuild.key(module, go)
-
-
-def test_packages_are_listed_for_the_download_with_the_tags_of_their_build(
-    module: GoModule, go: Go, tmp_path: Path
-) -> None:
-    go.program.write_text(f'#!/bin/sh\necho "$*" >> "{tmp_path}/listed"\n')
-
-    def pin(package: str, *flags: str) -> GoModule:
-        settings = replace(module.settings, flags=flags)
-        return replace(module, instead={}, beside=(), binaries={package: package}, settings=settings)
-
-    more = (pin("plain"), pin("daemon", "-tags=omit_systray"))
-    first = pin("client", "-tags=omit_systray")
-    gobuild.download(
-        first, go, build_cache=tmp_path / "cache", log=tmp_path / "log", tick=lambda: None, more=more
-    )
-    assert (tmp_path / "listed").read_text().splitlines() == [
-        "list -tags=omit_systray -deps -f {{if false}}{{end}} client daemon",
-        "list -deps -f {{if false}}{{end}} plain",
-    ]

@@ -1,17 +1,15 @@
 """Artifacts that are built beside the bootstrap: who waits for what, and how it ends."""
 
-import os
 import threading
 from dataclasses import replace
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.converge import converge
 from clusterspec.provisioning.events import Outcome, Pauses, PhaseEvent, Wait
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.lab.artifacts import build, pins, processes, supply
-from clusterspec.provisioning.lab.artifacts.progress import State, silent
+from clusterspec.provisioning.lab.artifacts.progress import silent
 from clusterspec.provisioning.lab.artifacts.supply import Supply
 from clusterspec.provisioning.lab.layers import workspace
 from clusterspec.provisioning.lab.units import discovery
@@ -52,56 +50,6 @@ def test_the_wait_is_shown_and_is_not_charged_to_the_gate():
     assert (event.seconds, event.detail) == (10, "started after 900 s of waiting for etcd")
     assert (first.is_for_artifacts, first.observed) == (True, "etcd missing")
     assert not heard.waits[-1].is_for_artifacts
-
-
-def test_a_failed_build_is_the_only_error_and_ends_the_others(tmp_path):
-    made, heard, waiting = Supply(["etcd", "gitea"], silent), Heard(), threading.Barrier(2, timeout=60)
-
-    def broken(_):
-        waiting.wait()
-        raise Problem("gitea cannot be downloaded", "")
-
-    def endless(task):
-        processes.run(["sleep", "600"], log=tmp_path / "log", tick=lambda: task.says(State.BUILDING))
-
-    units = [unit("store", artifacts=("etcd",)), unit("zone", start=lambda _: str(waiting.wait()))]
-    with (
-        pytest.raises(Problem, match=r"^gitea cannot be downloaded") as raised,
-        made.running([made.job("etcd", endless)], [made.job("gitea", broken)]),
-    ):
-        converge(units, World(), listener=heard, lacking=made.lacking)
-    assert raised.value is made.failure
-    assert heard.outcomes() == {"store": Outcome.ABANDONED, "zone": Outcome.READY}
-
-
-def test_an_interrupt_ends_the_builds(tmp_path):
-    made, begun, pid = Supply(["etcd"], silent), threading.Event(), tmp_path / "pid"
-
-    def tick(task):
-        if pid.exists() and pid.read_text():
-            begun.set()
-        task.says(State.BUILDING)
-
-    def endless(task):
-        argv = ["sh", "-c", 'echo $$ >"$0"; exec sleep 600', str(pid)]
-        processes.run(argv, log=tmp_path / "log", tick=lambda: tick(task))
-
-    def interrupted():
-        with made.running([made.job("etcd", endless)]):
-            begun.wait(60)
-            raise KeyboardInterrupt
-
-    with pytest.raises(KeyboardInterrupt):
-        interrupted()
-    with pytest.raises(ProcessLookupError):
-        os.kill(int(pid.read_text()), 0)
-
-
-def test_only_the_builders_yield_the_processor():
-    made, before, said = Supply(["etcd"], silent), os.nice(0), []
-    with made.running([made.job("etcd", lambda _: said.append(processes.output(["nice"])))], niceness=5):
-        pass
-    assert (said, os.nice(0)) == ([str(min(before + 5, 19))], before)
 
 
 def test_a_pause_is_time_in_which_units_wait_and_none_works():

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import subprocess
 from dataclasses import replace
 from pathlib import Path
 from xml.etree import ElementTree as ET
@@ -76,19 +75,6 @@ def test_maven_gets_the_proxy_of_the_environment_by_a_file(
     proxy = {field.tag: field.text for field in ET.parse(tmp_path / "settings.xml").find("*/proxy")}
     assert (proxy["host"], proxy["port"], proxy["password"]) == ("proxy.example", "3128", "a<b")
     assert proxy["nonProxyHosts"] == "home.example|*.home.example"
-
-
-def test_the_launchers_are_those_of_the_newest_system(tmp_path: Path) -> None:
-    cache = tmp_path / "my cache"
-    for name in ("first", "second"):
-        (tmp_path / name / "usr/bin").mkdir(parents=True)
-        (tmp_path / name / "usr/bin/curl").touch()
-        # A stand-in for the program that makes the namespace.
-        (tmp_path / name / "usr/bin/busybox").write_text('#!/bin/sh\nshift 8\nprintf "%s\\n" "$@"\n')
-        (tmp_path / name / "usr/bin/busybox").chmod(0o755)
-        tools.provide(tmp_path / name, cache)
-    printed = subprocess.check_output([tools.folder(cache) / "curl", "a b"], text=True)
-    assert printed.splitlines() == [str(tmp_path / "second"), "/usr/bin/curl", "a b"]
 
 
 @pytest.mark.parametrize(("user", "used", "offered"), [(0, "{}:/bin", "/bin:{}"), (1000, "/bin", "/bin")])

@@ -3,10 +3,7 @@
 from __future__ import annotations
 
 import contextlib
-import os
-import shutil
 import sqlite3
-import subprocess
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -27,23 +24,6 @@ CREATE TABLE tsigkeys (name, algorithm, secret);
 CREATE TABLE domainmetadata (domain_id, kind, content);
 CREATE TABLE only_in_this_system (id);
 """
-
-
-@pytest.mark.parametrize(
-    "opens",
-    [
-        open,
-        Path,
-        os.stat,
-        lambda path: Path("/") / path,
-        lambda path: shutil.copy(path, os.devnull),
-        lambda path: subprocess.run([path], check=False),
-    ],
-    ids=["open", "Path", "stat", "join", "copy", "run"],
-)
-def test_this_machine_cannot_open_it(opens) -> None:
-    with pytest.raises(TypeError):
-        opens(SystemPath("/bin/true"))
 
 
 def test_it_is_absolute_and_has_a_place_in_a_system_and_in_an_image(tmp_path: Path) -> None:

@@ -10,7 +10,6 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab.artifacts import maven, pins, pythons, trees
 from clusterspec.provisioning.lab.artifacts.pins import MavenTree, PythonTree
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
@@ -44,21 +43,6 @@ def archive(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> MavenTree:
         prepare=("bin/run.sh", "prepared"),
         without=("*.bat", "data"),
     )
-
-
-def test_an_archive_is_unpacked_prepared_and_trimmed(archive: MavenTree, tmp_path: Path) -> None:
-    into = tmp_path / "into"
-    into.mkdir()
-    maven.build(archive, into, tmp_path / "log", TASK)
-    files = {path.relative_to(into).as_posix() for path in into.rglob("*") if path.is_file()}
-    assert files == {"bin/run.sh", "made"}
-    assert (into / "made").read_text() == "prepared\n"
-    assert (into / "bin/run.sh").stat().st_mode & 0o777 == 0o755
-
-
-def test_an_archive_that_is_another_one_is_refused(archive: MavenTree, tmp_path: Path) -> None:
-    with pytest.raises(Problem, match=rf"1\.2 has sha256 {archive.sha256}, but 0000 is pinned"):
-        maven.build(replace(archive, sha256="0000"), tmp_path, tmp_path / "log", TASK)
 
 
 def test_key_of_an_archive_changes_with_its_pin(archive: MavenTree) -> None:

@@ -78,7 +78,7 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
     "probes.secret_stores.vault_reader.reading": ("returns a client that has sent nothing", "test_vault.py"),
     "probes.sessions.session": ("returns a connection, on which nothing was sent", "test_sessions.py"),
 }
-"""Functions without an outcome of their own: why, and their test in `tests/unit/probes`."""
+"""Functions without an outcome of their own: why, and their test in `tests/{unit,integration}/probes`."""
 LEGITIMATE: Mapping[tuple[str, str], str] = {
     ("applications.*.api.session", "401"): "the application answers that there is no session",
     ("applications.*.api.session", "403"): "the application answers that there is no session",
@@ -226,5 +226,7 @@ def test_no_bad_answer_is_a_good_state(
 def test_every_function_that_observes_is_called() -> None:
     assert len(called()) * len(BAD) > 2500
     assert [one for one in NOT_CALLED if not any(fnmatch(name, one) for name in functions())] == []
-    tests = ROOT / "tests/unit/probes"
-    assert [test for _, test in NOT_CALLED.values() if not (tests / test).is_file()] == []
+    folders = (ROOT / "tests/unit/probes", ROOT / "tests/integration/probes")
+    assert [
+        test for _, test in NOT_CALLED.values() if not any((folder / test).is_file() for folder in folders)
+    ] == []

@@ -26,7 +26,6 @@ from tests.unit.changes.objects import (
     shop,
     write,
 )
-from tests.unit.changes.test_commits import Repository, deployment
 from tests.unit.reports.made import run, scenario
 
 SHOP = [Start(Ref("Host", "", "shop.example.org"), is_subject=True)]
@@ -125,22 +124,6 @@ def test_checks_between_two_nights_narrow_the_range(night):
     night(broken, PASSES, target="check")
     assert (
         night(at_commit(broken, "d" * 40), FAILS).problems[0].cause.revert.endswith("bbbbbbbbbb..cccccccccc")
-    )
-
-
-def test_a_cause_keeps_its_place_and_gets_the_change_with_its_commit(night, tmp_path):
-    (tmp_path / "git").mkdir()
-    repository = Repository(tmp_path / "git")
-    night.checkouts = [tmp_path, repository.folder]
-    night(shop(repository.first), PASSES)
-    bad = repository.commit("Update the shop", {"base/web.yaml": deployment("web", "app:2")})
-    repository.harmless(1)
-    after = edited(shop(), str(WEB), repository.git("rev-parse", "HEAD"), image="app:2")
-    (problem,) = night(after, failing_by(CRASH), starts=[]).problems
-    assert (problem.cause.reason, problem.cause.commit) == ("CrashLoopBackOff", bad)
-    assert problem.cause.change == (
-        "Deployment shop/web: containers[main].image: registry.example/app:1.0 → app:2; "
-        f"at 2030-01-02 12:00:00 UTC by kustomize-controller. It came with commit {bad[:10]} “Update the shop”."
     )
 
 

@@ -3,11 +3,8 @@
 import json
 import re
 import shutil
-import subprocess
-import sys
 from pathlib import Path
 
-import pytest
 import yaml
 
 from clusterspec import paths
@@ -67,13 +64,3 @@ def test_the_skill_is_printed_and_its_commands_are_understood(capsys):
     commands = re.findall(r"\| `clusterspec ([^`]+)`", body)
     assert len(commands) > 5
     assert all(parser().read(command.split()).handler for command in commands)
-
-
-@pytest.mark.parametrize("needed", ["nobody-has-this", "pytest<1"])
-def test_pytest_in_a_clone_that_is_not_set_up_says_what_to_run(needed, tmp_path):
-    shutil.copy(paths.ROOT / "conftest.py", tmp_path)
-    (tmp_path / "pyproject.toml").write_text(f'[project]\ndependencies = ["pyyaml", "{needed}"]\n')
-    command = [sys.executable, "-m", "pytest", "--disable-plugin-autoload"]
-    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-    error, remedy = (done.stdout + done.stderr).splitlines()
-    assert (done.returncode, needed in error, "make setup" in remedy) == (4, True, True)

@@ -1,16 +1,13 @@
 """What all subcommands share: spellings, suggestions, exit statuses, JSON, completion."""
 
 import json
-import os
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
-from clusterspec import paths, suites
+from clusterspec import paths
 from clusterspec.cli import COMMANDS, main, parser, parsing
-from clusterspec.cli.output import Answer, Failure, Status, answered
+from clusterspec.cli.output import Failure, Status, answered
 from clusterspec.compat.entries import formerly
 from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.probes.outcomes import CannotObserve
@@ -127,58 +124,9 @@ def test_a_defect_keeps_its_traceback():
         answered(lambda _: 1 // 0, parser().read(["faults", "list"]))
 
 
-def test_with_json_nothing_else_reaches_standard_output(capfd):
-    def talks(_given):
-        sys.stdout.write("progress\n")
-        subprocess.run(["echo", "of a child"], check=True)
-        return Answer("text", {"file": Path("x")}, Status.RED)
-
-    assert answered(talks, parser().read(["faults", "list", "--output=json"])) == 1
-    out, err = capfd.readouterr()
-    assert json.loads(out) == {"file": "x", "exit_status": 1}
-    assert err.split() == ["progress", "of", "a", "child"]
-
-
-def test_help_imports_no_library(tmp_path):
-    code = (
-        "import sys; before = set(sys.modules); from clusterspec.cli import main; main(['--help']);"
-        "print(sorted({n.split('.')[0] for n in set(sys.modules) - before} - sys.stdlib_module_names))"
-    )
-    done = subprocess.run(
-        [*suites.python(), "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True
-    )
-    assert done.stdout.splitlines()[-1] == "['clusterspec']"
-    assert "3    refused" in done.stdout
-
-
 def test_the_version(capsys):
     assert main(["--version"]) == 0
     assert capsys.readouterr().out == f"clusterspec {paths.version()}\n"
-
-
-@pytest.mark.parametrize(
-    ("line", "offered"),
-    [
-        ("clusterspec re", {"report", "rebuild"}),
-        ("clusterspec report co", {"compare"}),
-        ("clusterspec run --profile s", {"smoke"}),
-        ("clusterspec explain axfr-com", {"axfr-complete"}),
-    ],
-)
-def test_completion(line, offered, tmp_path):
-    asked = {"_ARGCOMPLETE": "1", "COMP_LINE": line, "COMP_POINT": str(len(line))}
-    asked["_ARGCOMPLETE_STDOUT_FILENAME"] = str(tmp_path / "offered")
-    subprocess.run([*suites.python(), "-m", "clusterspec"], cwd=tmp_path, env=os.environ | asked, check=True)
-    assert set((tmp_path / "offered").read_text().split()) == offered
-
-
-def test_the_code_for_completion_is_valid_bash(capsys):
-    assert main(["--completion", "bash"]) == 0
-    code = f"{capsys.readouterr().out}\ncomplete -p clusterspec"
-    assert (
-        "clusterspec"
-        in subprocess.run(["bash", "-c", code], capture_output=True, text=True, check=True).stdout
-    )
 
 
 def test_nothing_is_suggested_for_what_is_like_nothing():

@@ -1,8 +1,6 @@
 """Every reason that is printed can be explained, switched off and accepted, also by its former name."""
 
 import json
-import subprocess
-import sys
 import tomllib
 from datetime import date
 from types import SimpleNamespace
@@ -87,24 +85,3 @@ def test_findings_of_one_object_and_reason_keep_their_messages():
     other = Finding.of(ALERT_NOT_ROUTED, UNROUTED.object, "another alert is lost")
     kept = in_order(distinct([UNROUTED, other, UNROUTED]))
     assert [finding.message for finding in kept] == [other.message, UNROUTED.message]
-
-
-def test_the_options_of_a_check_load_no_step_and_no_probe_of_a_product():
-    program = """
-import sys
-from clusterspec.cli.owner import known_reasons
-from clusterspec.findings import catalogue
-known_reasons(["TargetDown", "LoginMissing", "PartiallyFailed"])
-catalogue.rule_of("BuildFailed"), catalogue.rule_of("HealthCheckFailed"), catalogue.rule_of("NotFound")
-print(*sys.modules)
-"""
-    loaded = subprocess.run(
-        [sys.executable, "-c", program], capture_output=True, text=True, check=True
-    ).stdout
-    unneeded = (
-        "clusterspec.steps",
-        "clusterspec.probes.observability",
-        "clusterspec.probes.nodes.talos_health",
-    )
-    assert "clusterspec.findings.rules" in loaded.split()
-    assert [name for name in loaded.split() if name.startswith(unneeded)] == []

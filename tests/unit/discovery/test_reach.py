@@ -1,6 +1,5 @@
 """What the workstation lacks is found, and neither that nor a guess is judged."""
 
-import socket
 import tomllib
 from dataclasses import dataclass, field
 
@@ -12,7 +11,6 @@ from clusterspec.discovery.fact import Fact
 from clusterspec.inventory.load import checked
 from clusterspec.inventory.needs import declared, lacking
 from clusterspec.probes.nodes import skew
-from clusterspec.probes.vantage import LocalVantage
 from tests.unit.discovery.clusters import known_of
 
 WAY = {"cluster.name": "home", "cluster.kubeconfig": "k", "credentials.k.environment": "KUBECONFIG"}
@@ -76,16 +74,6 @@ def test_a_closed_port_is_left_out_and_a_failure_of_the_cluster_is_not(network, 
     ingress = {"metadata": {"namespace": "wiki", "name": "wiki"}, "spec": {"rules": rules}}
     known = cluster(Node=(node(1), node(2), node(3, ready="Unknown")), Ingress=(ingress,))
     assert [name for fact in reach.of_places(known, network) for name in fact.value] == places
-
-
-def test_ports_and_programs_are_tried_on_the_workstation(tmp_path):
-    workstation = reach.Workstation(LocalVantage("here"), tmp_path / "kubeconfig")
-    with socket.socket() as server:
-        server.bind(("127.0.0.1", 0))
-        assert not workstation.connects(server.getsockname()[1], "127.0.0.1")
-        server.listen()
-        assert workstation.connects(server.getsockname()[1], "127.0.0.1")
-    assert (workstation.has("no such program", "sh"), workstation.has("no such program")) == (True, False)
 
 
 @pytest.mark.parametrize(

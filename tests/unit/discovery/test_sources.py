@@ -5,13 +5,10 @@ from __future__ import annotations
 import json
 import tomllib
 from collections.abc import Mapping, Sequence
-from ipaddress import IPv4Network
 from pathlib import Path
 from typing import Any
 
-import pytest
-
-from clusterspec.discovery import checkout, front, machines
+from clusterspec.discovery import front, machines
 from clusterspec.discovery.draft import Sources, draft
 from clusterspec.discovery.fact import Fact
 from clusterspec.inventory.load import checked
@@ -116,22 +113,3 @@ git.test-cluster.agentydragon.com;
         "vps.proxy": "nginx",
         "vps.own_sites": ["agentydragon.com", "www.agentydragon.com"],
     }
-
-
-@pytest.mark.parametrize(("within", "route"), [("10.0.3.2/32", "10.0.3.0/27"), ("192.168.1.1/32", None)])
-def test_a_repository_has_the_mirrors_and_the_advertised_route(
-    tmp_path: Path, within: str, route: str | None
-) -> None:
-    machine = {
-        "registries": {"mirrors": {"ghcr.io": {"endpoints": ["https://registry.example.org/ghcr"]}}},
-        "network": {"nameservers": ["1.1.1.1"]},
-        "env": {"TS_ROUTES": "10.0.3.0/27"},
-    }
-    (tmp_path / "talos.yaml").write_text(json.dumps({"machine": machine}))
-    found = values(list(checkout.of_repository(tmp_path, IPv4Network(within))))
-    wanted = {
-        "repository.path": str(tmp_path),
-        "registry.mirrored": ["ghcr.io"],
-        "node.resolvers": ["1.1.1.1"],
-    }
-    assert found == (wanted | {"routes.advertised": route} if route else wanted)

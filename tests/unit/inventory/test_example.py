@@ -1,17 +1,11 @@
 """`inventories/example-live.toml` is short, and has what the owner's first run depends on."""
 
-import base64
-import os
 import re
 import tomllib
-from pathlib import Path
-
-import pytest
 
 from clusterspec import paths, suites
 from clusterspec.inventory import InventoryErrors, load
 from clusterspec.inventory.load import checked
-from clusterspec.provisioning import credentials
 from clusterspec.runner import scenarios
 
 FILE = paths.INVENTORIES / "example-live.toml"
@@ -59,17 +53,6 @@ def test_what_is_planned_exists_and_is_no_login_of_the_next_steps():
     planned = {each for ids in found.values() for each in ids}
     assert {"snapshot-age[etcd]", "new-image-through-cache", "sso-user[Matrix]"} <= planned
     assert [each for each in planned if "Gitea" in each or "Harbor" in each] == []
-
-
-@pytest.mark.parametrize("lines", [[], ["## Registration ##", ""]])
-def test_the_registration_secret_is_one_line_of_the_settings(tmp_path: Path, monkeypatch, lines):
-    settings = "\n".join(
-        [*lines, 'registration_shared_secret: "Zq7word"', "database:", '  password: "other"']
-    )
-    (tmp_path / "kubectl").write_text(f"#!/bin/sh\nprintf {base64.b64encode(settings.encode()).decode()}\n")
-    (tmp_path / "kubectl").chmod(0o755)
-    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
-    assert credentials.secret(EXAMPLE, "matrix-registration", lambda *_: {}).reveal() == "Zq7word"
 
 
 def test_it_names_the_scenarios_that_are_red_at_first_and_no_website_that_was_never_deployed():

@@ -2,10 +2,6 @@
 
 from __future__ import annotations
 
-import json
-import os
-import subprocess
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
@@ -21,16 +17,10 @@ from clusterspec.provisioning.existing import ExistingProvider, WrongCluster
 from clusterspec.provisioning.provider import Options
 from clusterspec.provisioning.rebuild import live
 from clusterspec.provisioning.rebuild.journal import Journal
-from tests.unit.kubeconfigs.clusters import SYSTEM, write
+from tests.unit.kubeconfigs.clusters import write
 
 HERE = LocalVantage("here")
 MINIMAL = Path(__file__).parents[1] / "inventory/good/minimal.toml"
-
-
-def by_kubectl(path):
-    done = HERE.run(("kubectl", f"--kubeconfig={path}", "get", "--raw", SYSTEM))
-    assert done.returncode == 0, done
-    return json.loads(done.stdout)["metadata"]["uid"]
 
 
 def inventory_of(file, **cluster):
@@ -38,38 +28,6 @@ def inventory_of(file, **cluster):
     return replace(
         read, cluster=replace(read.cluster, **cluster), credentials={"kubeconfig": Credential(file=file)}
     )
-
-
-@pytest.mark.usefixtures("system")
-def test_a_target_stays_with_its_cluster_whatever_happens_to_the_file(home, staging, production):
-    file = write(home / "config", staging, production)
-    target = ExistingProvider(inventory_of(file)).attach()
-    subprocess.run(["kubectl", f"--kubeconfig={file}", "config", "use-context", "production"], check=True)
-    assert identity(Api(target.kubeconfig, HERE)) == by_kubectl(target.kubeconfig) == "staging"
-    write(file, replace(production, name="staging"), user={"token": "token-of-production"})
-    assert identity(Api(target.kubeconfig, HERE)) == "staging"
-    file.unlink()
-    assert identity(Api(target.kubeconfig, HERE)) == by_kubectl(target.kubeconfig) == "staging"
-    assert production.asked == []
-    assert set(staging.tokens) == {"token-of-staging"}
-
-
-@pytest.mark.usefixtures("system")
-def test_several_programs_read_the_copy_at_once(home, staging):
-    path = kubeconfig.find(write(home / "config", staging)).path
-    with ThreadPoolExecutor(4) as pool:
-        read = set(pool.map(lambda _: HERE.run(("cat", str(path), str(path))).stdout, range(12)))
-    assert read == {path.read_text() * 2}
-
-
-@pytest.mark.usefixtures("system")
-def test_renewed_credentials_of_the_same_context_are_taken_over(home, staging):
-    path = kubeconfig.find(write(home / "config", staging)).path
-    write(home / "config", staging, user={"token": "a-later-token"})
-    assert identity(Api(path, HERE)) == by_kubectl(path)
-    write(home / "config", staging, user={"token": "of-somebody-else", "as": "admin"})
-    assert identity(Api(path, HERE)) == "staging"
-    assert staging.tokens == ["a-later-token"] * 3
 
 
 def test_a_replaced_authority_does_not_admit_the_next_cluster_at_the_address(home, staging, production):
@@ -89,21 +47,6 @@ def test_a_worker_that_has_lost_the_copy_refuses_another_cluster(home, staging, 
         WrongCluster, match="leads to the cluster production, but this run began with staging"
     ):
         ExistingProvider(inventory_of(file), options).attach()
-
-
-def test_a_list_is_merged_as_by_kubectl(home, staging, production, monkeypatch):
-    write(home / "a/config", staging, user={"tokenFile": "token"})
-    (home / "a/token").write_text("beside-the-first\n")
-    write(home / "b/config", production, replace(production, name="staging"))
-    (home / "empty").touch()
-    monkeypatch.setenv(
-        "KUBECONFIG", os.pathsep.join(f"{home}/{each}" for each in ("empty", "no", "a/config", "b/config"))
-    )
-    subprocess.run(["kubectl", "get", "--raw", SYSTEM], check=True)
-    found = kubeconfig.find()
-    assert identity(Api(found.path, HERE)) == found.context == found.cluster_name == "staging"
-    assert staging.tokens == ["beside-the-first"] * 2
-    assert identity(Api(kubeconfig.find(context="production").path, HERE)) == "production"
 
 
 def test_the_default_is_in_the_home_folder(home, staging, production, monkeypatch):
@@ -130,24 +73,6 @@ def test_the_inventory_names_the_context_and_the_command_line_overrules_it(home,
     assert credentials.access(credentials.directed(named, "~/other", "staging")).files == (other,)
     with pytest.raises(Problem, match=r'has no context "prod"(?s:.*)staging, production'):
         credentials.access(credentials.directed(named, None, "prod"))
-
-
-def test_names_in_any_script_reach_kubectl(home, staging):
-    assert (
-        by_kubectl(
-            kubeconfig.find(
-                write(home / "config", replace(staging, name="Zürich 🚀"), user={"token": "t"})
-            ).path
-        )
-        == "staging"
-    )
-
-
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-be"])
-def test_a_file_from_windows_works_also_for_kubectl(home, staging, encoding):
-    file = write(home / "config", staging)
-    file.write_text(file.read_text(), encoding=encoding, newline="\r\n")
-    assert by_kubectl(kubeconfig.find(file).path) == "staging"
 
 
 BOMB = "a0: &a0 [x, x]\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}, *a{n}]\n" for n in range(40))

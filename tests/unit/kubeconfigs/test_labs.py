@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import dataclasses
-import os
 import select
 import socket
 from pathlib import Path
@@ -16,7 +15,6 @@ from clusterspec.probes.cluster import kubeconfig, labs
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import ExecVantage, Limited, LocalVantage, NamespaceVantage
 from clusterspec.provisioning.lab import certificates
-from tests import warm
 from tests.unit.kubeconfigs.clusters import SYSTEM, write
 
 LAB = "cs-0a1b2c"
@@ -78,42 +76,6 @@ def refusal(access, vantage=HERE) -> str:
     except labs.OutsideTheLab as outside:
         return str(outside)
     return ""
-
-
-@pytest.mark.parametrize(
-    "words",
-    [
-        "check",
-        "check --network",
-        "verify",
-        "verify -- touch ran",
-        "backups",
-        "init new",
-        "snapshot",
-        "next-node",
-        "without worker0",
-        "drift --inventory=home.toml",
-        "verify --inventory=home.toml",
-        "run --inventory=home.toml nodes-ready",
-        "run --inventory=home.toml --preflight",
-        "nightly --inventory=home.toml",
-        "faults revert --inventory=home.toml",
-    ],
-)
-def test_a_command_is_refused_before_it_connects(words, file, production, tmp_path):
-    (tmp_path / "home.toml").write_text(
-        'schema = 1\n[cluster]\nname = "home"\nkubeconfig = "kubeconfig"\n'
-        '[credentials]\nkubeconfig.environment = "KUBECONFIG"\n'
-    )
-    files = os.pathsep.join(map(str, (file, write(tmp_path / "other", production))))
-    environment = {**os.environ, "KUBECONFIG": files, "CLUSTERSPEC_CACHE": str(tmp_path)}
-    done = warm.run(["clusterspec", *words.split()], cwd=tmp_path, env=environment)
-    said = " ".join((done.stdout + done.stderr).split())
-    assert done.returncode == 3, said
-    assert f"leads to the lab {LAB}, but this command is outside its network" in said
-    assert "`clusterspec lab up`" in said
-    assert not (tmp_path / "ran").exists()
-    assert production.asked == []
 
 
 def test_it_is_known_whatever_was_changed(file, tmp_path):

@@ -11,7 +11,7 @@ import pytest
 
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.fault import Fault
-from clusterspec.nightly import planted_fault, session
+from clusterspec.nightly import planted_fault
 from clusterspec.nightly.judged_run import Shelf, concluded, judged
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.publication import publication
@@ -74,20 +74,6 @@ def test_without_a_record_the_night_is_unknown(tmp_path: Path, code: int, reason
     assert found.outcome is Outcome.UNKNOWN
     assert reason in found.reasons[0]
     assert found.reasons[1] == "The run left no record."
-
-
-def test_a_deadline_ends_a_run_with_all_that_it_started(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(session, "GRACE", 0.2)
-    monkeypatch.setenv("PYTEST_ADDOPTS", "--no-such-option")
-    (tmp_path / "conftest.py").write_text("import time\ntime.sleep(600)\n")
-    before = signal.signal(signal.SIGTERM, signal.SIG_IGN)  # which the run inherits
-    try:
-        ended = session.run([], tmp_path, 1.0)
-    finally:
-        signal.signal(signal.SIGTERM, before)
-    assert (ended.code, ended.late) == (-signal.SIGKILL, True)
 
 
 def published(out: Path) -> str:

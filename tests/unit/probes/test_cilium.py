@@ -205,23 +205,10 @@ def test_the_responders_are_those_of_the_cilium_nodes():
     assert list(map(str, found)) == ["a at 192.0.2.1", "the pods of a at 10.0.0.7"]
 
 
-def test_a_responder_that_refuses_is_silent(here, web):
-    web.replies["/hello"] = (200, b"")
-    listening, closed = Responder("a", "127.0.0.1", of_pods=False), Responder("b", "127.0.0.2", of_pods=False)
-    busybox = SimpleNamespace(name="here", run=lambda argv, **more: here.run(["busybox", *argv], **more))
-    found = cilium_mesh.silent(busybox, [listening, closed], web.port)
-    assert list(found) == [closed]
-    assert "refused" in found[closed]
-
-
 def test_a_place_that_says_nothing_is_unknown():
     place = SimpleNamespace(name="a", run=lambda *_, **__: Completed(("sh",), 137, "", ""))
     with pytest.raises(CannotObserve):
         cilium_mesh.silent(place, [Responder("b", "127.0.0.1", of_pods=True)])
-
-
-def test_a_node_without_a_responder_among_its_pods_is_named(here):
-    assert named(cilium_mesh.unreached([], ["a"], lambda _: here)) == ["Node a: NoHealthEndpoint"]
 
 
 def test_the_node_that_nobody_reaches_is_blamed_and_else_the_caller():

@@ -318,11 +318,6 @@ def test_reads_the_first_hops(output: str, hop: Hop | NoRoute) -> None:
     assert routes.hops(kernel, ["10.244.4.1"]) == {"10.244.4.1": hop}
 
 
-def test_the_kernel_of_this_machine_tells_its_first_hops() -> None:
-    found = routes.hops(LocalVantage("here"), ["127.0.0.1", "127.0.0.2"])
-    assert found == {"127.0.0.1": Hop("lo", None), "127.0.0.2": Hop("lo", None)}
-
-
 def test_what_is_not_asked_to_its_end_is_no_first_hop() -> None:
     with pytest.raises(CannotObserve):
         routes.hops(Kernel({"10.244.4.1": (137, "", "")}), ["10.244.4.1"])

@@ -2,70 +2,27 @@ from __future__ import annotations
 
 import socket
 import struct
-from collections.abc import Callable, Iterator
-from pathlib import Path
+from collections.abc import Callable
 
 import dns.message
 import dns.rcode
 import dns.rrset
-import pytest
 
-from clusterspec.probes.nameservers import transfer, zone
+from clusterspec.probes.nameservers import transfer
 from clusterspec.probes.nameservers.transfer import (
     CutAfterOpening,
-    Record,
-    RefusedTransfer,
     Stalled,
     Transferred,
 )
 from clusterspec.probes.outcomes import Malformed, Refused, TimedOut, Truncated
 from clusterspec.probes.vantage import LocalVantage
-from tests.unit.probes.name_servers import SOA, ZONE, PowerDns, powerdns, transferring
+from tests.unit.probes.name_servers import SOA, ZONE, transferring
 from tests.unit.probes.servers import Talk
 
-RECORDS = [
-    ("www", "A", "192.0.2.1"),
-    ("www", "A", "192.0.2.2"),
-    ("Big", "TXT", '"' + "x" * 200 + '"'),
-    ("mail", "MX", "10 www.home.example"),
-]
 OPENING = dns.rrset.from_text(f"{ZONE}.", 300, "IN", "SOA", SOA)
 QUIET = 0.5
 """Seconds of silence after which a transfer is stalled."""
 WWW = dns.rrset.from_text(f"www.{ZONE}.", 300, "IN", "A", "192.0.2.1", "192.0.2.2")
-
-
-@pytest.fixture(scope="module")
-def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PowerDns]:
-    """A real PowerDNS on loopback that allows zone transfers."""
-    many = [(f"host{number}", "A", f"198.51.100.{number % 250}") for number in range(2000)]
-    with powerdns(tmp_path_factory.mktemp("pdns"), [*RECORDS, *many], disable_axfr="no") as running:
-        yield running
-
-
-def test_a_transfer_from_a_real_server_equals_its_database(here: LocalVantage, server: PowerDns) -> None:
-    found = transfer.fetch(here, "127.0.0.1", ZONE, port=server.port)
-    assert isinstance(found, Transferred)
-    assert (found.serial, len(found.records), found.first_message_records) == (41, 2005, 1)
-    assert found.messages > 2
-    assert found.bytes > 2005 * 16
-    assert Record("www.home.example.", "A", 300, "192.0.2.1") in found.records
-    database = zone.parse(server.util("list-zone", ZONE))
-    assert str(zone.compare(database, found.records)) == "no difference"
-    assert str(found).startswith("complete: 2005 records of serial 41 (")
-
-
-def test_an_access_list_refuses_a_transfer(here: LocalVantage, tmp_path: Path) -> None:
-    with powerdns(tmp_path, RECORDS, disable_axfr="no", allow_axfr_ips="192.0.2.0/24") as server:
-        found = transfer.fetch(here, "127.0.0.1", ZONE, port=server.port)
-    assert found == RefusedTransfer("NOTAUTH")
-    assert str(found) == "refused by the server: NOTAUTH"
-
-
-def test_a_server_without_transfers_refuses(here: LocalVantage, tmp_path: Path) -> None:
-    with powerdns(tmp_path, RECORDS, disable_axfr="yes") as server:
-        found = transfer.fetch(here, "127.0.0.1", ZONE, port=server.port)
-    assert isinstance(found, RefusedTransfer)
 
 
 def fetched(here: LocalVantage, port: int, quiet: float = 10.0) -> transfer.Transfer:

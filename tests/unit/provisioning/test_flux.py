@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from dataclasses import replace
 from pathlib import Path
@@ -46,12 +45,6 @@ def lab(tmp_path: Any, monkeypatch: pytest.MonkeyPatch) -> Lab:
     made.persistent.mkdir(parents=True)
     (made.persistent / "sealing.crt").touch()
     return made
-
-
-def test_every_variable_has_a_value_in_its_kustomization(lab: Lab, tmp_path: Path) -> None:
-    objects = paper.built(lab.inventory, tmp_path)
-    assert len(objects) > 100
-    assert VARIABLE.findall(json.dumps([*objects.values()])) == []
 
 
 def test_every_setting_is_used(lab: Lab, tmp_path: Path) -> None:

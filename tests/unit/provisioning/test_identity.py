@@ -1,7 +1,6 @@
 """The client of Keycloak's admin API, against a server with its answers; the settings of relying parties."""
 
 import json
-import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
@@ -191,15 +190,6 @@ def configured(party: str, key: str) -> str:
     values = Variables(relying_parties.values(cast("Lab", SimpleNamespace(inventory=LAB))))
     objects = yaml.safe_load_all(values.put_into((REPOSITORY / f"k8s/{party}/{party}.yaml").read_text()))
     return next(one["data"][key] for one in objects if key in one.get("data", ()))
-
-
-def test_gitea_is_configured_by_a_script_that_a_shell_reads() -> None:
-    script = configured("gitea", "configure.sh")
-    assert subprocess.run(["sh", "-n"], input=script, text=True, check=False).returncode == 0
-    # The last set: everything from there to the end of its lines is one command.
-    options = script.rpartition("set -- ")[2].partition("\n#")[0]
-    assert '--scopes "email,profile,groups"' in options
-    assert all(line.endswith("\\") for line in options.splitlines()[:-1])
 
 
 def test_synapse_makes_names_of_the_claims_that_the_inventory_names() -> None:

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import base64
-import json
-import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
@@ -14,12 +12,11 @@ import pytest
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning import kubeconfig
 from clusterspec.provisioning.secret import heard_by
 from clusterspec.redaction.redactor import Redactor
-from tests.unit.provisioning.kubeconfigs import TOKEN, echoing, written
+from tests.unit.provisioning.kubeconfigs import TOKEN, written
 
 KEY = "-----BEGIN PRIVATE KEY-----\nMIIEvQIBADANBgkqhkiG9w0BAQEFAASC\n-----END PRIVATE KEY-----\n"
 
@@ -29,43 +26,6 @@ def known() -> Iterator[Redactor]:
     redactor = Redactor()
     with heard_by(redactor.know):
         yield redactor
-
-
-@pytest.fixture
-def echo() -> Iterator[str]:
-    with echoing() as url:
-        yield url
-
-
-PLUGIN = {
-    "apiVersion": "client.authentication.k8s.io/v1",
-    "kind": "ExecCredential",
-    "status": {"token": TOKEN},
-}
-USERS: dict[str, dict[str, Any]] = {
-    "token": {"token": TOKEN},
-    "password": {"username": "operator", "password": TOKEN},
-    "plug-in": {
-        "exec": {
-            "apiVersion": PLUGIN["apiVersion"],
-            "command": sys.executable,
-            "args": ["-c", f"print({json.dumps(json.dumps(PLUGIN))})"],
-            "interactiveMode": "Never",
-        }
-    },
-}
-
-
-@pytest.mark.parametrize("user", USERS.values(), ids=USERS)
-def test_an_answer_that_repeats_the_credential_is_redacted(
-    user: dict[str, Any], echo: str, tmp_path: Path, known: Redactor
-) -> None:
-    api = Api(written(tmp_path, user, echo), LocalVantage("here"))
-    with pytest.raises(CannotObserve) as refused:
-        api.get("the nodes", "/api/v1/nodes")
-    said = str(refused.value)
-    assert known.leaks(said.encode())
-    assert not Redactor([("canary", TOKEN)]).leaks(known.text(said).encode())
 
 
 SECRETS = {

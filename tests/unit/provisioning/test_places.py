@@ -133,34 +133,9 @@ def switch(tmp_path: Path) -> CommandPower:
     return made
 
 
-def test_nodes_are_switched_one_by_one(tmp_path: Path) -> None:
-    power = switch(tmp_path)
-    assert power.hosts() == ("controlplane0", "worker0")
-    power.on("worker0")
-    assert [power.is_on(node) for node in power.hosts()] == [False, True]
-    power.off("worker0")
-    assert not power.is_on("worker0")
-
-
 def test_only_nodes_of_the_inventory_are_switched(tmp_path: Path) -> None:
     with pytest.raises(Problem, match="the inventory has no node 'atlas'"):
         switch(tmp_path).off("atlas")
-
-
-@pytest.mark.parametrize("verb", ["off", "on", "is_on"])
-@pytest.mark.parametrize(
-    "command", [("sh", "-c", "echo No such VM >&2; exit 1"), ("/no/such/command",)], ids=len
-)
-def test_a_command_that_fails_leaves_nothing_known(verb: str, command: tuple[str, ...]) -> None:
-    power = CommandPower(PowerCommands(command, command, command), ("worker0",))
-    with pytest.raises(Problem, match="No such"):
-        getattr(power, verb)("worker0")
-
-
-def test_a_status_that_says_neither_is_no_state() -> None:
-    echo = ("echo", "{node} is fine")
-    with pytest.raises(Problem, match="worker0 is fine, and printed neither on nor off"):
-        CommandPower(PowerCommands(echo, echo, echo), ("worker0",)).is_on("worker0")
 
 
 def test_without_commands_there_is_no_switch() -> None:

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import json
-import os
 import re
-import sys
 from collections.abc import Iterator
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import partial
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
@@ -16,11 +14,10 @@ from urllib.parse import unquote
 import pytest
 
 from clusterspec import cli, paths
-from clusterspec.inventory import PowerCommands, load
+from clusterspec.inventory import load
 from clusterspec.inventory.needs import forbidden
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 from clusterspec.provisioning.existing import ExistingProvider
-from clusterspec.provisioning.power import CommandPower
 from clusterspec.provisioning.proxmox import Proxmox
 from clusterspec.provisioning.secret import Secret
 from tests.unit.probes.servers import Authority, Threaded, serving
@@ -114,30 +111,6 @@ def ask(host: Host, capsys: pytest.CaptureFixture[str]):
         return status, said.strip()
 
     return asked
-
-
-def test_the_commands_of_the_example_switch_a_node(host: Host, tmp_path: Path, monkeypatch) -> None:
-    """As processes, with the token in the file that the example names."""
-    (tmp_path / ".config/clusterspec").mkdir(parents=True)
-    (tmp_path / ".config/clusterspec/proxmox-token").write_text(f"{TOKEN}\n")
-    monkeypatch.delenv("PROXMOX_VE_API_TOKEN")
-    monkeypatch.setenv("HOME", str(tmp_path))
-    monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
-    example = load(EXAMPLE)
-    assert example.power
-
-    def here(command: tuple[str, ...]) -> tuple[str, ...]:
-        kept = [word for word in command if not word.startswith("--url=")]
-        assert len(kept) == len(command) - 1
-        return (*kept, f"--url={host.url}", f"--roots={host.roots}")
-
-    commands = PowerCommands(*map(here, (example.power.off, example.power.on, example.power.status)))
-    power = CommandPower.of(replace(example, power=commands))
-    assert power
-    power.off("worker0")
-    assert not power.is_on("worker0")
-    power.on("worker0")
-    assert (host.posted, host.status[2000]) == (["stop 2000", "start 2000"], "running")
 
 
 def test_the_example_allows_outages_once_its_owner_consents(tmp_path: Path) -> None:

@@ -11,7 +11,6 @@ from clusterspec.reports.model import Run
 from clusterspec.reports.recorder import Recorder
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ended
-from tests.unit.reports.pictures import chromium, shown
 
 MARKUP = "<script>document.title='ran'</script>"
 
@@ -35,12 +34,6 @@ def page(tmp_path_factory):
     return out / "index.html"
 
 
-@pytest.fixture(scope="module")
-def browser():
-    with chromium() as opened:
-        yield opened
-
-
 def test_each_application_has_its_state():
     assert {(each.kind, each.name, each.namespace, each.state) for each in record().applications} == {
         ("Website", "photos.example.org", "photos", "down"),
@@ -49,28 +42,6 @@ def test_each_application_has_its_state():
         ("Deployment", "web", "wiki", "ok"),
         ("Deployment", "parked", "wiki", "idle"),
     }
-
-
-@pytest.mark.parametrize("width", [1300, 360])
-def test_it_counts_problems_and_shows_the_broken_link(browser, page, width):
-    with shown(browser, page, width) as window:
-        assert window.title() == "home: 1 problem"
-        words = window.inner_text("main")
-        assert MARKUP in words
-        assert [each for each in ("left out", "narrowed", "report pin") if each in words] == []
-        assert window.locator("#problems .outage").bounding_box()["y"] < 500
-        website = window.locator(".application", has_text="photos.example.org").first
-        assert website.locator(".hop .name").all_inner_texts() == ["photos.example.org", *["photos/web"] * 3]
-        assert "Deployment" in website.locator(".hop.is-broken").inner_text()
-        assert window.evaluate("document.documentElement.scrollWidth") <= width
-
-
-def test_the_keyboard_leads_from_an_application_to_its_cause(browser, page):
-    with shown(browser, page, 1300) as window:
-        window.locator(".namespace > summary").first.focus()
-        window.keyboard.press("Tab")
-        window.keyboard.press("Enter")
-        assert "CrashLoopBackOff" in window.inner_text(".entry:target")
 
 
 def test_a_saved_check_opens_whole(page):

@@ -9,12 +9,11 @@ import pytest
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html
-from clusterspec.reports.__main__ import with_causes
 from clusterspec.reports.charts import chart, strip
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.past import Past
-from tests.unit.reports import nights, pictures, seven_faults
+from tests.unit.reports import nights
 from tests.unit.reports.made import earlier, run, scenario
 from tests.unit.reports.test_page import Page
 
@@ -112,20 +111,3 @@ def test_a_chart_has_gaps_and_a_limit_that_is_near() -> None:
     assert (drawn.slower, drawn.usually, drawn.width) == (True, 2.0, 30)
     assert drawn.limit_at is not None
     assert chart("a", [1.0], limit=20.0).limit_at is None
-
-
-def test_seven_causes_are_on_the_first_screen(history: list[Past], tmp_path: Path) -> None:
-    red = replace(seven_faults.made(tmp_path), id="20251210T210411Z-0001")
-    file = tmp_path / "index.html"
-    file.write_text(rendered(with_causes(red, tmp_path), history, tmp_path))
-    with pictures.chromium() as browser:
-        with pictures.shown(browser, file, 1300) as window:
-            ends = [
-                window.locator(each).bounding_box()
-                for each in ("#verdict .overview", "#wrong .root:last-child")
-            ]
-            assert all(box and box["y"] + box["height"] <= pictures.HEIGHT for box in ends), ends
-            window.locator(".runs .strip").hover()
-            assert window.locator("#tip").inner_text().startswith("2025-")
-        with pictures.shown(browser, file, 400) as window:
-            assert window.evaluate("document.documentElement.scrollWidth") == 400

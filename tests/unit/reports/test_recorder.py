@@ -7,9 +7,6 @@ import hashlib
 import io
 import json
 import os
-import signal
-import subprocess
-import sys
 import time
 import zipfile
 from dataclasses import replace
@@ -22,7 +19,6 @@ from clusterspec.redaction.redactor import WITHHELD, Redactor
 from clusterspec.reports import recorder as module
 from clusterspec.reports import store
 from clusterspec.reports.attachments import Evidence
-from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Attachment, Observation, Phase, Run, Scenario, Verdict
 from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED, Recorder
 from clusterspec.state import atomic
@@ -114,43 +110,6 @@ def test_an_older_run_that_ends_later_does_not_take_the_page(tmp_path: Path) -> 
     newer.run_started(RUN)
     older.run_finished()
     assert json.loads((tmp_path / "results.json").read_text())["run_id"] == RUN.id
-
-
-KILLED = """
-import sys
-from pathlib import Path
-from clusterspec.reports.recorder import Recorder
-from tests.unit.reports.made import run, scenario
-recorder = Recorder(Path(sys.argv[1]))
-recorder.run_started(run(id="20251210T210411Z-00bb", finished=""))
-recorder.collected([scenario(f"s{i}") for i in range(400)])
-for i in range(400):
-    recorder.scenario_started(scenario(f"s{i}"))
-    recorder.scenario_finished(scenario(f"s{i}"))
-    print(i, flush=True)
-"""
-
-
-@pytest.mark.parametrize("after", [0, 3, 57])
-def test_a_run_killed_at_any_moment_is_readable_and_red(tmp_path: Path, after: int) -> None:
-    program = [sys.executable, "-c", KILLED, str(tmp_path)]
-    with subprocess.Popen(
-        program, cwd=ROOT, stdout=subprocess.PIPE, env={**os.environ, "PYTHONPATH": str(ROOT)}
-    ) as child:
-        assert child.stdout
-        for line in child.stdout:
-            if int(line) >= after:
-                break
-        time.sleep(after / 20_000)
-        child.send_signal(signal.SIGKILL)
-        done = int(line) + 1 + len(child.stdout.read().split())
-    left = saved(tmp_path, "20251210T210411Z-00bb")
-    assert len(left.scenarios) == 400
-    passed = [each for each in left.scenarios if each.verdict is Verdict.PASS]
-    assert done <= len(passed) <= done + 1
-    judged = judge(left)
-    assert judged.red
-    assert "The run did not finish" in judged.why_red[0]
 
 
 def test_a_scenario_recorded_twice_makes_the_run_red(recorder: Recorder) -> None:

@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from clusterspec.repository.reading import yamls
 from clusterspec.repository.values import get, line, walk
-from tests.unit.repository.made import repository
 
 TEXT = """\
 # a comment
@@ -59,9 +56,3 @@ def test_accepts_repeated_anchors() -> None:
     documents, unread = yamls.documents("f.yaml", "first: 1\n---\na: &x 1\nb: &x 2\nc: *x\n---\nlast: 1\n")
     assert not unread
     assert [each.body for each in documents] == [{"first": 1}, {"a": 1, "b": 2, "c": 2}, {"last": 1}]
-
-
-def test_accepts_unknown_tags_and_reports_deep_nesting(tmp_path: Path) -> None:
-    read = repository(tmp_path, {"a.yaml": "secret: !vault abc\n", "b.yaml": "[" * 3000 + "]" * 3000})
-    assert read.documents[0].body == {"secret": "abc"}
-    assert {each.place.file for each in read.unread} <= {"b.yaml"}

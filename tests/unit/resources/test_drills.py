@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import copy
 import json
-import subprocess
-from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
@@ -159,20 +157,3 @@ def test_drills_of_dead_runs_are_swept() -> None:
     api.lists[JOBS] = [{"metadata": {"name": name}} for name in (DEAD, ALIVE, "etcd-snapshot-1")]
     assert tuple(drilling(api).sweep()) == (DEAD,)
     assert api.asked == [("DELETE", f"{JOBS}/{DEAD}")]
-
-
-@pytest.mark.parametrize(("program", "variable"), [("bao", "BAO_TOKEN"), ("vault", "VAULT_TOKEN")])
-def test_a_snapshot_is_restored_by_the_program_that_the_server_has(
-    tmp_path: Path, program: str, variable: str
-) -> None:
-    (tmp_path / program).write_text(f'#!/bin/sh\necho "${variable} $*"\n')
-    (tmp_path / program).chmod(0o755)
-    done = subprocess.run(
-        ["/bin/sh", "-c", drills._VAULT, "drill", "/snapshots/one"],
-        input="s.1\n",
-        env={"PATH": str(tmp_path)},
-        capture_output=True,
-        text=True,
-        check=True,
-    )
-    assert done.stdout == "s.1 operator raft snapshot restore -force /snapshots/one\n"

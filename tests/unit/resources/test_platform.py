@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import subprocess
 from contextlib import ExitStack
 from datetime import UTC, datetime
 from pathlib import Path
@@ -159,22 +158,6 @@ def test_the_key_of_a_strange_certificate_is_of_no_use_to_anybody() -> None:
     assert one.issuer == one.subject
     assert one.not_valid_before_utc < datetime.now(UTC) < one.not_valid_after_utc
     assert one.public_key() != other.public_key()
-
-
-def test_a_credential_that_is_kept_elsewhere_is_a_file_in_memory_for_a_while(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
-) -> None:
-    there = SimpleNamespace(file=tmp_path / "of-the-owner")
-    inventory: Any = SimpleNamespace(credentials={"a": there, "b": SimpleNamespace(file=None)})
-    api: Any = Notes()
-    monkeypatch.setattr(provisioned, "secret", lambda _inventory, name, _read: Secret(name, "value"))
-    with ExitStack() as stack:
-        assert credential_files.file(inventory, api, "a", stack) == there.file
-        made = credential_files.file(inventory, api, "b", stack)
-        assert (made.read_text(), made.stat().st_mode & 0o777) == ("value", 0o600)
-        assert subprocess.check_output(["cat", made]) == b"value", "other programs read it"
-        assert str(made.readlink()).startswith("/memfd:")
-    assert not made.exists()
 
 
 def test_a_credential_that_cannot_be_read_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -3,6 +3,16 @@
 import pytest
 
 from clusterspec.cli import main
+from tests.integration.repository.test_against import commit, git
+from tests.integration.repository.test_causes import with_variable
+from tests.integration.repository.test_references import (
+    CHARTS,
+    DATABASE,
+    EXTERNAL,
+    SETTINGS,
+    manifest,
+    release,
+)
 from tests.unit.repository.made import (
     application,
     checked,
@@ -15,9 +25,6 @@ from tests.unit.repository.made import (
     with_flux,
     write,
 )
-from tests.unit.repository.test_against import commit, git
-from tests.unit.repository.test_causes import with_variable
-from tests.unit.repository.test_references import CHARTS, DATABASE, EXTERNAL, SETTINGS, manifest, release
 
 ARGO = {
     "app.yaml": application("repoURL: 'https://git.example/owner/cluster', path: shop"),

@@ -6,8 +6,7 @@ import subprocess
 import pytest
 
 from clusterspec.cli import main
-from tests.unit.repository.made import config_map, deployment, flux, with_flux, write
-from tests.unit.repository.test_references import (
+from tests.integration.repository.test_references import (
     CHARTS,
     DATABASE,
     FRONT,
@@ -17,6 +16,7 @@ from tests.unit.repository.test_references import (
     release,
     route,
 )
+from tests.unit.repository.made import config_map, deployment, flux, with_flux, write
 
 KEPT, FIELDS = "data-is-kept", "fields-can-change"
 OTHER = {"apps/other.yaml": config_map("other")}

@@ -5,8 +5,8 @@ import pytest
 from clusterspec.repository import baseline
 from clusterspec.repository.decision import Unsure
 from clusterspec.repository.values import Place
+from tests.integration.repository.test_references import CHARTS, DATABASE, SETTINGS, manifest, release
 from tests.unit.repository.made import checked, config_map, deployment, flux, listed, resources, with_flux
-from tests.unit.repository.test_references import CHARTS, DATABASE, SETTINGS, manifest, release
 
 OPERATOR = {"k8s/db.yaml": flux("db", "./db"), "db/a.yaml": CHARTS + release("cloudnative-pg")}
 BY_NAME = {SETTINGS: 'schema = 1\nenable = ["rwo-means-recreate", "secrets-not-literal"]\n'}

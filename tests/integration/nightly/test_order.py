@@ -15,9 +15,9 @@ from clusterspec.nightly import order as orders
 from clusterspec.nightly.order import Order, Refused
 from clusterspec.preflight.specification import Specification
 from clusterspec.provisioning.existing import ExistingProvider
+from tests.integration.preflight.test_preflight import SCENARIOS
 from tests.unit.discovery import paper
 from tests.unit.discovery.measure import LAB
-from tests.unit.preflight.test_preflight import SCENARIOS
 
 OTHER = "99999999-2222-4333-8444-555555555555"
 

@@ -4,6 +4,15 @@ import pytest
 
 from clusterspec.cli import main
 from clusterspec.repository import listing
+from tests.integration.repository.test_against import commit
+from tests.integration.repository.test_references import (
+    CHARTS,
+    DATABASE,
+    SOPS,
+    manifest,
+    reading,
+    release,
+)
 from tests.unit.repository.made import (
     application,
     checked,
@@ -14,15 +23,6 @@ from tests.unit.repository.made import (
     secret,
     with_flux,
     write,
-)
-from tests.unit.repository.test_against import commit
-from tests.unit.repository.test_references import (
-    CHARTS,
-    DATABASE,
-    SOPS,
-    manifest,
-    reading,
-    release,
 )
 
 

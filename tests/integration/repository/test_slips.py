@@ -3,6 +3,17 @@
 import pytest
 
 from clusterspec.cli import main
+from tests.integration.repository.test_against import commit
+from tests.integration.repository.test_references import (
+    CHARTS,
+    GATEWAY,
+    SEALED,
+    manifest,
+    reading,
+    release,
+    route,
+    verdict,
+)
 from tests.unit.repository.made import (
     application,
     checked,
@@ -12,17 +23,6 @@ from tests.unit.repository.made import (
     resources,
     with_flux,
     write,
-)
-from tests.unit.repository.test_against import commit
-from tests.unit.repository.test_references import (
-    CHARTS,
-    GATEWAY,
-    SEALED,
-    manifest,
-    reading,
-    release,
-    route,
-    verdict,
 )
 
 CHART = CHARTS + release("wiki", name="wiki")

@@ -1,0 +1,41 @@
+"""Tests that start programs; the related unit tests are in tests/unit/artifacts/test_build.py."""
+
+from __future__ import annotations
+
+import threading
+
+import pytest
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import (
+    places,
+    processes,
+)
+from clusterspec.provisioning.lab.artifacts.lanes import Lanes
+from clusterspec.provisioning.lab.artifacts.progress import State, Task
+from tests.unit.artifacts.test_build import KEY, place
+
+__all__ = ["place"]
+
+
+def test_a_failure_ends_the_other_lanes_and_is_the_only_one_told(place):
+    ticks, begun, never = [], threading.Event(), []
+    lanes = Lanes(ticks.append)
+
+    def endless(_):
+        begun.set()
+        processes.run(["sleep", "600"], log=place.root / "log", tick=lambda: slow.says(State.BUILDING))
+
+    def broken(_):
+        begun.wait(60)
+        raise Problem("no such package", "")
+
+    slow, other = Task(lanes.progress, "etcd", 1, 2), Task(lanes.progress, "gitea", 2, 2)
+    with pytest.raises(Problem, match="no such package"):
+        lanes.run(
+            [lambda: places.obtain("etcd", KEY, endless, place, slow), lambda: never.append(1)],
+            [lambda: places.obtain("gitea", KEY, broken, place, other)],
+        )
+    assert [tick.name for tick in ticks if tick.state.final] == ["gitea"]
+    assert not never
+    assert not place.store.holds("etcd", KEY)

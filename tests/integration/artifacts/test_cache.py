@@ -1,0 +1,32 @@
+"""Tests that start programs; the related unit tests are in tests/unit/artifacts/test_cache.py."""
+
+from __future__ import annotations
+
+import signal
+
+from clusterspec.provisioning.lab.artifacts import cache
+from tests.unit.artifacts.test_cache import KEY, builder, fill, never, store
+
+__all__ = ["store"]
+
+
+def test_killed_build_leaves_nothing_that_is_used(store: cache.Store) -> None:
+    with builder(store.root, "time.sleep(60)") as killed:
+        assert killed.stdout is not None
+        assert killed.stdout.readline() == "begun\n"
+        killed.send_signal(signal.SIGKILL)
+    assert not store.holds("etcd", KEY)
+    entry = store.obtain("etcd", KEY, fill)
+    assert not (entry / "half").exists()
+    assert not any((store.root / ".unfinished").iterdir())
+
+
+def test_two_processes_make_an_entry_once(store: cache.Store) -> None:
+    waited: list[None] = []
+    with builder(store.root, "time.sleep(1.5)") as other:
+        assert other.stdout is not None
+        assert other.stdout.readline() == "begun\n"
+        entry = store.obtain("etcd", KEY, never, lambda: waited.append(None))
+        assert other.stdout.readline() == "done\n"
+    assert (entry / "half").exists()
+    assert waited

@@ -1,0 +1,102 @@
+"""Tests that start programs; the related unit tests are in tests/unit/artifacts/test_images.py."""
+
+from __future__ import annotations
+
+import os
+import tempfile
+from pathlib import Path, PurePosixPath
+
+import pytest
+
+from clusterspec.compat import libraries as compat_libraries
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import conda, tools
+from clusterspec.provisioning.lab.images import definitions, plant, staging
+from clusterspec.provisioning.lab.images.staging import Made
+from tests.unit.artifacts.test_images import binaries, define, seed
+
+__all__ = ["binaries", "seed"]
+
+
+def test_a_layer_holds_what_is_defined_and_nothing_of_this_moment(tmp_path: Path, binaries: Path) -> None:
+    definition = """
+        applets = "/bin/busybox"
+        directories = { "/tmp" = "1777" }
+        files = [
+            { program = "etcd", to = "/etcd" },
+            { host = "/bin/busybox", to = "/bin/busybox" },
+            { text = "root:x:0:", to = "/etc/group", mode = "0600" },
+            { base64 = "/u3+7Q==", to = "/store" },
+        ]
+    """
+    (tmp_path / "images").mkdir()
+    define(tmp_path / "images", "a", definition)
+    layer = tmp_path / "layer"
+    layer.mkdir()
+    images = definitions.load(tmp_path / "images")
+    staging.stage(images[0], staging.plan(images, Made(binaries, {}, tools.system()))["a"], layer)
+    assert (layer / "etcd").read_bytes() == b"program"
+    assert (layer / "etcd").stat().st_mode & 0o7777 == 0o755
+    assert (layer / "etc" / "group").stat().st_mode & 0o7777 == 0o600
+    assert (layer / "store").read_bytes() == bytes.fromhex("feedfeed")
+    assert (layer / "tmp").stat().st_mode & 0o7777 == 0o1777
+    assert (layer / "bin" / "sh").readlink() == Path("busybox")
+    assert {path.lstat().st_mtime for path in layer.rglob("*")} == {0}
+
+
+def test_a_linked_program_brings_its_libraries_unless_the_base_has_them(
+    tmp_path: Path, binaries: Path
+) -> None:
+    (tmp_path / "images").mkdir()
+    define(tmp_path / "images", "a", 'files = [{ host = "/bin/ls", to = "/bin/ls" }]')
+    define(tmp_path / "images", "b", 'base = "a"\nfiles = [{ host = "/bin/ls", to = "/ls" }]')
+    plan = staging.plan(definitions.load(tmp_path / "images"), Made(binaries, {}))
+    assert {"/bin/ls", *map(str, compat_libraries.of(Path("/bin/ls")))} == {
+        str(copy.to) for copy in plan["a"]
+    }
+    assert [copy.to for copy in plan["b"]] == [PurePosixPath("/ls")]
+    assert all(copy.source == Path(copy.to).resolve() for copy in plan["a"])
+
+
+def test_what_is_static_or_no_program_has_no_libraries(tmp_path: Path) -> None:
+    (tmp_path / "script").write_text("#!/bin/sh\n")
+    assert (
+        compat_libraries.of(tmp_path / "script")
+        == compat_libraries.of(tools.system() / "bin/busybox", tools.system())
+        == ()
+    )
+
+
+def test_a_program_without_libraries_can_need_the_loader():
+    assert compat_libraries.of(conda.programs("kustomize") / "kustomize") == (
+        Path("/lib64/ld-linux-x86-64.so.2"),
+    )
+
+
+def test_a_library_that_is_missing_is_told(tmp_path: Path) -> None:
+    program = tmp_path / "program"
+    program.write_bytes(Path("/bin/ls").read_bytes().replace(b"libselinux.so.1", b"libselinux.so.9"))
+    with pytest.raises(Problem, match=r"libselinux\.so\.9 => not found"):
+        compat_libraries.of(program)
+
+
+def test_a_planted_root_shares_blobs_and_owns_its_databases(seed: Path, tmp_path: Path) -> None:
+    node = tmp_path / "node" / "containerd"
+    plant(seed, node)
+    assert (node / "content/blobs/layer").stat().st_ino == (seed / "content/blobs/layer").stat().st_ino
+    assert (node / "snapshots/sh").readlink() == Path("busybox")
+    assert (node / "snapshots/tmp").stat().st_mode & 0o7777 == 0o1777
+    assert (node / "meta.db").stat().st_mode & 0o7777 == 0o600
+    (node / "meta.db").write_bytes(b"changed")
+    (node / "content/blobs/layer").unlink()
+    assert (seed / "meta.db").read_bytes() == b"database"
+    assert (seed / "content/blobs/layer").read_bytes() == b"layer"
+
+
+def test_across_file_systems_everything_is_copied(seed: Path) -> None:
+    with tempfile.TemporaryDirectory(dir="/dev/shm") as other:
+        node = Path(other, "node")
+        plant(seed, node)
+        assert node.stat().st_dev != seed.stat().st_dev
+        assert (node / "content/blobs/layer").read_bytes() == b"layer"
+        assert os.fspath((node / "snapshots/sh").readlink()) == "busybox"

@@ -1,0 +1,21 @@
+"""Tests that start programs; the related unit tests are in tests/unit/artifacts/test_system.py."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+from clusterspec.provisioning.lab.artifacts import tools
+
+
+def test_the_launchers_are_those_of_the_newest_system(tmp_path: Path) -> None:
+    cache = tmp_path / "my cache"
+    for name in ("first", "second"):
+        (tmp_path / name / "usr/bin").mkdir(parents=True)
+        (tmp_path / name / "usr/bin/curl").touch()
+        # A stand-in for the program that makes the namespace.
+        (tmp_path / name / "usr/bin/busybox").write_text('#!/bin/sh\nshift 8\nprintf "%s\\n" "$@"\n')
+        (tmp_path / name / "usr/bin/busybox").chmod(0o755)
+        tools.provide(tmp_path / name, cache)
+    printed = subprocess.check_output([tools.folder(cache) / "curl", "a b"], text=True)
+    assert printed.splitlines() == [str(tmp_path / "second"), "/usr/bin/curl", "a b"]

@@ -1,0 +1,29 @@
+"""Tests that start programs; the related unit tests are in tests/unit/artifacts/test_system_path.py."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
+
+
+@pytest.mark.parametrize(
+    "opens",
+    [
+        open,
+        Path,
+        os.stat,
+        lambda path: Path("/") / path,
+        lambda path: shutil.copy(path, os.devnull),
+        lambda path: subprocess.run([path], check=False),
+    ],
+    ids=["open", "Path", "stat", "join", "copy", "run"],
+)
+def test_this_machine_cannot_open_it(opens) -> None:
+    with pytest.raises(TypeError):
+        opens(SystemPath("/bin/true"))

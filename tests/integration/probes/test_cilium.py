@@ -1,0 +1,20 @@
+"""Tests that start programs; the related unit tests are in tests/unit/probes/test_cilium.py."""
+
+from types import SimpleNamespace
+
+from clusterspec.probes.network import cilium_mesh
+from clusterspec.probes.network.cilium_mesh import Responder
+from tests.unit.probes.listings import named
+
+
+def test_a_responder_that_refuses_is_silent(here, web):
+    web.replies["/hello"] = (200, b"")
+    listening, closed = Responder("a", "127.0.0.1", of_pods=False), Responder("b", "127.0.0.2", of_pods=False)
+    busybox = SimpleNamespace(name="here", run=lambda argv, **more: here.run(["busybox", *argv], **more))
+    found = cilium_mesh.silent(busybox, [listening, closed], web.port)
+    assert list(found) == [closed]
+    assert "refused" in found[closed]
+
+
+def test_a_node_without_a_responder_among_its_pods_is_named(here):
+    assert named(cilium_mesh.unreached([], ["a"], lambda _: here)) == ["Node a: NoHealthEndpoint"]

@@ -1,0 +1,58 @@
+"""Tests that start programs; the related unit tests are in tests/unit/probes/test_planned_applications.py."""
+
+import os
+from pathlib import Path
+
+import pytest
+
+from clusterspec.probes.network.egress import Egress, egress
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.resources.guests import Guests
+from clusterspec.resources.run import Run
+
+HERE = LocalVantage("here")
+
+
+@pytest.fixture
+def programs(tmp_path, monkeypatch):
+    """Puts scripts before the machine's programs."""
+    monkeypatch.setenv("PATH", f"{tmp_path}{os.pathsep}{os.environ['PATH']}")
+
+    def put(**scripts):
+        for name, script in scripts.items():
+            (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
+            (tmp_path / name).chmod(0o755)
+
+    return put
+
+
+def test_a_resolved_name_is_a_leak_and_the_name_of_the_server_is_none(programs):
+    programs(wget="exit 1", nslookup="echo 'Server: 10.0.0.1'; echo \"Name: $2\"")
+    assert egress(HERE, "http://127.0.0.1/", "a.example") == Egress(request=False, lookup=True)
+    programs(wget="exit 0", nslookup="echo 'Server: 10.0.0.1'")
+    assert egress(HERE, "http://127.0.0.1/", "a.example") == Egress(request=True, lookup=False)
+
+
+def test_a_tunnel_that_is_up_again_proves_nothing(programs):
+    programs(wget="exit 0", nslookup="exit 1", cat="echo 0x1091")
+    with pytest.raises(CannotObserve, match="tun0 was brought up again"):
+        egress(HERE, "http://127.0.0.1/", "a.example", without="tun0")
+
+
+def test_the_next_run_ends_the_program_of_a_killed_one(tmp_path, monkeypatch):
+    monkeypatch.setattr("clusterspec.resources.guests._FOLDERS", str(tmp_path))
+    guest = Guests(HERE, Run("a-0000aa")).make("sleep")
+    guest.start("600")
+    guest.must_run()
+    assert list(Guests(HERE, Run("a-0000bb", is_over=lambda _: False)).sweep()) == []
+    process = Path("/proc", guest.read("pid").strip(), "cwd")
+    assert list(Guests(HERE, Run("a-0000bb", is_over=lambda _: True)).sweep()) == [guest.name]
+    assert not process.exists()
+    assert list(tmp_path.iterdir()) == []
+
+
+def test_a_program_that_the_machine_lacks_is_named(tmp_path, monkeypatch):
+    monkeypatch.setattr("clusterspec.resources.guests._FOLDERS", str(tmp_path))
+    with pytest.raises(CannotObserve, match=r"no-such-program.*not installed"):
+        Guests(HERE, Run("a-0000aa")).make("no-such-program")

@@ -1,0 +1,12 @@
+"""Tests that start programs; the related unit tests are in tests/unit/probes/test_small_looks.py."""
+
+from __future__ import annotations
+
+from clusterspec.probes.network import routes
+from clusterspec.probes.network.routes import Hop
+from clusterspec.probes.vantage import LocalVantage
+
+
+def test_the_kernel_of_this_machine_tells_its_first_hops() -> None:
+    found = routes.hops(LocalVantage("here"), ["127.0.0.1", "127.0.0.2"])
+    assert found == {"127.0.0.1": Hop("lo", None), "127.0.0.2": Hop("lo", None)}

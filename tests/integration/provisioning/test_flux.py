@@ -1,0 +1,19 @@
+"""Tests that start programs; the related unit tests are in tests/unit/provisioning/test_flux.py."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+from clusterspec.provisioning.lab.lab import Lab
+from clusterspec.repository.reading.substitution import VARIABLE
+from tests.unit.discovery import paper
+from tests.unit.provisioning.test_flux import lab
+
+__all__ = ["lab"]
+
+
+def test_every_variable_has_a_value_in_its_kustomization(lab: Lab, tmp_path: Path) -> None:
+    objects = paper.built(lab.inventory, tmp_path)
+    assert len(objects) > 100
+    assert VARIABLE.findall(json.dumps([*objects.values()])) == []

@@ -1,0 +1,35 @@
+"""Tests that start programs; the related unit tests are in tests/unit/provisioning/test_places.py."""
+
+from pathlib import Path
+
+import pytest
+
+from clusterspec.inventory import PowerCommands
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.power import CommandPower
+from tests.unit.provisioning.test_places import switch
+
+
+def test_nodes_are_switched_one_by_one(tmp_path: Path) -> None:
+    power = switch(tmp_path)
+    assert power.hosts() == ("controlplane0", "worker0")
+    power.on("worker0")
+    assert [power.is_on(node) for node in power.hosts()] == [False, True]
+    power.off("worker0")
+    assert not power.is_on("worker0")
+
+
+@pytest.mark.parametrize("verb", ["off", "on", "is_on"])
+@pytest.mark.parametrize(
+    "command", [("sh", "-c", "echo No such VM >&2; exit 1"), ("/no/such/command",)], ids=len
+)
+def test_a_command_that_fails_leaves_nothing_known(verb: str, command: tuple[str, ...]) -> None:
+    power = CommandPower(PowerCommands(command, command, command), ("worker0",))
+    with pytest.raises(Problem, match="No such"):
+        getattr(power, verb)("worker0")
+
+
+def test_a_status_that_says_neither_is_no_state() -> None:
+    echo = ("echo", "{node} is fine")
+    with pytest.raises(Problem, match="worker0 is fine, and printed neither on nor off"):
+        CommandPower(PowerCommands(echo, echo, echo), ("worker0",)).is_on("worker0")

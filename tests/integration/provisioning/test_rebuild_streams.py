@@ -1,0 +1,28 @@
+"""Tests that start programs; the related unit tests are in tests/unit/provisioning/test_rebuild_streams.py."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+from clusterspec.provisioning.rebuild import streams, watch
+from clusterspec.provisioning.rebuild.streams import Streams
+from clusterspec.provisioning.rebuild.watch import Limits
+from tests.unit.provisioning.test_rebuild_streams import ONE, TWO
+
+
+def test_an_apply_that_truncates_the_file_does_not_remove_the_stream_before(tmp_path: Path) -> None:
+    """`-json-into` opens its file as the shell's `>` does, and writes to it for as long as the command takes."""
+    found = Streams(tmp_path)
+    found.into.write_text("left by a run that was killed")
+    found.forget()
+    for name, lines in (("one", ONE), ("two", TWO)):
+        (tmp_path / name).write_text("\n".join(lines))
+    apply = f"{{ sleep 0.5; cat %s; }} > '{found.into}'"
+    script = f"{apply % 'one'}; {apply % 'two'}"
+    done = watch.run(
+        ["sh", "-c", script], tmp_path, os.environ, tmp_path / "log", Limits(60, 60), tick=found.tick
+    )
+    assert done.code == 0
+    assert [file.read_text() for file in found.taken] == ["\n".join(ONE), "\n".join(TWO)]
+    assert [len(list(streams.applies(file))) for file in found.taken] == [1, 1]

@@ -1,0 +1,27 @@
+"""Tests that start programs; the related unit tests are in tests/unit/resources/test_drills.py."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from clusterspec.resources import drills
+
+
+@pytest.mark.parametrize(("program", "variable"), [("bao", "BAO_TOKEN"), ("vault", "VAULT_TOKEN")])
+def test_a_snapshot_is_restored_by_the_program_that_the_server_has(
+    tmp_path: Path, program: str, variable: str
+) -> None:
+    (tmp_path / program).write_text(f'#!/bin/sh\necho "${variable} $*"\n')
+    (tmp_path / program).chmod(0o755)
+    done = subprocess.run(
+        ["/bin/sh", "-c", drills._VAULT, "drill", "/snapshots/one"],
+        input="s.1\n",
+        env={"PATH": str(tmp_path)},
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    assert done.stdout == "s.1 operator raft snapshot restore -force /snapshots/one\n"

@@ -1,0 +1,35 @@
+"""Tests that start programs; the related unit tests are in tests/unit/resources/test_platform.py."""
+
+from __future__ import annotations
+
+import subprocess
+from contextlib import ExitStack
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from clusterspec.provisioning import credential_files
+from clusterspec.provisioning import credentials as provisioned
+from clusterspec.provisioning.secret import Secret
+from tests.unit.resources.notes import Notes
+from tests.unit.resources.test_platform import _quick
+
+__all__ = ["_quick"]
+
+
+def test_a_credential_that_is_kept_elsewhere_is_a_file_in_memory_for_a_while(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    there = SimpleNamespace(file=tmp_path / "of-the-owner")
+    inventory: Any = SimpleNamespace(credentials={"a": there, "b": SimpleNamespace(file=None)})
+    api: Any = Notes()
+    monkeypatch.setattr(provisioned, "secret", lambda _inventory, name, _read: Secret(name, "value"))
+    with ExitStack() as stack:
+        assert credential_files.file(inventory, api, "a", stack) == there.file
+        made = credential_files.file(inventory, api, "b", stack)
+        assert (made.read_text(), made.stat().st_mode & 0o777) == ("value", 0o600)
+        assert subprocess.check_output(["cat", made]) == b"value", "other programs read it"
+        assert str(made.readlink()).startswith("/memfd:")
+    assert not made.exists()
