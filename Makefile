@@ -14,6 +14,15 @@ OPTIONS ?= -n auto
 # A process that was killed, or left by os._exit(0), cannot report its own end.
 FINISHED = $(RUN) -m reports --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
 OWN := -n auto --forks --dist loadfile --no-loadscope-reorder
+# `check`, `verify` and `run` against a real API server: `make test` runs these, and `make test-integration` does not.
+COMMAND_TESTS := \
+	tests/apiserver/test_one_engine.py::test_a_check_lists_each_kind_once \
+	tests/apiserver/test_one_engine.py::test_a_run \
+	tests/apiserver/test_verify.py::test_a_harmless_command_is_green_and_its_arguments_are_not_recorded \
+	tests/apiserver/test_verify.py::test_a_new_problem_stays_red_until_something_changes_and_is_then_mended
+# Workers take whole files in this order, the longest first.
+INTEGRATION_TESTS := tests/apiserver tests/corpus tests/collection tests/architecture tests/repository tests/integration
+REPOSITORY_CHECKS := -q -m decision --repository=platform --no-report
 # A running lab would only take processor time from these. The killed builds share a lab name, and so one process.
 WITHOUT_LAB := -n 2 --dist loadfile --no-loadscope-reorder -k 'not two_labs' tests/lab/test_kill.py tests/rebuild tests/root
 PROOF := -k 'not test_kill.py or two_labs' \
@@ -23,7 +32,7 @@ REHEARSAL := tests/lab/test_rehearsal.py::test_the_rebuild_was_killed_and_has_su
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: architecture artifacts bench bootstrap corpus help image lab-down lab-purge lab-up lint lock pictures pin plan proof proof-all proof-builds proof-changed proof-faults proof-variants quick quickstart reference report rights run setup setup-image setup-lab setup-minimal setup-test setup-unit test test-all test-elsewhere test-own
+.PHONY: architecture artifacts bench bootstrap corpus help image lab-down lab-purge lab-up lint lock pictures pin plan proof proof-all proof-builds proof-changed proof-faults proof-variants quick quickstart reference report rights run setup setup-image setup-lab setup-minimal setup-test setup-unit test test-all test-elsewhere test-integration test-own
 
 architecture: setup ## generate the diagrams in docs/architecture.md from the code
 	$(RUN) -m tests.architecture.diagrams
@@ -90,13 +99,13 @@ proof-faults: artifacts ## blind the suite and inject some faults; check that th
 proof-all: artifacts ## inject every fault; check that the right scenarios fail; RESUME=1: only the runs that have not passed
 	CLUSTERSPEC_PROOF=all $(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m pytest -v --durations=0 -p tests.proof.resuming tests/proof
 
-proof-changed: setup ## run the faults and variants that the changes since main, or BASE, can affect; DRY=1: only print which, and why
+proof-changed: setup ## run the faults, variants and proof-builds that the changes since main, or BASE, can affect; DRY=1: only print which, and why
 	@$(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m tests.proof.changed $(if $(BASE),--base='$(BASE)') $(if $(DRY),--dry-run)
 
 proof-variants: setup-lab ## run what is too heavy for CI; NAME: one of the files tests/products/test_NAME.py
 	$(RUN) -m pytest tests/products $(if $(NAME),-k test_$(NAME))
 
-quick: setup-test lint ## run the style and type checks, and the tests that need no lab
+quick: setup-test lint ## run the style and type checks, the unit tests and the architecture tests
 	$(RUN) -m pytest $(OWN) tests/unit tests/architecture -q
 
 quickstart: setup-minimal ## build the minimal lab from prebuilt packages, check it, write reports/out/index.html; KEEP=1: keep the lab
@@ -131,11 +140,12 @@ setup-lab: ## check that this machine can run the lab, then build its Debian sys
 
 $(VENV)/.ready: setup
 
-# Side by side: pyright uses one processor, and the tests often wait. The third begins when one of the two has ended.
-test: setup-test ## run the style and type checks and the project's own tests; needs no lab
-	@$(MAKE) --no-print-directory --jobs=2 --old-file=setup --old-file=setup-test lint test-own test-elsewhere
+test: setup-unit ## run ruff, the unit tests, and check, verify and run against a real API server; needs no root
+	$(VENV)/bin/ruff check .
+	$(VENV)/bin/ruff format --check .
+	$(RUN) -m pytest $(OWN) -q $(COMMAND_TESTS) tests/unit
 
-test-all: setup-lab test artifacts ## run all checks, the project's own tests, the whole specification, and the proof
+test-all: setup-lab test lint test-integration artifacts ## run all checks, the project's own tests, the whole specification, and the proof
 	$(RUN) -m pytest $(WITHOUT_LAB)
 	trap '$(RUN) -m provisioning down' EXIT; \
 	$(RUN) -m pytest $(OPTIONS) --keep; \
@@ -145,7 +155,11 @@ test-all: setup-lab test artifacts ## run all checks, the project's own tests, t
 test-elsewhere: setup-test ## run some tests, or TESTS, in another place, zone and locale, not as root; DAY: leap, new-years-eve or a date
 	$(RUN) -m tests.elsewhere $(if $(DAY),--day=$(DAY)) -q $(if $(TESTS),$(OWN) $(TESTS))
 
-# The decisions compile the package once for all workers. These take whole files in this order, the longest first.
-test-own: setup-test ## run the project's own tests that need no lab
-	$(RUN) -m pytest -q -m decision --repository=platform --no-report
-	$(RUN) -m pytest $(OWN) tests/apiserver tests/corpus tests/collection tests/architecture tests/repository tests/unit
+test-integration: setup-test test-elsewhere ## run the remaining tests that need no lab; they start Chromium, PowerDNS and other programs
+	$(RUN) -m pytest $(REPOSITORY_CHECKS)
+	$(RUN) -m pytest $(OWN) $(INTEGRATION_TESTS) $(addprefix --deselect=,$(COMMAND_TESTS))
+
+# The repository checks compile the package once for all workers.
+test-own: setup-test ## run the unit and integration tests together
+	$(RUN) -m pytest $(REPOSITORY_CHECKS)
+	$(RUN) -m pytest $(OWN) $(INTEGRATION_TESTS) tests/unit
