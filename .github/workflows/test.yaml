@@ -1,0 +1,39 @@
+# Runs the README's two commands, each in a fresh clone. `.ci/run` is the complete check.
+name: test
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        python: ["3.11", "3.14"]
+    steps:
+      - uses: actions/checkout@v4
+        with: {persist-credentials: false}
+      - uses: actions/setup-python@v5
+        with:
+          python-version: ${{ matrix.python }}
+      - run: make test PYTHON=python
+  quickstart:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+        with: {persist-credentials: false}
+      - run: sudo make quickstart
+      - name: Make root's report readable for the upload
+        if: ${{ !cancelled() }}
+        run: if [ -d reports/out ]; then sudo chown -R "$USER" reports/out; fi
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with: {name: report, path: reports/out/, retention-days: 7}
