@@ -41,7 +41,9 @@ def inventory(chosen: Sequence[str], file: Path = paths.LAB_INVENTORY) -> Path:
         for name in variant.inventory_with.keys() & every:
             _merge(document, variant.inventory_with[name])
     text = tomli_w.dumps(document).encode()
-    return _kept("inventory", {file.name: (text, 0o644)}) / file.name
+    # Runs are compared by the inventory's file name, and a smaller lab needs a history of its own.
+    name = f"{every[0]}.toml" if variants.find_subset(every) else file.name
+    return _kept("inventory", {name: (text, 0o644)}) / name
 
 
 def _merge(table: dict[str, Any], more: Mapping[str, Any]) -> None:
