@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import socketserver
 from collections.abc import Callable, Iterator
@@ -37,7 +38,9 @@ def talking() -> Iterator[Callable[[Talk], int]]:
     def start(talk: Talk) -> int:
         class Handler(socketserver.BaseRequestHandler):
             def handle(self) -> None:
-                talk(self.request)
+                # Clients disconnect on purpose; socketserver would print a traceback into pytest's progress.
+                with contextlib.suppress(OSError):
+                    talk(self.request)
 
         context = serving(Threaded(("127.0.0.1", 0), Handler))
         stops.append(context)
