@@ -41,7 +41,7 @@ def _misfits(found: Any, shape: Shape, place: str) -> Iterator[str]:
     kind = list if isinstance(shape, list) else dict if isinstance(shape, dict) else shape
     if not isinstance(found, kind):
         seen = "missing" if found is None else type(found).__name__
-        yield f"{place} is {seen}, where {getattr(kind, '__name__', kind)} is expected"
+        yield f"{place} is {seen}, where {kind.__name__ if isinstance(kind, type) else kind} is expected"
     elif isinstance(shape, list):
         for number, item in enumerate(cast("list[Any]", found)):
             yield from _misfits(item, shape[0], f"{place}[{number}]")

@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import uuid
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
@@ -162,6 +163,8 @@ def _placed(path: Path, info: ValidationInfo, fits: Callable[[Path], bool], what
         path = cast("Origin", info.context).folder / path.expanduser()
         if fits(path):
             return path
+        with suppress(FileNotFoundError, NotADirectoryError):
+            path.stat()  # since Python 3.14, is_file and is_dir hide why a path is unusable
         found = f'"{path}", which is not a {what}'
     except (OSError, RuntimeError, ValueError) as error:  # too long, of an unknown user, with a NUL
         found = f"a path that cannot be used ({getattr(error, 'strerror', None) or error})"
