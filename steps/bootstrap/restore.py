@@ -64,6 +64,7 @@ def complete_restore(
     _back_up_restored_data(identity_data, gitea_data, api, eventually)
 
 
+@when("another bootstrap gives the restored identity provider the new client secrets")
 def bootstrap_sets_secrets(provider: Provider) -> None:
     with refusals.changing():
         provider.build()
