@@ -38,6 +38,7 @@ class Server:
     vantage: Vantage
     base: str
     roots: Path | None
+    timeout: float = SECONDS
 
     def send(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None) -> Response:
         """Return the response, with any status. Raises ConnectionError if there is none, as `unanswered`."""
@@ -49,7 +50,7 @@ class Server:
                 verify=self.roots or True,
                 headers=headers,
                 body=body,
-                timeout=SECONDS,
+                timeout=self.timeout,
             )
         except CannotObserve as error:
             raise ConnectionError(str(error)) from None

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import time
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode
 
@@ -22,6 +23,8 @@ if TYPE_CHECKING:
 
 _FRESH = 30.0
 """Seconds until a new token is requested; a token is valid for a minute."""
+_REALM_CREATION_SECONDS = 300.0
+"""Creating a realm is one long transaction. If it is abandoned, a repeated request only gets HTTP 409."""
 _OK = range(200, 300)
 _NOT_FOUND, _CONFLICT = 404, 409
 
@@ -75,7 +78,9 @@ class KeycloakApi:
             headers["Content-Type"] = "application/json"
         encoded = None if body is None else json.dumps(body).encode()
         where = f"{path}?{urlencode(query)}" if query else path
-        reply = self._server.send(method, where, headers, encoded)
+        creates_realm = (method, path) == ("POST", "/admin/realms")
+        server = replace(self._server, timeout=_REALM_CREATION_SECONDS) if creates_realm else self._server
+        reply = server.send(method, where, headers, encoded)
         if reply.status == _NOT_FOUND and optional:
             return None
         if reply.status not in _OK:
