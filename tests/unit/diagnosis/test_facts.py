@@ -40,6 +40,7 @@ LEFT_OUT = {
     "probes.cluster.forwarding.Forwarded": "a way to look",
     "probes.cluster.kubeconfig._Copy": "a file in memory, no observation",
     "probes.cluster.labs.Guard": "a way to look",
+    "probes.deadlines._State": "the load monitor of this process, no observation",
     "probes.etcd.Certificates": "files of the caller, no observation",
     "probes.git.Remote": "given by the caller, with the files of its login",
     "probes.network.cilium.Agents": "a way to look",
