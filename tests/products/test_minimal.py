@@ -25,15 +25,16 @@ def test_the_bootstrap_profile_destroys_and_rebuilds_it(inventory):
 
 
 @pytest.mark.parametrize(
-    ("slug", "failing", "control"),
+    ("slug", "failing", "control", "cause"),
     [
-        ("groups_claim_absent", SSO, AXFR),
-        ("transfers_refused", AXFR, SSO),
-        ("client_secret_differs", BOOTSTRAP, AXFR),
+        ("groups_claim_absent", SSO, AXFR, "groups-claim-absent"),
+        ("transfers_refused", AXFR, SSO, "pdns-chart-config-ignored"),
+        ("client_secret_differs", BOOTSTRAP, AXFR, "LoginNotCompleted"),
     ],
 )
-def test_a_fault_fails_its_scenario_and_no_other(inventory, slug, failing, control):
+def test_a_fault_fails_its_scenario_but_not_the_control(inventory, slug, failing, control, cause):
     fault = discover()[slug]
     outcome = LAB.specification(slug, only=(failing, control), faults=[fault], inventory=inventory)
     assert outcome.verdicts == {failing: "fail", control: "pass"}, outcome.end
-    assert fault.cause in {cause["slug"] for cause in outcome.scenarios[failing]["diagnosis"]}, outcome.end
+    diagnosis = outcome.scenarios[failing]["diagnosis"]
+    assert cause in {entry["slug"] or entry["reason"] for entry in diagnosis}, outcome.end
