@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
+
+from clusterspec.compat import members
 
 _METHODS = {"_harm": "_inject", "_undo": "_revert", "_undone": "_is_reverted", "_look": "_save"}
 
@@ -11,14 +12,5 @@ _METHODS = {"_harm": "_inject", "_undo": "_revert", "_undone": "_is_reverted", "
 def with_both_names(hook: Any) -> Any:
     """Return the ``__init_subclass__`` of `FaultKind`. hook: the one that it has inherited."""
     base = hook.__self__
-    for kind in (base, *base.__subclasses__()):
-        _alias(kind)
-    return classmethod(_alias)
-
-
-def _alias(kind: Any) -> None:
-    own: Mapping[str, object] = kind.__dict__
-    for former, present in _METHODS.items():
-        if method := own.get(former) or own.get(present):
-            setattr(kind, present, method)
-            setattr(kind, former, method)
+    members.add_former_names(base, _METHODS)
+    return vars(base)["__init_subclass__"]

@@ -1,12 +1,15 @@
-"""The fixtures that only users' steps still ask for. `plugin.py` registers this module."""
+"""A pytest plugin: the fixtures that only users' steps still request, and the former names in step modules."""
 
 from __future__ import annotations
 
 import importlib
-from typing import Any
+from collections.abc import Generator
+from typing import Any, cast
 
 import pytest
 
+from clusterspec import paths
+from clusterspec.compat import imports
 from clusterspec.probes.cluster.kubeapi import Api
 
 
@@ -14,3 +17,19 @@ from clusterspec.probes.cluster.kubeapi import Api
 def listing(api: Api) -> Any:
     """The platform's objects; each kind is listed once in a scenario."""
     return importlib.import_module("clusterspec.compat.listings").Listing(api)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report(
+    collector: pytest.Collector,
+) -> Generator[None, pytest.CollectReport, pytest.CollectReport]:
+    """Add the former names to a built-in step module that pytest has loaded by its path, past our import hook."""
+    report = yield
+    if report.passed and isinstance(collector, pytest.Module):
+        file, steps = collector.path.resolve(), (paths.PACKAGE / "steps").resolve()
+        if file.is_relative_to(steps):
+            name = ".".join(("clusterspec.steps", *file.relative_to(steps).with_suffix("").parts))
+            module = cast("Any", collector).obj
+            if "__getattr__" not in vars(module):
+                imports.amend(module, name)
+    return report

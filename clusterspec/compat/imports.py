@@ -10,13 +10,13 @@ import importlib
 import runpy
 import sys
 from collections.abc import Iterable, Sequence
-from functools import partial, reduce
+from functools import partial
 from importlib.machinery import ModuleSpec, PathFinder
 from importlib.util import find_spec
 from types import CodeType, ModuleType
 from typing import Any, cast
 
-from clusterspec.compat import keywords
+from clusterspec.compat.amendments import Amendments
 from clusterspec.compat.table import KEYWORDS, MOVED, NAMES, PREFIX, SPLIT, WRAPPERS, current, stored
 
 _FORMER_MODULES = frozenset({*MOVED, *SPLIT})
@@ -104,7 +104,7 @@ class _Gone:
         return None
 
     def exec_module(self, module: ModuleType) -> None:
-        _amend(module)
+        amend(module, module.__name__)
 
 
 class _Amending:
@@ -119,56 +119,28 @@ class _Amending:
     def exec_module(self, module: ModuleType) -> None:
         module.__loader__ = cast("Any", module.__spec__).loader = self._loader
         self._loader.exec_module(module)
-        _amend(module)
+        amend(module, module.__name__)
 
 
-def _amend(module: ModuleType) -> None:
-    short = module.__name__.removeprefix(PREFIX)
-    vars(module)["__getattr__"] = partial(_former, module, vars(module).get("__getattr__"))
+def amend(module: ModuleType, name: str) -> None:
+    """Give a loaded module its former names. name: its importable name."""
+    short = name.removeprefix(PREFIX)
+    if short not in _AMENDED:
+        return
+    vars(module)["__getattr__"] = partial(_former, module, short, vars(module).get("__getattr__"))
     if listed := vars(module).get("__all__"):
         vars(module)["__all__"] = list(dict.fromkeys((*listed, *_public(NAMES.get(short, ())))))
-    for path, names in KEYWORDS.get(short, {}).items():
-        _decorate(module, path, keywords.formerly(**names))
-    for path, wrapper in WRAPPERS.get(short, {}).items():
-        _decorate(module, path, _named(wrapper))
-    for path, place in NAMES.get(short, {}).items():
-        if "." in path:
-            kind, _, member = path.partition(".")
-            setattr(getattr(module, kind), member, _Member(place))
+    Amendments(module, short).apply()
 
 
 def _public(names: Iterable[str]) -> list[str]:
     return sorted({name for name in names if not name.startswith("_") and "." not in name})
 
 
-def _decorate(module: ModuleType, path: str, decorator: Any) -> None:
-    *owners, name = path.split(".")
-    owner = reduce(getattr, owners, module)
-    setattr(owner, name, decorator(getattr(owner, name)))
-
-
-class _Member:
-    """A former method, property or constant of a class. Its code is imported when it is first used."""
-
-    def __init__(self, place: str) -> None:
-        self._place = place
-
-    def __get__(self, instance: object, owner: type) -> Any:
-        found = _named(self._place)
-        return found.__get__(instance, owner) if hasattr(found, "__get__") else found
-
-
-def _named(place: str) -> Any:
-    """Return what "module:name" or "module:Class.name" is, or the module of "module"."""
-    module, _, path = place.partition(":")
-    return reduce(getattr, filter(None, path.split(".")), importlib.import_module(current(module)))
-
-
-def _former(module: ModuleType, own: Any, name: str) -> Any:
+def _former(module: ModuleType, short: str, own: Any, name: str) -> Any:
     """Return what a module had by a name that it now lacks. own: the ``__getattr__`` that it has itself."""
-    short = module.__name__.removeprefix(PREFIX)
     if name in NAMES.get(short, ()):
-        return _named(NAMES[short][name])
+        return Amendments(module, short).load_target(NAMES[short][name])
     if name == "__all__":  # "from module import *"
         heirs = (importlib.import_module(current(heir)) for heir in SPLIT.get(short, ()))
         return _public([*(key for holder in (module, *heirs) for key in vars(holder)), *NAMES.get(short, ())])

@@ -4,7 +4,15 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable, Mapping
+from types import FunctionType
 from typing import Any, TypeVar, cast
+
+from clusterspec.compat import members
+
+__tracebackhide__ = True
+# As in `inspect`, which is too slow to import at every start.
+_CO_GENERATOR = 0x20
+_CO_COROUTINE = 0x80
 
 T = TypeVar("T", bound=Callable[..., Any])
 
@@ -20,12 +28,48 @@ def formerly(**names: str) -> Callable[[T], T]:
             return cast("T", _accepting(subject, names))
         kind = cast("Any", subject)
         for old, new in names.items():
-            setattr(kind, old, _alias(new))
+            if old not in vars(kind):
+                setattr(kind, old, _alias(new))
         if "__init__" in vars(kind):
             kind.__init__ = _accepting(kind.__init__, names)
+        elif "__new__" in vars(kind):
+            kind.__new__ = _accepting(vars(kind)["__new__"], names)
         return cast("T", kind)
 
     return decorate
+
+
+def adapt_method(cls: type, name: str, names: Mapping[str, str]) -> None:
+    """Let a method accept former keywords, and let overrides that still declare them accept the present ones."""
+    original = members.find_attribute(cls, name) or getattr(cls, name)
+    setattr(cls, name, _accepting(original, names))
+
+    def adapt_override(subclass: type) -> None:
+        override_name = members.resolve_name(subclass, name)
+        override = vars(subclass).get(override_name)
+        outdated = names.keys() & _list_parameters(override)
+        if outdated:
+            reverse = {resolve_keyword(original, names, former): former for former in outdated}
+            setattr(subclass, override_name, _accepting(override, reverse))
+
+    if name != "__init__":
+        members.apply_to_subclasses(cls, adapt_override)
+
+
+def resolve_keyword(function: object, names: Mapping[str, str], keyword: str) -> str:
+    """Follow a keyword through its renames. A name that the function has as a parameter keeps that meaning."""
+    parameters = _list_parameters(function)
+    for _ in names:
+        if keyword not in parameters:
+            keyword = names.get(keyword, keyword)
+    return keyword
+
+
+def _list_parameters(function: Any) -> tuple[str, ...]:
+    while hasattr(function, "__wrapped__"):
+        function = function.__wrapped__
+    code = getattr(function, "__code__", None)
+    return code.co_varnames[: code.co_argcount + code.co_kwonlyargcount] if code else ()
 
 
 def returning_a_wait(make: Callable[..., Any]) -> Callable[..., Any]:
@@ -42,13 +86,43 @@ def _alias(name: str) -> property:
     return property(lambda self: getattr(self, name), lambda self, value: setattr(self, name, value))
 
 
-def _accepting(function: Callable[..., Any], names: Mapping[str, str]) -> Callable[..., Any]:
-    @functools.wraps(function)
-    def call(*given: Any, **named: Any) -> Any:
-        # The former name wins: ``dataclasses.replace`` passes the present one too.
-        for old in names.keys() & named.keys():
-            named[names[old]] = named.pop(old)
-        return function(*given, **named)
+def _accepting(function: Any, names: Mapping[str, str]) -> Any:
+    descriptor: Any = function.__class__
+    if descriptor in {staticmethod, classmethod}:
+        return descriptor(_accepting(function.__func__, names))
+    # Nobody passes keywords to a property or a fixture, and a wrapper would turn it into a plain function.
+    if not callable(cast("object", function)) or descriptor.__module__.startswith("_pytest."):
+        return function
+    renames: dict[str, str] = {**getattr(function, "former_names", {}), **names}
+    former_keywords = frozenset(renames)
 
-    vars(call)["former_names"] = names
-    return call
+    def call(*args: Any, **kwargs: Any) -> Any:
+        if not kwargs:
+            return function(*args)
+        # The former name wins: ``dataclasses.replace`` passes the present one too.
+        for former in former_keywords.intersection(kwargs):
+            kwargs[resolve_keyword(function, renames, former)] = kwargs.pop(former)
+        return function(*args, **kwargs)
+
+    wrapper = copy_interface(function, call)
+    wrapper.former_names = renames
+    return wrapper
+
+
+def copy_interface(function: Any, call: Callable[..., Any]) -> Any:
+    """Return `call` with the metadata and cache methods of `function`, and as the same kind of function.
+
+    pytest and asyncio decide how to run a function by whether it is a generator or coroutine function.
+    """
+
+    def generate(*args: Any, **kwargs: Any) -> Any:
+        return (yield from call(*args, **kwargs))
+
+    async def await_call(*args: Any, **kwargs: Any) -> Any:
+        return await call(*args, **kwargs)
+
+    flags = function.__code__.co_flags if isinstance(function, FunctionType) else 0
+    wrapper = generate if flags & _CO_GENERATOR else await_call if flags & _CO_COROUTINE else call
+    if hasattr(function, "cache_clear"):
+        vars(wrapper).update({name: getattr(function, name) for name in ("cache_clear", "cache_info")})
+    return functools.update_wrapper(wrapper, function)

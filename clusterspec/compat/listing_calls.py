@@ -16,5 +16,5 @@ def by_its_api(probe: Callable[..., Any]) -> Callable[..., Any]:
             given = (named.pop("listing"),)
         return probe(*(getattr(first, "api", first) for first in given[:1]), *given[1:], **named)
 
-    vars(call)["former_names"] = {"listing": "api"}
+    vars(call)["former_names"] = {**getattr(probe, "former_names", {}), "listing": "api"}
     return call

@@ -1,10 +1,13 @@
-"""The entries of ``former.toml``, and the names by which saved runs know a module."""
+"""The entries of ``former.toml``, and the names by which saved runs know a module.
+
+Every command imports this module, and `tomllib` is too slow for thousands of entries. The file therefore has one entry
+per line, and a module's lines are parsed when they are first needed. A test compares the result with `tomllib`'s.
+"""
 
 from __future__ import annotations
 
-import tomllib
-from collections import defaultdict
-from collections.abc import Mapping
+import re
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -14,9 +17,32 @@ PACKAGES = (
     *("probes", "provisioning", "reports", "repository", "steps", "workbench"),
 )
 """The packages that were at the top of a checkout."""
-_TABLE = tomllib.loads(Path(__file__).with_name("former.toml").read_text(encoding="utf-8"))
+_ENTRY = re.compile(r'(?m)^"(?:[^":]+:)?([^"]+)" *= *([^#\n]+)')
+_LINES_OF_ONE_MODULE = re.compile(r'\n"([^":]+):.*(?:\n"\1:.*)*')
+_KEYWORD = re.compile(r'(\w+)"? *= *"(\w+)"')
 
-MOVED: Mapping[str, str] = {old: new for old, new in _TABLE["modules"].items() if isinstance(new, str)}
+
+def _read_sections() -> dict[str, str]:
+    text = Path(__file__).with_name("former.toml").read_text(encoding="utf-8")
+    return {name: lines for name, _, lines in (section.partition("]") for section in text.split("\n[")[1:])}
+
+
+def _parse_entries(lines: str) -> dict[str, Any]:
+    """Return each key, without its "module:", and its value: a string, a list or a table of strings."""
+    entries: dict[str, Any] = {}
+    for key, value in _ENTRY.findall(lines):
+        if value.startswith("{"):
+            # A function may have an entry under each name that its module has had.
+            entries.setdefault(key, {}).update(_KEYWORD.findall(value))
+        else:
+            strings = value.split('"')[1::2]
+            entries[key] = strings if value.startswith("[") else strings[0]
+    return entries
+
+
+_SECTIONS = _read_sections()
+_MODULES = _parse_entries(_SECTIONS["modules"])
+MOVED: Mapping[str, str] = {old: new for old, new in _MODULES.items() if isinstance(new, str)}
 """Former name and later name, both without the prefix."""
 
 
@@ -26,21 +52,33 @@ def _latest(short: str) -> str:
     return short
 
 
-def _by_module(name: str) -> Mapping[str, Mapping[str, Any]]:
-    entries = defaultdict[str, dict[str, Any]](dict)
-    for key, value in _TABLE[name].items():
-        module, _, member = key.partition(":")
-        entries[_latest(module)][member] = value
-    return dict(entries)
+class _Section(Mapping[str, Mapping[str, Any]]):
+    """The entries of one section, by the present name of their module."""
+
+    def __init__(self, text: str) -> None:
+        self._lines: dict[str, str] = {}
+        self._parsed: dict[str, Mapping[str, Any]] = {}
+        for block in _LINES_OF_ONE_MODULE.finditer(text):
+            module = _latest(block[1])
+            self._lines[module] = self._lines.get(module, "") + block[0]
+
+    def __getitem__(self, module: str) -> Mapping[str, Any]:
+        if module not in self._parsed:
+            self._parsed[module] = _parse_entries(self._lines[module])
+        return self._parsed[module]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._lines)
+
+    def __len__(self) -> int:
+        return len(self._lines)
 
 
-SPLIT: Mapping[str, list[str]] = {
-    _latest(old): new for old, new in _TABLE["modules"].items() if not isinstance(new, str)
-}
+SPLIT: Mapping[str, list[str]] = {old: new for old, new in _MODULES.items() if old not in MOVED}
 """The modules that have taken over names of a module."""
-NAMES = _by_module("names")
-KEYWORDS = _by_module("keywords")
-WRAPPERS = _by_module("wrappers")
+NAMES = _Section(_SECTIONS["names"])
+KEYWORDS = _Section(_SECTIONS["keywords"])
+WRAPPERS = _Section(_SECTIONS["wrappers"])
 _EARLIER = {new: old for old, new in reversed(list(MOVED.items()))}
 
 
