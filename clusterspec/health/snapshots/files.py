@@ -17,7 +17,7 @@ from clusterspec.health.logs import excerpts as log_excerpts
 from clusterspec.health.logs.files import FileLogs
 from clusterspec.health.logs.sources import Run
 from clusterspec.health.snapshot import Log, Snapshot, UnreadLog, last_seen, moment
-from clusterspec.health.snapshots import archives, dumps, stored_objects
+from clusterspec.health.snapshots import archives, dumps, field_types, stored_objects
 from clusterspec.health.snapshots.archives import LARGEST, Unreadable
 from clusterspec.health.snapshots.documents import Partial
 from clusterspec.health.snapshots.omissions import LeftOut, Omissions, Omitted
@@ -39,6 +39,8 @@ __all__ = [
     "to_json",
 ]
 FORMAT = formats.Format("snapshot")
+MALFORMED_OBJECT_ERRORS = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
+"""The errors that code raises on a malformed field which `field_types` does not cover, as in a custom resource."""
 _KEYS = "namesInData"
 _KIND = "ClusterspecSnapshot"
 
@@ -227,7 +229,7 @@ def load(path: Path) -> Snapshot:
         raise Unreadable(error.strerror or "it is damaged") from None
     except formats.Unreadable as error:
         raise Unreadable(str(error)) from None
-    except (AttributeError, KeyError, RecursionError, TypeError, ValueError) as error:
+    except (*MALFORMED_OBJECT_ERRORS, RecursionError) as error:
         raise Unreadable(f"an object in it is not as the API has it ({type(error).__name__})") from None
 
 
@@ -244,12 +246,14 @@ def _of_files(files: archives.Files) -> Snapshot:
     listings, logs = dumps.sort(files, contents)
     if not (items := [item for listing in listings for item in listing.items]):
         raise Unreadable(dumps.why_empty(files, contents))
+    field_types.normalize_identities(items)
     if stored_objects.are_manifests(items):
         lost = f", and {omissions.incomplete}" if omissions.incomplete else ""
         raise Unreadable(
             f"it has manifests, not the state of a cluster: no object has a status{lost}{archives.HINT}"
         )
     stored_objects.drop_manifests(listings, omissions)
+    field_types.normalize_objects(item for listing in listings for item in listing.items)
     complete = stored_objects.complete(listings, incomplete=bool(omissions.incomplete))
     known = {kind: places for kind, places in complete.items() if kind not in contents.unread}
     snapshot, unused = _with_logs(stored_objects.each_once(listings), logs, None, known)
@@ -262,6 +266,7 @@ def _of_files(files: archives.Files) -> Snapshot:
 def _of_own(document: JsonObject, omissions: Omissions) -> Snapshot:
     if isinstance(document, Partial):
         document = {"namespace": "", "unread": {}, "logs": [], **document, "complete": {}}
+    field_types.normalize_objects(FORMAT.current(document)["items"])
     snapshot = from_json(document)
     snapshot.left_out += omissions.left_out
     snapshot.incomplete = snapshot.incomplete or omissions.incomplete

@@ -137,7 +137,7 @@ def test_a_snapshot_is_not_saved_under_the_name_of_the_output(capsys):
         ('{"kind": "ClusterspecSnapshot", "schema": 2}', "upgrade clusterspec"),
         (
             '{"kind": "Pod", "metadata": {"name": "a"}, "status": {"containerStatuses": 1}}',
-            "not as the API has it",
+            "Pod a: status.containerStatuses is an integer; expected a list",
         ),
         (None, "No such file"),
     ],
