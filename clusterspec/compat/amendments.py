@@ -9,8 +9,8 @@ from functools import partial, reduce
 from types import ModuleType
 from typing import Any
 
-from clusterspec.compat import keywords, members
-from clusterspec.compat.table import KEYWORDS, NAMES, PREFIX, WRAPPERS, current
+from clusterspec.compat import keywords, members, signatures
+from clusterspec.compat.table import KEYWORDS, NAMES, PREFIX, SIGNATURES, WRAPPERS, current
 
 
 class Amendments:
@@ -24,10 +24,11 @@ class Amendments:
         self._importable = PREFIX + name
         self._names = NAMES.get(name, {})
         self._keywords = KEYWORDS.get(name, {})
+        self._signatures = SIGNATURES.get(name, {})
         self._wrappers = WRAPPERS.get(name, {})
 
     def apply(self) -> None:
-        """Add the former members of classes, the former keywords and the wrappers."""
+        """Add the former members of classes, the former keywords and signatures, and the wrappers."""
         self._add_members()
         renames = defaultdict[tuple[Any, str], dict[str, str]](dict)
         for path, names in self._keywords.items():
@@ -37,6 +38,11 @@ class Amendments:
                 keywords.adapt_method(owner, name, names)
             else:
                 setattr(owner, name, keywords.formerly(**names)(getattr(owner, name)))
+        for path, entries in self._signatures.items():
+            owner, name = self._locate(path)
+            setattr(
+                owner, name, signatures.accept_signatures(getattr(owner, name), entries, self.load_target)
+            )
         for path, wrapper in self._wrappers.items():
             owner, name = self._locate(path)
             setattr(owner, name, self.load_target(wrapper)(getattr(owner, name)))

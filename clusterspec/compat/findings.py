@@ -1,11 +1,11 @@
-"""The former ways to make a finding: from strings, and as a `Defect`."""
+"""The former ways to make a finding: from strings, from `dataclasses.asdict`, and as a `Defect`."""
 
 from __future__ import annotations
 
 import functools
 import importlib
 from collections.abc import Callable
-from dataclasses import replace
+from dataclasses import asdict, replace
 from typing import Any
 
 _AFTER_REASON = (
@@ -42,14 +42,52 @@ def from_strings(initialise: Callable[..., None]) -> Callable[..., None]:
         object = named.pop("subject", object)  # noqa: A001
         if "warning" in named:
             named["level"] = "warning" if named.pop("warning") else "problem"
-        ref, evidence = _module("ref").Ref, _module("finding").Evidence
-        quotes = named.get("evidence", ())
-        named["evidence"] = tuple(
-            each if isinstance(each, evidence) else evidence("", each) for each in quotes
-        )
-        initialise(self, object if isinstance(object, ref) else ref.read(object), reason, **named)
+        named["evidence"] = tuple(map(_restore_evidence, named.get("evidence", ())))
+        if _is_dict(object):
+            named = _restore_tuples(named)
+        for name in ("related", "because", "needed_by", "path"):
+            if named.get(name) and any(map(_is_dict, named[name])):
+                named[name] = tuple(map(_restore_link if name == "path" else _restore_ref, named[name]))
+        if _is_dict(named.get("rule")):
+            named["rule"] = _restore_rule(_restore_tuples(named["rule"]))
+        initialise(self, _restore_ref(object), reason, **named)
 
     return accept
+
+
+def _is_dict(value: object) -> bool:
+    return isinstance(value, dict)
+
+
+def _restore_tuples(fields: dict[str, Any]) -> dict[str, Any]:
+    """JSON and YAML turn tuples into lists."""
+    return {name: tuple(value) if isinstance(value, list) else value for name, value in fields.items()}
+
+
+def _restore_ref(value: Any) -> Any:
+    ref = _module("ref").Ref
+    if isinstance(value, ref):
+        return value
+    return ref(**value) if _is_dict(value) else ref.read(value)
+
+
+def _restore_evidence(value: Any) -> Any:
+    evidence = _module("finding").Evidence
+    if isinstance(value, evidence):
+        return value
+    return evidence(**value) if _is_dict(value) else evidence("", value)
+
+
+def _restore_link(value: Any) -> Any:
+    if not _is_dict(value):
+        return value
+    return _module("path").Link(**value | {"subject": _restore_ref(value["subject"])})
+
+
+def _restore_rule(fields: dict[str, Any]) -> Any:
+    """Rules are compared by identity, so return the declared rule if it has these fields."""
+    declared = _module("catalogue").rule_of(fields["reason"])
+    return declared if declared and asdict(declared) == fields else _module("rule").Rule(**fields)
 
 
 def about_text(of: Any) -> Any:

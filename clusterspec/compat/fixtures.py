@@ -9,7 +9,7 @@ from typing import Any, cast
 import pytest
 
 from clusterspec import paths
-from clusterspec.compat import imports
+from clusterspec.compat import imports, signatures
 from clusterspec.probes.cluster.kubeapi import Api
 
 
@@ -33,3 +33,16 @@ def pytest_make_collect_report(
             if "__getattr__" not in vars(module):
                 imports.amend(module, name)
     return report
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
+    """Give former calls of step functions access to the fixtures of the running test."""
+    request = getattr(item, "_request", None)
+    if not request:
+        return (yield)
+    signatures.active_requests.append(request)
+    try:
+        return (yield)
+    finally:
+        signatures.active_requests.pop()

@@ -17,13 +17,23 @@ from types import CodeType, ModuleType
 from typing import Any, cast
 
 from clusterspec.compat.amendments import Amendments
-from clusterspec.compat.table import KEYWORDS, MOVED, NAMES, PREFIX, SPLIT, WRAPPERS, current, stored
+from clusterspec.compat.table import (
+    KEYWORDS,
+    MOVED,
+    NAMES,
+    PREFIX,
+    SIGNATURES,
+    SPLIT,
+    WRAPPERS,
+    current,
+    stored,
+)
 
 _FORMER_MODULES = frozenset({*MOVED, *SPLIT})
 _FORMER_PARENTS = frozenset(
     current(name.rpartition(".")[0]).removeprefix(PREFIX) for name in _FORMER_MODULES if "." in name
 )
-_AMENDED = frozenset({*SPLIT, *NAMES, *KEYWORDS, *WRAPPERS, *_FORMER_PARENTS})
+_AMENDED = frozenset({*SPLIT, *NAMES, *KEYWORDS, *SIGNATURES, *WRAPPERS, *_FORMER_PARENTS})
 _ABSENT = object()
 
 

@@ -10,6 +10,8 @@ from clusterspec.probes.oidc.relying_party import OK, basic
 if TYPE_CHECKING:
     from clusterspec.fixtures.rebuilt_data import GiteaData
     from clusterspec.provisioning.identity.common import Person
+    from clusterspec.steps.vocabulary.rebuilt_data import Pushed
+    from clusterspec.steps.wiring import Wait
 
 
 def create_again(self: GiteaData, username: str) -> Person:
@@ -18,3 +20,14 @@ def create_again(self: GiteaData, username: str) -> Person:
     linked = {"login_name": self.people.subject(person)}
     gitea.call("PATCH", f"/api/v1/admin/users/{quote(username)}", linked, basic(gitea.access), expected=(OK,))
     return person
+
+
+def link_restored_account(gitea_data: GiteaData, pushed: Pushed, eventually: Wait) -> Person:
+    """Wait until the restored Gitea has the user's account, then link it to a new user of the identity provider."""
+    eventually(
+        lambda: gitea_data.has_account(pushed.username),
+        bool,
+        expected="the restored Gitea has the user's account",
+        timeouts="service_answers",
+    )
+    return create_again(gitea_data, pushed.username)

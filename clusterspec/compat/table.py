@@ -78,6 +78,7 @@ SPLIT: Mapping[str, list[str]] = {old: new for old, new in _MODULES.items() if o
 """The modules that have taken over names of a module."""
 NAMES = _Section(_SECTIONS["names"])
 KEYWORDS = _Section(_SECTIONS["keywords"])
+SIGNATURES = _Section(_SECTIONS["signatures"])
 WRAPPERS = _Section(_SECTIONS["wrappers"])
 _EARLIER = {new: old for old, new in reversed(list(MOVED.items()))}
 

@@ -7,7 +7,7 @@ from dataclasses import KW_ONLY, dataclass, field, replace
 from typing import Any, Self
 
 from clusterspec.findings.path import Link, Symptom
-from clusterspec.findings.ref import Ref, stored_as_text
+from clusterspec.findings.ref import Ref, register_yaml_string, stored_as_text
 from clusterspec.findings.rule import DESCRIBE, Check, Level, Rule
 
 
@@ -34,6 +34,9 @@ class Evidence(str):  # noqa: SLOT000 - dataclass makes them
     @classmethod
     def __get_pydantic_core_schema__(cls, _source: object, _handler: object) -> Any:
         return stored_as_text(cls, lambda text: cls("", text))
+
+
+register_yaml_string(Evidence)
 
 
 @dataclass(frozen=True, slots=True, order=True)

@@ -9,6 +9,8 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from typing import Any, Self
 
+from yaml.representer import SafeRepresenter
+
 _NAMESPACED = re.compile(r"([^\s/]+)/(.+)")  # shop/wiki
 
 
@@ -20,6 +22,20 @@ def stored_as_text(kind: type, read: Callable[[str], object]) -> Any:
     return core_schema.json_or_python_schema(
         from_text, core_schema.union_schema([core_schema.is_instance_schema(kind), from_text])
     )
+
+
+def register_yaml_string(string_type: type) -> None:
+    """Make PyYAML write a subclass of `str` as a plain string. Its safe dumpers reject subclasses otherwise."""
+
+    def represent(dumper: Any, value: object) -> Any:
+        return dumper.represent_data(str(value))
+
+    # Each customized dumper has its own copy of the table.
+    pending: list[Any] = [SafeRepresenter]
+    while pending:
+        representer = pending.pop()
+        representer.yaml_representers.setdefault(string_type, represent)
+        pending += representer.__subclasses__()
 
 
 @dataclass(frozen=True, slots=True, order=True, init=False, repr=False)
@@ -84,3 +100,6 @@ class Ref(str):  # noqa: SLOT000 - dataclass makes them
         return shlex.join(
             ("kubectl", *namespace, *verb.split(), f"{self.kind.lower()}/{self.name}", *options)
         )
+
+
+register_yaml_string(Ref)

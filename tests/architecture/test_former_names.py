@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import ast
 import dataclasses
 import importlib
 import inspect
@@ -13,29 +12,22 @@ import os
 import re
 import subprocess
 import sys
+from unittest import mock
 
 import pytest
 
 from clusterspec.compat import foreseen, reads
 from clusterspec.compat import table as former
-from clusterspec.compat.keywords import formerly
+from clusterspec.compat.amendments import Amendments
+from clusterspec.compat.keywords import formerly, resolve_keyword
+from clusterspec.compat.signatures import accept_signatures
 from clusterspec.inventory import Planned, load
 from tests import warm
 from tests.architecture.code import ROOT
 from tests.architecture.former import record
 
-
-def recorded(pattern):
-    """The words after the first one of each line, by that first word, over all releases."""
-    lines = {}
-    for file in sorted(record.FOLDER.glob(pattern)):
-        for key, *words in map(str.split, file.read_text().splitlines()):
-            lines.setdefault(key, {}).update(dict.fromkeys(words))
-    return lines
-
-
-NAMES = recorded("*.names.txt")
-WORDS = recorded("*.words.txt")
+NAMES = record.read(*sorted(record.FOLDER.glob("*.names.txt")))
+WORDS = record.read(*sorted(record.FOLDER.glob("*.words.txt")))
 UNPREFIXED = [name for name in NAMES if name.partition(".")[0] != "clusterspec"]
 """The modules of the time when the packages were at the top of a checkout."""
 
@@ -62,15 +54,6 @@ def binds_scenarios(name):
     return re.search(r"^scenarios\(", source_of(name), re.MULTILINE) is not None
 
 
-def undefined(name):
-    """The former names that the source of a module neither defines nor imports."""
-    tree = ast.parse(source_of(name))
-    defined = {entry.partition("(")[0] for entry in record.public_names(tree.body)}
-    defined |= {node.asname or node.name for node in ast.walk(tree) if isinstance(node, ast.alias)}
-    defined |= set(former.NAMES.get(importable(name).removeprefix(former.PREFIX), ()))
-    return [entry for entry in NAMES[name] if re.split(r"[.(]", entry)[0] not in defined]
-
-
 def has_field(kind, name):
     return isinstance(kind, type) and any(name in inspect.get_annotations(base) for base in kind.__mro__)
 
@@ -87,10 +70,20 @@ def broken(module, entry):
         found = getattr(found, part)
     if "(" not in entry or isinstance(found, property):
         return ""
-    renamed = getattr(found.__init__ if isinstance(found, type) else found, "former_names", {})
+    function = found
+    if isinstance(found, type):
+        function = found.__new__ if found.__init__ is object.__init__ else found.__init__
+    renamed = getattr(function, "former_names", {})
     before, _, after = listed.partition("*")
     positional, keywords = ([each for each in part.split(",") if each] for part in (before, after))
-    present = {each: renamed.get(each.rstrip("="), each.rstrip("=")) for each in (*positional, *keywords)}
+    present = {
+        each: resolve_keyword(function, renamed, each.rstrip("=")) for each in (*positional, *keywords)
+    }
+    expected = [present[parameter] for parameter in positional]
+    for former_signature in getattr(function, "former_signatures", ()):
+        parameters = former_signature.partition(" ")[0].removeprefix("self,").replace("=", "").split(",")
+        if not keywords and [resolve_keyword(function, renamed, name) for name in parameters] == expected:
+            return ""
     signature = inspect.signature(found)
     try:
         bound = signature.bind(*positional, **{present[each]: each for each in keywords}).arguments
@@ -105,20 +98,86 @@ def broken(module, entry):
     return f"has no {', '.join(moved)} in its former place" if moved and not forwards else ""
 
 
+@pytest.fixture
+def unbound_steps(monkeypatch):
+    """Let step modules be imported without binding their scenarios, and forget those modules afterwards."""
+    monkeypatch.setattr("pytest_bdd.scenarios", lambda *_: None)
+    loaded = set(sys.modules)
+    yield
+    for name in set(sys.modules) - loaded:
+        if name.startswith("clusterspec.steps.") and binds_scenarios(name):
+            package, _, child = name.rpartition(".")
+            vars(sys.modules[package]).pop(child, None)
+            del sys.modules[name]
+
+
+@pytest.mark.usefixtures("unbound_steps")
 @pytest.mark.parametrize("package", sorted(set(map(package_of, NAMES))))
 def test_public_names_exist_and_accept_what_they_accepted(package):
     wrong = []
     for name in (name for name in NAMES if package_of(name) == package):
-        if binds_scenarios(name):
-            wrong += [f"{name}.{entry} is gone" for entry in undefined(name)]
-            continue
         try:
             module = importlib.import_module(importable(name))
         except ModuleNotFoundError:
             wrong.append(f"{name} is gone")
         else:
             wrong += [f"{name}.{entry} {why}" for entry in NAMES[name] if (why := broken(module, entry))]
-    assert wrong == []
+    assert not wrong, "\n".join(wrong)
+
+
+@pytest.mark.usefixtures("unbound_steps")
+def test_every_former_signature_of_a_step_can_be_completed():
+    unavailable = []
+    for module_name in (name for name in former.SIGNATURES if name.startswith("steps.")):
+        module = importlib.import_module(former.current(module_name))
+        fixtures = {
+            name for name, value in vars(module).items() if hasattr(value, "_fixture_function_marker")
+        }
+        fixtures.update(WORDS["fixtures"])
+        for name, entries in former.SIGNATURES[module_name].items():
+            step = getattr(module, name)
+            for listed, _, implementation in (entry.partition(" -> ") for entry in entries):
+                given = {
+                    resolve_keyword(step, getattr(step, "former_names", {}), old) for old in listed.split(",")
+                }
+                if implementation:
+                    inspect.signature(Amendments(module, module_name).load_target(implementation)).bind(
+                        *given
+                    )
+                elif missing := inspect.signature(step).parameters.keys() - given - fixtures:
+                    unavailable.append((module_name, name, missing))
+    assert unavailable == []
+
+
+@pytest.mark.usefixtures("unbound_steps")
+def test_former_step_calls_pass_and_fail_as_before():
+    forgeries = importlib.import_module("clusterspec.steps.identity.forgeries")
+    forgeries.altered_redirect_uris_are_rejected({})
+    with pytest.raises(AssertionError, match="another port: accepted"):
+        forgeries.altered_redirect_uris_are_rejected({"another port": "accepted"})
+    repository = importlib.import_module("clusterspec.steps.planned.repository")
+    repository.keys_on_demand(keys={"vps": False})
+    with pytest.raises(AssertionError, match="vps creates a key"):
+        repository.keys_on_demand({"vps": True})
+
+
+@pytest.mark.usefixtures("unbound_steps")
+def test_a_step_uses_the_time_limit_of_a_former_call():
+    eventually = mock.MagicMock()
+    steps = importlib.import_module("clusterspec.steps.dns.external_dns")
+    steps.records_are_deleted(eventually, mock.MagicMock(), mock.MagicMock(), 17)
+    assert eventually.call_args.kwargs["timeouts"].within == 17
+
+
+def test_a_former_call_gets_new_parameters_from_the_running_test(tmp_path, capsys):
+    def step(tmp_path, name):
+        return tmp_path, name
+
+    adapted = accept_signatures(step, ["capsys,name", "name"], importlib.import_module)
+    assert adapted("a") == adapted(capsys, "a") == adapted(name="a", capsys=None) == (tmp_path, "a")
+    assert adapted("elsewhere", "a") == ("elsewhere", "a")
+    with pytest.raises(TypeError, match="unexpected keyword argument 'other'"):
+        adapted(other=1)
 
 
 def python(*arguments, folder=ROOT):

@@ -65,6 +65,7 @@ TABLE = """
 "present:Asker.opened" = "present:Client.is_open"
 "present:Client.made" = "present:Client.create"
 "present:Store.kept" = "present:Store.save"
+"second:minus" = "present:subtract"
 "unused:old" = "unused:new"
 [keywords]
 "first:shared" = { one = "given" }
@@ -73,13 +74,15 @@ TABLE = """
 "present:divide" = { given = "number" }
 "present:count_up" = { most = "limit" }
 "present:fetch" = { where = "url" }
-"present:subtract" = { right = "left" }
+"present:subtract" = { right = "left", first = "left" }
 "present:hold" = { what = "lock" }
 "present:load" = { where = "path" }
 "present:Point" = { up = "height" }
 "present:Client.parse" = { said = "text" }
 "present:Client.create" = { where = "url" }
 "unused:new" = { old = "new" }
+[signatures]
+"first:minus" = ["right,unused,first"]
 [wrappers]
 """
 
@@ -89,7 +92,7 @@ def module(tmp_path, monkeypatch):
     """The module of `SOURCE`, imported by its first name."""
     package = tmp_path / "renamed"
     (package / "compat").mkdir(parents=True)
-    hook = ("__init__", "amendments", "imports", "keywords", "members", "table")
+    hook = ("__init__", "amendments", "imports", "keywords", "members", "signatures", "table")
     for file in ("__init__.py", *(f"compat/{name}.py" for name in hook)):
         (package / file).write_text(
             (ROOT / "clusterspec" / file).read_text().replace("clusterspec", "renamed")
@@ -128,6 +131,10 @@ def test_chains_of_modules_names_and_keywords_are_followed(module):
     )
     assert module.shared(one=6, by=2) == module.divided(given=3) == module.divide(number=3) == 3
     assert module.Asker().said(what="hello") == "hello"
+
+
+def test_a_former_signature_survives_later_renames(module):
+    assert module.minus(1, None, 3) == module.minus(1, None, first=3) == module.minus(3, 1) == 2
 
 
 def test_a_present_parameter_is_never_redirected(module):

@@ -9,12 +9,14 @@ import json
 import pickle
 
 import pytest
+import yaml
 
 from clusterspec.compat import table
 from clusterspec.diagnosis.causes import discover
 from clusterspec.diagnosis.request_rules import TUNNEL_BROKEN
 from clusterspec.faults.kinds import monitoring
 from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.path import Link
 from clusterspec.findings.ref import Ref
 from clusterspec.nightly import news
 from clusterspec.nightly.outcome import Night, Outcome
@@ -38,6 +40,42 @@ def test_a_finding_is_made_of_strings_and_read_as_strings():
     assert json.dumps([made.object, made.evidence]) == '["Deployment wiki/wiki", ["a line"]]'
     assert dataclasses.replace(made, object="Node a", warning=False).object.kind == "Node"
     assert not dataclasses.replace(made, warning=False).warning
+
+
+@pytest.mark.parametrize(
+    "transport",
+    [dict, lambda data: json.loads(json.dumps(data)), lambda data: yaml.safe_load(yaml.safe_dump(data))],
+    ids=["direct", "json", "yaml"],
+)
+def test_a_finding_survives_the_asdict_round_trip(transport):
+    own = former("probes.findings").Finding(
+        str(WIKI), "IndexStale", evidence=("a",), warning=True, affects=("b",)
+    )
+    built_in = Finding.of(
+        TUNNEL_BROKEN, WIKI, "down", Evidence("log", "boom"), because=[Ref("Node", "", "a")]
+    )
+    for finding in (own, dataclasses.replace(built_in, path=(Link(WIKI, "broken"),))):
+        restored = Finding(**transport(dataclasses.asdict(finding)))
+        assert (restored, restored.rule, restored.path) == (finding, finding.rule, finding.path)
+        assert dataclasses.astuple(restored) == dataclasses.astuple(finding)
+    assert dataclasses.asdict(own)["object"] == {"kind": "Deployment", "namespace": "wiki", "name": "wiki"}
+
+
+@pytest.mark.parametrize(
+    "dumper", [yaml.SafeDumper, yaml.Dumper, getattr(yaml, "CSafeDumper", yaml.SafeDumper)]
+)
+def test_objects_and_evidence_are_plain_strings_in_yaml(dumper):
+    assert yaml.dump({WIKI: Evidence("", "boom")}, Dumper=dumper) == "Deployment wiki/wiki: boom\n"
+
+
+def test_constructors_accept_the_positional_arguments_of_every_release():
+    verification, digest = former("verify.verdict").Verification, ("lab", "green", *[()] * 8, "")
+    assert verification(*digest, "a66da4b5").revision == "a66da4b5"
+    assert verification(*digest, "", "", (), (), ("wiki",), "exit 1").pending == ("wiki",)
+    assert verification(*digest, "3 namespaces").scope == "3 namespaces"
+    assert verification(*digest, "", "", "a66da4b5", "", (), ()).revision == "a66da4b5"
+    drills = former("inventory.drills").Drills
+    assert drills((), None, 3) == drills((), None, drills().image, 3) == drills(per_night=3)
 
 
 def test_a_defect_is_a_finding_with_the_rule_of_its_reason():

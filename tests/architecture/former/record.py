@@ -1,8 +1,9 @@
-"""Records the public names of a release: ``python -m tests.architecture.former.record COMMIT``.
+"""Records the public names of a release: ``python -m tests.architecture.former.record COMMIT [EARLIER]``.
 
 ``COMMIT.names.txt`` has a line for each module, with its constants, functions, classes, methods and fields. A
 signature reads ``name(first,second=,*,keyword)``, where "=" marks a default. ``COMMIT.words.txt`` has a line for each
 kind of word that a user types: entries of ``python -m``, commands and flags, options, markers, fixtures, make targets.
+With EARLIER, a release that is already recorded, the files hold only the additions since that release.
 """
 
 from __future__ import annotations
@@ -55,15 +56,17 @@ def modules(checkout: Path) -> dict[str, ast.Module]:
     return dict(sorted(trees.items()))
 
 
-def public_names(body: list[ast.stmt], owner: str = "") -> Iterator[str]:
+def public_names(
+    trees: dict[str, ast.Module], module: str, body: list[ast.stmt], owner: str = ""
+) -> Iterator[str]:
     """The entries for the body of a module, or of the class `owner`."""
     prefix = f"{owner}." if owner else ""
     for node in body:
         if isinstance(node, ast.FunctionDef) and not node.name.startswith("_"):
             yield prefix + node.name + _function_signature(node, is_method=bool(owner))
         elif isinstance(node, ast.ClassDef) and not node.name.startswith("_"):
-            yield prefix + node.name + _constructor_signature(node)
-            yield from public_names(node.body, prefix + node.name)
+            yield prefix + node.name + _constructor_signature(_lineage(trees, module, node))
+            yield from public_names(trees, module, node.body, prefix + node.name)
         elif isinstance(node, ast.Assign | ast.AnnAssign):
             yield from (prefix + name for name in _assigned_names(node) if not name.startswith("_"))
 
@@ -83,9 +86,9 @@ def _decorators(node: ast.FunctionDef | ast.ClassDef) -> list[str]:
 
 
 def _function_signature(function: ast.FunctionDef, *, is_method: bool) -> str:
-    """Return "" for what no program calls: a property, or what pytest calls with the fixtures that it names."""
+    """Return "" for what no program calls: a property, a fixture or a pytest hook."""
     decorators = set(_decorators(function))
-    not_called = {"property", "cached_property", "setter", "overload", "fixture", "given", "when", "then"}
+    not_called = {"property", "cached_property", "setter", "overload", "fixture"}
     if decorators & not_called or function.name.startswith("pytest_"):
         return ""
     arguments = function.args
@@ -98,25 +101,65 @@ def _function_signature(function: ast.FunctionDef, *, is_method: bool) -> str:
     return _signature(positional, [argument.arg + ("=" if default else "") for argument, default in pairs])
 
 
-def _constructor_signature(node: ast.ClassDef) -> str:
-    """Return "" if the constructor depends on a base class."""
-    for member in node.body:
-        if isinstance(member, ast.FunctionDef) and member.name == "__init__":
-            return _function_signature(member, is_method=True)
-    bases = [base for base in map(ast.unparse, node.bases) if not base.startswith("Generic[")]
-    if bases != ["NamedTuple"] and (bases or "dataclass" not in _decorators(node)):
-        return ""
-    positional, keywords = [], []
+def _find_class(trees: dict[str, ast.Module], module: str, name: str) -> tuple[str, ast.ClassDef] | None:
+    """Return the module and definition of a class that `module` refers to; None for another project's class."""
+    first, dot, rest = name.partition(".")
+    for node in trees[module].body if module in trees else ():
+        if isinstance(node, ast.ClassDef) and node.name == name:
+            return module, node
+        if isinstance(node, ast.ImportFrom):
+            for alias in node.names:
+                if (alias.asname or alias.name) == first:
+                    source, _, class_name = f"{node.module}.{alias.name}{dot}{rest}".rpartition(".")
+                    return _find_class(trees, source, class_name)
+    return None
+
+
+def _lineage(trees: dict[str, ast.Module], module: str, node: ast.ClassDef) -> list[ast.ClassDef]:
+    """Return a class and its base classes in this project, nearest first."""
+    classes = [node]
+    for base in node.bases:
+        definition = _find_class(trees, module, ast.unparse(base).partition("[")[0])
+        if definition and definition[1] is not node:
+            inherited = _lineage(trees, *definition)
+            classes = [*(known for known in classes if known not in inherited), *inherited]
+    return classes
+
+
+def _has_fields(node: ast.ClassDef) -> bool:
+    return "dataclass" in _decorators(node) or "NamedTuple" in map(ast.unparse, node.bases)
+
+
+def _constructor_signature(lineage: list[ast.ClassDef]) -> str:
+    """Return "" if the constructor comes from another project's class, such as `Exception`."""
+    for node in lineage:
+        for member in node.body:
+            if isinstance(member, ast.FunctionDef) and member.name == "__init__":
+                return _function_signature(member, is_method=True)
+        if _has_fields(node):
+            fields = {}
+            for base in filter(_has_fields, reversed(lineage)):
+                fields.update(_fields(base))
+            return _signature(
+                [entry for entry, is_keyword in fields.values() if entry and not is_keyword],
+                [entry for entry, is_keyword in fields.values() if entry and is_keyword],
+            )
+    return ""
+
+
+def _fields(node: ast.ClassDef) -> Iterator[tuple[str, tuple[str, bool]]]:
+    """Yield each field's name, its entry ("" if it is no parameter), and whether it is keyword-only."""
     only_keywords = any("kw_only=True" in ast.unparse(decorator) for decorator in node.decorator_list)
     for member in (member for member in node.body if isinstance(member, ast.AnnAssign)):
+        name = ast.unparse(member.target)
         annotation, value = ast.unparse(member.annotation), ast.unparse(member.value) if member.value else ""
         if annotation.endswith("KW_ONLY"):
             only_keywords = True
-        elif not annotation.startswith("ClassVar") and "init=False" not in value:
+        elif annotation.startswith("ClassVar") or "init=False" in value:
+            yield name, ("", False)
+        else:
             has_default = "default" in value if value.startswith("field(") else bool(value)
-            fields = keywords if only_keywords or "kw_only=True" in value else positional
-            fields.append(ast.unparse(member.target) + ("=" if has_default else ""))
-    return _signature(positional, keywords)
+            yield name, (name + ("=" if has_default else ""), only_keywords or "kw_only=True" in value)
 
 
 def _signature(positional: list[str], keywords: list[str]) -> str:
@@ -175,21 +218,38 @@ def words(checkout: Path, trees: dict[str, ast.Module]) -> dict[str, list[str]]:
     }
 
 
-def _write(file: Path, lines: dict[str, list[str]]) -> None:
-    file.write_text("".join(" ".join([key, *dict.fromkeys(values)]) + "\n" for key, values in lines.items()))
+def read(*files: Path) -> dict[str, dict[str, None]]:
+    """Return the words after the first one of each line, by that first word."""
+    lines: dict[str, dict[str, None]] = {}
+    for file in files:
+        for key, *values in map(str.split, file.read_text().splitlines()):
+            lines.setdefault(key, {}).update(dict.fromkeys(values))
+    return lines
 
 
-def main(commit: str) -> None:
+def _write(suffix: str, lines: dict[str, list[str]], commit: str, earlier: str) -> None:
+    known = read(FOLDER / f"{earlier}.{suffix}") if earlier else {}
+    with (FOLDER / f"{commit}.{suffix}").open("w") as file:
+        for key, values in lines.items():
+            added = [value for value in dict.fromkeys(values) if value not in known.get(key, ())]
+            if added or key not in known:
+                file.write(" ".join([key, *added]) + "\n")
+
+
+def main(commit: str, earlier: str = "") -> None:
     archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=True).stdout
     with tempfile.TemporaryDirectory() as folder, tarfile.open(fileobj=io.BytesIO(archive)) as files:
         files.extractall(folder)
         trees = modules(Path(folder))
         names = {
-            name: list(public_names(tree.body)) for name, tree in trees.items() if "__main__" not in name
+            name: list(public_names(trees, name, tree.body))
+            for name, tree in trees.items()
+            if "__main__" not in name
         }
-        _write(FOLDER / f"{commit}.names.txt", names)
-        _write(FOLDER / f"{commit}.words.txt", {k: sorted(v) for k, v in words(Path(folder), trees).items()})
+        _write("names.txt", names, commit, earlier)
+        typed_words = {kind: sorted(values) for kind, values in words(Path(folder), trees).items()}
+        _write("words.txt", typed_words, commit, earlier)
 
 
 if __name__ == "__main__":
-    main(sys.argv[1])
+    main(*sys.argv[1:])
