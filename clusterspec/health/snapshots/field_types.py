@@ -95,7 +95,7 @@ def _normalize_object(item: JsonObject, model: str, visited: dict[int, _Schema])
         for key in ("apiVersion", "kind"):
             # Converting a number here would silently make the object one of an unknown kind.
             if item.get(key) and not isinstance(item[key], str):
-                raise _Mismatch(item[key], _build_schema("string"), key)
+                raise _Mismatch(item[key], _build_schema("string"), key)  # noqa: TRY301
         _normalize(item, _build_schema(model), visited, strict=True)
     except _Mismatch as mismatch:
         metadata = table(item, "metadata")
