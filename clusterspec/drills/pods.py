@@ -72,6 +72,8 @@ _HARMLESS_CAPABILITIES = frozenset(
     | {"SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT", "IPC_LOCK"}
 )
 _SETTINGS = ("configMap", "secret", "projected", "downwardAPI", "emptyDir")
+_PROJECTED_SETTINGS = ("configMap", "secret", "downwardAPI", "clusterTrustBundle")
+"""Any other source may issue a credential, as serviceAccountToken and podCertificate do."""
 _WAITS_OF_A_DRILL = 6
 """A pod ends by itself after so many timeouts "restored", in case its run is killed."""
 _EMPTYING_SECONDS = 120
@@ -150,12 +152,14 @@ def container(source: JsonObject) -> JsonObject:
 
 
 def settings_volume(volume: JsonObject) -> JsonObject | None:
-    """Return a volume that has only settings or is empty, without a token; None for any other."""
+    """Return a volume that has only settings or is empty, without issued credentials; None for any other."""
     if not (made := _only(volume, _SETTINGS)):
         return None
     if "projected" in made:
         sources = parts(made, "projected", "sources")
-        made["projected"]["sources"] = [source for source in sources if "serviceAccountToken" not in source]
+        made["projected"]["sources"] = [
+            allowed for source in sources if (allowed := _only(source, _PROJECTED_SETTINGS))
+        ]
     return {"name": volume["name"], **made}
 
 

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from clusterspec.drills import claims
+from clusterspec.drills import claims, pods
 from clusterspec.drills.model import CannotDrill
 from clusterspec.findings.finding import Found
 from tests.unit.drills import test_drill
@@ -297,3 +297,10 @@ def test_a_foreign_policy_needs_consent_if_it_allows_the_copy_something(shop, sp
             paper.drill.start()
     else:
         assert paper.drill.start().is_isolated
+
+
+@pytest.mark.parametrize("credential", ["serviceAccountToken", "podCertificate", "futureCredential"])
+def test_projected_volume_keeps_only_known_sources(credential):
+    allowed = [{key: {"name": "a"}} for key in ("configMap", "secret", "downwardAPI", "clusterTrustBundle")]
+    volume = {"name": "settings", "projected": {"sources": [{credential: {"path": "key"}}, *allowed]}}
+    assert pods.settings_volume(volume) == {"name": "settings", "projected": {"sources": allowed}}
