@@ -93,7 +93,8 @@ def query(shell: Shell, engine: Engine, database: str, statement: str) -> Comple
 
 def query_each(shell: Shell, engine: Engine, database: str, statements: str) -> Completed:
     """As `query`, but it goes on after a statement that fails."""
-    option = "--force" if engine == "mariadb" else "-v ON_ERROR_STOP=0"
+    # A new connection would lack the limits of the session.
+    option = "--force --skip-reconnect" if engine == "mariadb" else "-v ON_ERROR_STOP=0"
     return _run(shell, engine, database, f"client {option}", stdin=statements)
 
 

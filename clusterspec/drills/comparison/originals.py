@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
@@ -56,8 +55,13 @@ def read(drill: Drill, compare: Callable[[Original], T], container: str = "") ->
 
     """
     with drill.watched():
-        with contextlib.suppress(CannotObserve):
+        deadline = time.monotonic() + drill.site.inventory.timeouts["restored"].within
+        try:
             return compare(_find(drill.site, drill.copy, container))
+        except CannotObserve:
+            # After a timeout, a second attempt would only repeat the load on production.
+            if time.monotonic() >= deadline:
+                raise
         return compare(_find(drill.site, drill.copy, container))
 
 

@@ -5,15 +5,22 @@ Of a row only checksums leave the server, with its serial number and its date. N
 
 from __future__ import annotations
 
+import itertools
+import time
 from abc import ABC, abstractmethod
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import ClassVar, NamedTuple
 
-from clusterspec.drills import databases
-from clusterspec.drills.comparison import tables
-from clusterspec.drills.comparison.tables import LONG_TRANSACTION_SECONDS, MOST_ROWS, Row, Table
+from clusterspec.drills.comparison import sessions, tables
+from clusterspec.drills.comparison.tables import (
+    LONG_TRANSACTION_SECONDS,
+    MAX_COUNTED_ROWS,
+    MOST_ROWS,
+    Row,
+    Table,
+)
 from clusterspec.drills.model import CannotDrill, Engine
 from clusterspec.drills.site import NO_PROGRAM, Shell
 from clusterspec.probes.outcomes import CannotObserve
@@ -21,14 +28,20 @@ from clusterspec.text import first_line
 
 # ruff: noqa: S608 - the server's own names, quoted
 
+_DATABASE_SECONDS = 600
+"""Tables that have not been read after this time are not compared."""
+_DEFERRED = "deferred"
+"""Replaces the row count of a table for which a batch had no time left."""
+
 
 class Column(NamedTuple):
-    """is_counted: a counter gives its values."""
+    """is_counted: a counter gives its values. key_position: in the primary index, from 1; 0 if it gives no order."""
 
     name: str
     type: str
     is_key: bool
     is_counted: bool
+    key_position: int = 0
 
 
 class _Selected(NamedTuple):
@@ -57,10 +70,17 @@ class Server(ABC):
     _SESSION: ClassVar[str]
     _DATABASES: ClassVar[str]
     _COLUMNS: ClassVar[str]
+    _INDEX_HINT: ClassVar[str] = ""
 
     def _ask(self, database: str, statements: str, *, may_fail: bool = False) -> list[list[str]]:
-        ask = databases.query_each if may_fail else databases.query
-        done = ask(self.shell, self.engine, database, f"{self._SESSION}\n{statements};\nselect 'end';\n")
+        done = sessions.run_limited(
+            self.shell,
+            self.engine,
+            database,
+            self._SESSION,
+            f"{statements};\nselect 'end';\n",
+            may_fail=may_fail,
+        )
         if done.returncode == NO_PROGRAM:
             raise CannotDrill(f"the image of {self.whose} has no client for its database")
         lines = done.stdout.splitlines()
@@ -77,32 +97,53 @@ class Server(ABC):
     def columns(self, database: str) -> dict[str, list[Column]]:
         """Return those of each table."""
         found = defaultdict[str, list[Column]](list)
-        for table, name, kind, is_key, is_counted in self._ask(database, self._COLUMNS):
-            found[_text(table)].append(Column(_text(name), _text(kind), is_key == "1", is_counted == "1"))
+        for table, name, kind, is_key, is_counted, position in self._ask(database, self._COLUMNS):
+            found[_text(table)].append(
+                Column(_text(name), _text(kind), is_key == "1", is_counted == "1", _number(position) or 0)
+            )
         return found
 
     def tables(self, database: str, start: float, excepted: Sequence[str] = ()) -> dict[str, Table]:
         """Return the tables; of the excepted ones nothing is read. start: of the backup, in seconds."""
         columns = self.columns(database)
-        names = [name for name in columns if not tables.fits(name, excepted)]
-        selects = ";\n".join(self._select(number, name, columns[name]) for number, name in enumerate(names))
-        lines = defaultdict[str, list[list[str]]](list)
-        for number, *words in self._ask(database, selects, may_fail=True) if names else ():
-            lines[names[int(number)]].append(words)
-        selected = {name: _selected(lines[name]) for name in columns}
+        lines = self._read_rows(
+            database, {name: columns[name] for name in columns if not tables.fits(name, excepted)}
+        )
+        selected = {name: _selected(lines.get(name, ())) for name in columns}
         found = {
             name: Table(
                 tuple(f"{column.name} {column.type}" for column in own),
                 tuple(column.name for column in own if column.is_key),
                 selected[name].rows,
                 selected[name].count,
+                is_sample=(selected[name].count or 0) > MOST_ROWS and not _list_index_columns(own),
             )
             for name, own in columns.items()
         }
         # After the rows, so that it covers what has changed while they were read.
         return self._with_ages(database, found, {name: own.writers for name, own in selected.items()}, start)
 
+    def _read_rows(
+        self, database: str, columns: Mapping[str, Sequence[Column]]
+    ) -> dict[str, list[list[str]]]:
+        """Return the output lines of each table, read in batches of limited duration."""
+        lines = defaultdict[str, list[list[str]]](list)
+        pending, deadline = [*columns], time.monotonic() + _DATABASE_SECONDS
+        while pending and time.monotonic() < deadline:
+            selects = ";\n".join(
+                self._select(number, name, columns[name]) for number, name in enumerate(pending)
+            )
+            deferred: list[str] = []
+            for number, *words in self._ask(database, selects, may_fail=True):
+                if words[1] == _DEFERRED:
+                    deferred.append(pending[int(number)])
+                else:
+                    lines[pending[int(number)]].append(words)
+            pending = deferred
+        return lines
+
     def _select(self, number: int, table: str, columns: Sequence[Column]) -> str:
+        """Return a query that needs no sort, because not every user or engine can limit temporary files."""
         key = [column for column in columns if column.is_key]
         dated = tables.date_column(column.name for column in columns) if key else ""
         values = (
@@ -112,11 +153,16 @@ class Server(ABC):
             next((self._as_text(column) for column in columns if column.name == dated), "''"),
             self._writer(),
         )
-        order = ", ".join(f"t.{self._quoted(column.name)}" for column in key) or "2"
+        index_columns = ", ".join(f"t.{self._quoted(name)}" for name in _list_index_columns(columns))
+        hint, order = (self._INDEX_HINT, f"order by {index_columns}") if index_columns else ("", "")
         source = self._source(table)
+        # Every batch reads at least its first table.
+        has_time = sessions.BATCH_HAS_TIME[self.engine] if number else "true"
+        count = f"case when {has_time} then concat(count(*)) else '{_DEFERRED}' end"
         return (
-            f"(select {number}, {', '.join(values)} from {source} t order by {order} limit {MOST_ROWS}) "
-            f"union all select {number}, '', concat(count(*)), '', '', '' from {source}"
+            f"(select {number}, {', '.join(values)} from {source} t {hint} where {has_time} {order} limit {MOST_ROWS}) "
+            f"union all select {number}, '', {count}, '', '', '' "
+            f"from (select 1 from {source} where {has_time} limit {MAX_COUNTED_ROWS}) counted"
         )
 
     def _writer(self) -> str:
@@ -137,6 +183,12 @@ class Server(ABC):
         """Add the counters, and what the engine knows to be older than the start."""
 
 
+def _list_index_columns(columns: Sequence[Column]) -> list[str]:
+    """Return the leading columns of the primary index, in its order."""
+    names = {column.key_position: column.name for column in columns}
+    return [names[position] for position in itertools.takewhile(names.__contains__, itertools.count(1))]
+
+
 def _selected(lines: Sequence[Sequence[str]]) -> _Selected:
     rows = {
         key: Row(content, _number(number), tables.date_of(date))
@@ -151,6 +203,7 @@ class MariaDB(Server):
     """Also MySQL, which otherwise keeps the times of its tables for a day."""
 
     engine = "mariadb"
+    _INDEX_HINT = "force index (primary)"
     _SESSION = """
 set names utf8mb4; set time_zone = '+00:00', lock_wait_timeout = 30;
 set sql_mode = '' /*!80003 , information_schema_stats_expiry = 0 */; set session transaction read only;"""
@@ -158,8 +211,11 @@ set sql_mode = '' /*!80003 , information_schema_stats_expiry = 0 */; set session
 select hex(schema_name) from information_schema.schemata
 where schema_name not in ('mysql', 'sys', 'information_schema', 'performance_schema') and schema_name not like '#%'"""
     _COLUMNS = """
-select hex(table_name), hex(column_name), hex(data_type), column_key = 'PRI', extra like '%auto_increment%'
-from information_schema.columns
+select hex(table_name), hex(column_name), hex(data_type), column_key = 'PRI', extra like '%auto_increment%',
+  case when column_key = 'PRI' then (select max(s.seq_in_index) from information_schema.statistics s
+    where s.table_schema = database() and hex(s.table_name) = hex(c.table_name) and s.column_name = c.column_name
+      and s.index_name = 'PRIMARY' and s.sub_part is null and s.collation = 'A') end
+from information_schema.columns c
 where table_schema = database() and ifnull(generation_expression, '') = '' and table_name in (
   select table_name from information_schema.tables
   where table_schema = database() and table_type in ('BASE TABLE', 'SYSTEM VERSIONED'))
@@ -231,7 +287,9 @@ select {_TABLE}, encode(convert_to(a.attname, 'UTF8'), 'hex'),
   encode(convert_to(format_type(a.atttypid, a.atttypmod), 'UTF8'), 'hex'),
   exists (select from pg_index where indrelid = c.oid and indisprimary and a.attnum = any (indkey))::int,
   exists (select from pg_depend d join pg_sequence s on s.seqrelid = d.objid
-    where d.refobjid = c.oid and d.refobjsubid = a.attnum and s.seqincrement > 0 and s.seqcache = 1)::int
+    where d.refobjid = c.oid and d.refobjsubid = a.attnum and s.seqincrement > 0 and s.seqcache = 1)::int,
+  (select k + 1 from pg_index, generate_subscripts(indclass, 1) k
+    where indrelid = c.oid and indisprimary and indkey[k] = a.attnum)
 {_OWN_TABLES.format("join pg_attribute a on a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped")}
 order by c.oid, a.attnum"""
     # All but the first statement may be refused. The checkpoint must be read before the files that it has written.

@@ -27,6 +27,8 @@ from clusterspec.text import counted, listed
 
 MOST_ROWS = 50_000
 """Of each table, by the order of its key."""
+MAX_COUNTED_ROWS = 1_000_000
+"""A database server stops counting a table here."""
 LONG_TRANSACTION_SECONDS = 3600
 _PASSING = re.compile(r"(?:^|[_.])(?:session|cache|lock|nonce)s?(?:_|$)", re.IGNORECASE)
 _DATES = tuple(
@@ -59,13 +61,14 @@ class Table:
         columns: their names and types.
         key: the columns of its primary key.
         rows: by a checksum of their key, or else of their content.
-        count: of all its rows; None if it could not be read.
+        count: of its rows, on a server at most `MAX_COUNTED_ROWS`; None if it could not be read.
         counter: the last number that it has given.
         position: grows with each table that is created.
         existed: the engine knows that it is older than the backup.
         is_unchanged: likewise all its rows.
         seems_unchanged: likewise, unless its last transaction was still open when the backup began.
         is_excluded: the backup is told to leave out its rows.
+        is_sample: the rows are an arbitrary subset, because the table is large and no primary index orders it.
 
     """
 
@@ -79,6 +82,7 @@ class Table:
     is_unchanged: bool = False
     seems_unchanged: bool = False
     is_excluded: bool = False
+    is_sample: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -155,12 +159,14 @@ def compare(both: Databases, scope: Scope, result: Comparison) -> None:
             said.setdefault("unread", []).append(name)
             continue
         verdict = _of_rows(both, table, copied) if copied else _of_absent(both, table)
+        if table.is_sample or (copied and copied.is_sample):
+            said.setdefault("passing" if _PASSING.search(name) else "sampled", []).append(name)
         result.same += verdict.same
         result.later += verdict.later
         for kind, words in _in_words(name, table, verdict, scope):
             said.setdefault(kind, []).append(words)
     for kind, names in said.items():
-        words = f"{both.name} {_WORDS[kind]} {listed(names, 8)}"
+        words = f"{both.name} {_WORDS[kind]} {listed([*dict.fromkeys(names)], 8)}"
         if kind in {"lost", "different"}:
             result.losses.append((rules.BACKUP_LACKS_ROWS, words))
         else:
@@ -174,7 +180,8 @@ _WORDS = {
     "different": "has other values than the original already had in",
     "undecided": "has missing or different rows that may be newer than the backup:",
     "excluded": "lacks what the backup is told to exclude:",
-    "unread": "is not compared in tables that cannot be read, or have another key now:",
+    "unread": "is not compared in tables that cannot be read within the query limits, or have another key now:",
+    "sampled": f"is not fully compared in tables with more than {MOST_ROWS:,} rows and no usable primary key:",
     "excepted": "is not compared in the excepted",
     "passing": "is not compared in the caches, locks and sessions",
     "cut": f"is compared in only the first {MOST_ROWS:,} rows of",
@@ -183,7 +190,8 @@ _WORDS = {
 
 def _in_words(name: str, table: Table, verdict: _Verdict, scope: Scope) -> Iterable[tuple[str, str]]:
     total = table.count or 0
-    if total > len(table.rows) >= MOST_ROWS:
+    row_count = f"{'at least ' if total == MAX_COUNTED_ROWS else ''}{counted(total, 'row')}"
+    if total > len(table.rows) >= MOST_ROWS and not table.is_sample:
         yield "cut", name
     if not (verdict.is_lost or verdict.lost or verdict.different or verdict.undecided):
         return
@@ -192,11 +200,11 @@ def _in_words(name: str, table: Table, verdict: _Verdict, scope: Scope) -> Itera
     elif table.is_excluded and not scope.is_strict:
         yield "excluded", name
     elif verdict.is_lost:
-        yield "lost", f"the table {name} ({counted(total, 'row')})"
+        yield "lost", f"the table {name} ({row_count})"
     else:
         for kind in ("lost", "different", "undecided"):
             if count := getattr(verdict, kind):
-                yield kind, f"{count:,} of {counted(total, 'row')} of {name}"
+                yield kind, f"{count:,} of {row_count} of {name}"
 
 
 def _are_comparable(table: Table, copied: Table) -> bool:
@@ -238,7 +246,7 @@ def _of_rows(both: Databases, table: Table, copied: Table) -> _Verdict:
     missing: list[Row] = []
     for key, row in table.rows.items():
         if (other := copied.rows.get(key)) is None:
-            if not is_cut or (row.number is not None and row.number < highest):
+            if not copied.is_sample and (not is_cut or (row.number is not None and row.number < highest)):
                 missing.append(row)
         elif other.content == row.content or table.columns != copied.columns:
             verdict.same += 1

@@ -1,0 +1,95 @@
+"""Limits the load of a comparison's database session, and cancels the session when the run is interrupted.
+
+A process that `kubectl exec` starts outlives its client, so the server enforces all limits. They work without
+superuser privileges, except for PostgreSQL's `temp_file_limit`. A stricter setting of the server is kept.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import secrets
+import threading
+from collections.abc import Mapping
+
+from clusterspec.drills import databases
+from clusterspec.drills.model import Engine
+from clusterspec.drills.site import Shell
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Completed
+
+STATEMENT_SECONDS = 30
+BATCH_SECONDS = 10
+"""A session starts no further table after this time, so the queries of a killed run stop by themselves."""
+_TEMP_BYTES = 64 * 2**20
+_CANCEL_SECONDS = 20
+
+BATCH_HAS_TIME: Mapping[Engine, str] = {
+    "mariadb": "unix_timestamp() < @clusterspec_deadline",
+    "postgresql": "extract(epoch from now()) < current_setting('clusterspec.deadline')::float8",
+}
+"""An SQL condition that the server evaluates once per statement."""
+# Only MariaDB executes /*M! */, and only MySQL executes /*!50708 */.
+_LIMITS: Mapping[Engine, str] = {
+    "mariadb": """
+set @clusterspec_deadline = unix_timestamp() + {batch_seconds}
+  /*M!100102 , max_statement_time = least(if(@@max_statement_time > 0, @@max_statement_time, {seconds}), {seconds}) */
+  /*M!100207 , tmp_disk_table_size = cast(least(@@tmp_disk_table_size, {temp_bytes}) as unsigned) */
+  /*!50708 , max_execution_time = cast(if(@@max_execution_time between 1 and {seconds}000,
+    @@max_execution_time, {seconds}000) as unsigned) */;""",
+    "postgresql": """
+set max_parallel_workers_per_gather = 0; set enable_sort = off; set synchronize_seqscans = off;
+do $$ begin
+  perform set_config('clusterspec.deadline', (extract(epoch from now()) + {batch_seconds})::text, false);
+  perform set_config(name, 'off', false) from pg_settings where name = 'jit';
+  if (select setting from pg_settings where name = 'statement_timeout')::int not between 1 and {seconds}000 then
+    set statement_timeout = '{seconds}s';
+  end if;
+  begin
+    if pg_size_bytes(current_setting('temp_file_limit')) not between 0 and {temp_bytes} then
+      perform set_config('temp_file_limit', ({temp_bytes} / 1024)::text, false);
+    end if;
+  exception when insufficient_privilege then null;
+  end;
+end $$;""",
+}
+_TAG: Mapping[Engine, str] = {
+    "mariadb": "do get_lock('{}', 0);",
+    "postgresql": "set application_name = '{}';",
+}
+_CANCEL: Mapping[Engine, str] = {
+    "mariadb": "set @session_id = is_used_lock('{}'); kill @session_id",
+    "postgresql": "select pg_terminate_backend(pid) from pg_stat_activity where application_name = '{}'",
+}
+
+
+def run_limited(
+    shell: Shell, engine: Engine, database: str, settings: str, statements: str, *, may_fail: bool
+) -> Completed:
+    """Run statements in a new session with limits. Raises CannotObserve.
+
+    settings: SQL that prepares the session. may_fail: continue after a statement fails.
+    """
+    tag = f"clusterspec-{secrets.token_hex(8)}"
+    limits = _LIMITS[engine].format(
+        seconds=STATEMENT_SECONDS, batch_seconds=BATCH_SECONDS, temp_bytes=_TEMP_BYTES
+    )
+    # Some Galera versions reject GET_LOCK, which must not fail the catalog queries.
+    tagging = _TAG[engine].format(tag) if may_fail or engine == "postgresql" else ""
+    query = databases.query_each if may_fail else databases.query
+    result = None
+    try:
+        result = query(shell, engine, database, f"{tagging}{settings}{limits}\n{statements}")
+    finally:
+        if result is None or result.returncode:
+            # An unreachable cluster must not block an interrupted run.
+            thread = threading.Thread(
+                target=_cancel_session, args=(shell, engine, database, tag), daemon=True
+            )
+            thread.start()
+            thread.join(_CANCEL_SECONDS)
+    return result
+
+
+def _cancel_session(shell: Shell, engine: Engine, database: str, tag: str) -> None:
+    with contextlib.suppress(CannotObserve):
+        databases.query(shell, engine, database, _CANCEL[engine].format(tag))
