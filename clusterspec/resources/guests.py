@@ -15,7 +15,8 @@ _FOLDERS = "/tmp"  # noqa: S108 - mkdir fails if the name exists
 _LONGEST = 1800
 _STARTS = Timeouts(within=60.0, every=1.0)
 _ENTER = 'PATH=$PATH:$HOME/.local/bin; cd "$0" || exit; '
-_START = f'setsid timeout {_LONGEST} "$@" >log 2>&1 </dev/null & echo $! >pid'
+# Other users can traverse the folder, and a program may log a generated password.
+_START = f'(umask 077; : >log); setsid timeout {_LONGEST} "$@" >log 2>&1 </dev/null & echo $! >pid'
 # By now the number may be that of another process.
 _RUNS = '[ -f pid ] && [ "/proc/$(cat pid)/cwd" -ef . ]'
 _STOP = f'if {_RUNS}; then kill "$(cat pid)"; fi; while {_RUNS}; do sleep 0.1; done'

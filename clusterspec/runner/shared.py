@@ -11,6 +11,7 @@
     turns/lock             shared by all running scenarios, exclusive for one that touches everything
     turns/lock-<name>      exclusive for a scenario that touches this
 
+The files are not redacted, so only the user can enter the folder.
 The locks need both modes of ``flock``, and to be taken all at once or not at all.
 """
 
@@ -24,6 +25,7 @@ import shutil
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -65,7 +67,8 @@ class Shared:
             }
             for each in selected
         ]
-        atomic.write(self.folder / "selection.json", json.dumps(found).encode())
+        self._create_folder()
+        atomic.write(self.folder / "selection.json", json.dumps(found).encode(), private=True)
 
     def selection(self) -> tuple[Selected, ...]:
         """The collected scenarios; empty before ``select``."""
@@ -79,7 +82,8 @@ class Shared:
 
     def break_target(self, why: str) -> None:
         """Record why there is no target: every scenario that needs it is then not run."""
-        atomic.write(self.folder / "broken", why.encode("utf-8", "backslashreplace"))
+        self._create_folder()
+        atomic.write(self.folder / "broken", why.encode("utf-8", "backslashreplace"), private=True)
 
     def broken(self) -> str:
         """Why there is no target; empty if there is one."""
@@ -118,8 +122,10 @@ class Shared:
 
     def cached(self, name: str, make: Callable[[], str], *, seconds: float, after: float = 0.0) -> str:
         """The text that a process computed in the last ``seconds``, and after this Unix time; else compute it."""
-        self.folder.mkdir(parents=True, exist_ok=True)
-        with (self.folder / f"{name}.made").open("a+", encoding="utf-8") as file:
+        self._create_folder()
+        with open(
+            self.folder / f"{name}.made", "a+", encoding="utf-8", opener=partial(os.open, mode=0o600)
+        ) as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             file.seek(0)
             since, _, text = file.read().partition("\n")
@@ -145,7 +151,7 @@ class Shared:
         self, touches: frozenset[str] | None, *, timeouts: Timeouts, progress: Progress
     ) -> Iterator[None]:
         """Run while no other scenario touches the same; None touches everything. Dead processes hold no locks."""
-        self.folder.mkdir(parents=True, exist_ok=True)
+        self._create_folder()
         wanted = {"lock": fcntl.LOCK_EX if touches is None else fcntl.LOCK_SH}
         wanted |= {f"lock-{name}": fcntl.LOCK_EX for name in touches or ()}
         with contextlib.ExitStack() as held:
@@ -173,7 +179,7 @@ class Shared:
     @contextlib.contextmanager
     def alive(self) -> Iterator[None]:
         """Mark this run as alive until the block ends or the process dies."""
-        self.folder.mkdir(parents=True, exist_ok=True)
+        self._create_folder()
         with (self.folder / "alive").open("w") as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             yield
@@ -185,13 +191,19 @@ class Shared:
                 fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
         except FileNotFoundError:
             return False
-        except BlockingIOError:
+        except (BlockingIOError, PermissionError):  # another user's run must not be cleaned up
             return True
         return False
 
     def clear(self) -> None:
         """Remove the files."""
         shutil.rmtree(self.folder, ignore_errors=True)
+
+    def _create_folder(self) -> None:
+        self.folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        # It may already exist as the parent of another folder. Some volumes do not support permissions.
+        with contextlib.suppress(OSError):
+            self.folder.chmod(0o700)
 
     def _lines(self, topic: str) -> list[str]:
         with contextlib.suppress(FileNotFoundError):
@@ -200,8 +212,8 @@ class Shared:
 
     def _append(self, line: str, topic: str = "done") -> None:
         # A single write, so that lines of several processes never mix.
-        self.folder.mkdir(parents=True, exist_ok=True)
-        file = os.open(self.folder / topic, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o644)
+        self._create_folder()
+        file = os.open(self.folder / topic, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600)
         try:
             os.write(file, f"{line.replace(chr(10), ' ')}\n".encode())
         finally:

@@ -44,6 +44,7 @@ def test_the_next_run_ends_the_program_of_a_killed_one(tmp_path, monkeypatch):
     monkeypatch.setattr("clusterspec.resources.guests._FOLDERS", str(tmp_path))
     guest = Guests(HERE, Run("a-0000aa")).make("sleep")
     guest.start("600")
+    assert guest.shell("ls -l log").startswith("-rw-------")
     guest.must_run()
     assert list(Guests(HERE, Run("a-0000bb", is_over=lambda _: False)).sweep()) == []
     process = Path("/proc", guest.read("pid").strip(), "cwd")
