@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
+from clusterspec.health.backups.model import CLAIM, INLINE_VOLUME
 from clusterspec.health.backups.table import Copy, Row
 from clusterspec.reports import columns
 from clusterspec.reports.columns import Column
@@ -57,7 +58,7 @@ def _cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
     """Yield a line for each backup of a row."""
     name = f"{row.namespace}/{row.name}" if row.namespace else row.name
     own = (
-        name if row.kind == "PersistentVolumeClaim" else f"{name} (database)",
+        name if row.kind in {CLAIM, INLINE_VOLUME} else f"{name} (database)",
         listed([application.partition(" ")[2] for application in row.applications], 2)
         if row.applications
         else "-",

@@ -11,8 +11,8 @@ from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups import postgres
-from clusterspec.health.backups.model import CLAIM, ETCD, Backup, Copied, Needed, Run
+from clusterspec.health.backups import inline_copies, inline_volumes, postgres
+from clusterspec.health.backups.model import CLAIM, ETCD, INLINE_VOLUME, Backup, Copied, Needed, Run
 from clusterspec.health.backups.objects import (
     Users,
     by_own_word,
@@ -49,9 +49,20 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
         else:
             sources, destinations = _sources_and_destinations(snapshot, ref, read, written)
             copies = any(source in _claims(ref, read) for source in sources) and (destinations or folders)
-            if not (copies or jobs.names_a_backup(ref.name, *_programs(item))):
+            if not (copies or is_named_as_backup(snapshot, ref)):
                 continue
-            data = sources or _dumped(snapshot, ref, item)
+            data = [
+                *dict.fromkeys(
+                    (
+                        *(sources or _dumped(snapshot, ref, item)),
+                        *inline_copies.find_mounted(snapshot, ref, read),
+                    )
+                )
+            ] or [
+                volume
+                for volume in inline_copies.find_mounted(snapshot, ref, written)
+                if not jobs.names_a_backup(volume.name)
+            ]
             guess = _what_settles(ref, data)
         if data or destinations:
             yield Backup(
@@ -65,7 +76,7 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
                 last_success=time_at(item, "status.lastSuccessfulTime"),
                 runs=tuple(_running(snapshot, ref)),
                 needs=tuple(Needed(claim, "destination", ref) for claim in destinations),
-                writes_to_node=any("hostPath" in volume for volume in folders),
+                writes_to_node=any("hostPath" in volume for volume in _exclude_sources(ref, folders, data)),
                 copied=tuple(
                     replace(copy, doubt=guess or copy.doubt)
                     for stored in data
@@ -73,6 +84,29 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
                 ),
                 guess=guess,
             )
+
+
+def is_named_as_backup(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether a workload is a CronJob whose name, image or command suggests a backup."""
+    return ref.kind == "CronJob" and jobs.names_a_backup(ref.name, *_programs(snapshot.get(ref)))
+
+
+def list_nfs_destinations(snapshot: Snapshot, backup: Backup) -> list[str]:
+    """Return the NFS servers to which a CronJob may write its backup."""
+    item = snapshot.get(backup.plan)
+    read_only, _ = _mounted(item)
+    volumes = [
+        volume for volume in tables(table(template(item), "spec").get("volumes")) if volume not in read_only
+    ]
+    return [
+        server
+        for volume in _exclude_sources(backup.plan, volumes, backup.data)
+        for server in texts_at(volume, "nfs.server")
+    ]
+
+
+def _exclude_sources(ref: Ref, volumes: Sequence[JsonObject], data: Sequence[Ref]) -> list[JsonObject]:
+    return [volume for volume in volumes if not inline_copies.exposes(ref, volume, data)]
 
 
 def _what_settles(ref: Ref, data: Sequence[Ref]) -> str:
@@ -90,6 +124,9 @@ def _declared(snapshot: Snapshot, ref: Ref, declaration: str) -> list[Ref]:
     """A name that nothing has stands for a claim that does not exist."""
     found: list[Ref] = []
     for place in declaration.replace(",", " ").split():
+        if ":" in place:
+            found += inline_copies.resolve_declared(snapshot, ref, place)
+            continue
         other, _, name = place.rpartition("/")
         namespace = other or ref.namespace
         databases = (each for each in of_kind(snapshot, postgres.CLUSTER) if each.namespace == namespace)
@@ -103,7 +140,7 @@ def _declared(snapshot: Snapshot, ref: Ref, declaration: str) -> list[Ref]:
 def _copied(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copied]:
     """A Job counts if it had the claim as the CronJob has it now, or else has called the same hosts."""
     item, newest = snapshot.get(ref), ""
-    is_mounted = data.namespace == ref.namespace and bool(_folders(item, data))
+    is_mounted = _mounts_data(ref, item, data)
     own_jobs = snapshot.derived(Pods).owned.get(ref, ())
     # Only the last log is read, so an earlier Job is not known to have done better.
     omitting = next((name for name in own_jobs if name in snapshot.derived(_omitting)), None)
@@ -114,14 +151,26 @@ def _copied(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copied]:
             continue
         ended = time_at(job, "status.completionTime") or time_at(end, "lastTransitionTime") or created(job)
         newest = max(newest, ended)
-        if _folders(job, data) if is_mounted else named_hosts(job) == named_hosts(item):
-            part = _part(snapshot, job, data) if is_mounted else ""
-            yield Copied(data, name, created(job), ended, part=part, doubt=doubt)
+        if _mounts_data(ref, job, data) if is_mounted else named_hosts(job) == named_hosts(item):
+            part, node_doubt = _describe_coverage(snapshot, ref, name, data) if is_mounted else ("", "")
+            yield Copied(data, name, created(job), ended, part=part, doubt=doubt or node_doubt)
     if (last := time_at(item, "status.lastSuccessfulTime")) > newest:
         copied = by_own_word(snapshot, ref, data, last, "spec.jobTemplate")
-        yield replace(
-            copied, part=_part(snapshot, item, data) if is_mounted else "", doubt=copied.doubt or doubt
-        )
+        part, node_doubt = _describe_coverage(snapshot, ref, ref, data) if is_mounted else ("", "")
+        yield replace(copied, part=part, doubt=copied.doubt or doubt or node_doubt)
+
+
+def _mounts_data(cron_job: Ref, job: JsonObject, data: Ref) -> bool:
+    if data.kind == INLINE_VOLUME:
+        return bool(inline_copies.list_visible_parts(cron_job, job, data))
+    return data.namespace == cron_job.namespace and bool(_folders(job, data))
+
+
+def _describe_coverage(snapshot: Snapshot, cron_job: Ref, job: Ref, data: Ref) -> tuple[str, str]:
+    """Return `Copied.part` and `Copied.doubt` for a Job that mounts the data."""
+    if data.kind == INLINE_VOLUME:
+        return inline_copies.describe_coverage(snapshot, cron_job, job, data)
+    return _part(snapshot, snapshot.get(job), data), ""
 
 
 def _omitting(snapshot: Snapshot) -> set[Ref | None]:
@@ -185,9 +234,7 @@ def _mounted(item: JsonObject) -> tuple[list[JsonObject], list[JsonObject]]:
     written: list[JsonObject] = []
     for volume in tables(table(template(item), "spec").get("volumes")):
         if own := [mount for mount in mounts if mount.get("name") == volume.get("name")]:
-            only_read = table(volume, "persistentVolumeClaim").get("readOnly") or all(
-                mount.get("readOnly") for mount in own
-            )
+            only_read = inline_volumes.is_read_only(volume) or all(mount.get("readOnly") for mount in own)
             (read if only_read else written).append(volume)
     return read, written
 
@@ -231,7 +278,11 @@ def _dumped(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
         if keeps_a_database(snapshot.get(server))
     ]
     servers = called or (alike if len(alike) == 1 else [])
-    return [claim for server in servers for claim in users.claims(server)]
+    return [
+        volume
+        for server in servers
+        for volume in users.claims(server) or inline_volumes.find_written_by(snapshot, server)
+    ]
 
 
 def called_by(snapshot: Snapshot, ref: Ref) -> list[Ref]:

@@ -1,4 +1,4 @@
-"""The claims and databases of a snapshot, each with its backups and with the copies that these have made.
+"""The PVCs, databases and inline volumes of a snapshot, each with its backups and their copies.
 
 What a plan is set to copy never counts as a copy. Evidence does, if it is of this very claim and has not expired.
 """
@@ -10,8 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups import plans, postgres, stores, tools
-from clusterspec.health.backups.model import CLAIM, ETCD, Backup, Copied
+from clusterspec.health.backups import cron_jobs, inline_volumes, plans, postgres, stores, tools
+from clusterspec.health.backups.model import CLAIM, ETCD, INLINE_VOLUME, Backup, Copied
 from clusterspec.health.backups.objects import is_made_by_a_tool, needs_of, of_kind, uid_of
 from clusterspec.health.fields import created, is_scratch, owner
 from clusterspec.health.snapshot import Snapshot
@@ -23,10 +23,10 @@ _TOOLS_OF_ONE_NAMESPACE = ("VolSync",)
 
 @dataclass(frozen=True, slots=True)
 class Data:
-    """A claim, or a database with the claims of its instances.
+    """A PVC, an inline volume, or a database with the PVCs of its instances.
 
     Attributes:
-        ref: the claim or the database.
+        ref: the PVC, the inline volume or the database.
         claims: where it is stored.
         backups: those that are set to copy its files, or have a copy of them.
         objects_only: those that have only its object.
@@ -72,6 +72,11 @@ def _every(snapshot: Snapshot) -> list[Data]:
     index = snapshot.derived(_Index)
     if ETCD in index.set_to_copy:
         stored[ETCD] = ()
+    backup_plans = {backup.plan for backup in plans.backups(snapshot)}
+    for ref, usage in inline_volumes.find_all(snapshot).items():
+        # The destination of a backup appears in the row of its source.
+        if not all(cron_jobs.is_named_as_backup(snapshot, writer) for writer in usage.writers - backup_plans):
+            stored[ref] = ()
     return [
         _data(snapshot, index, ref, claims)
         for ref, claims in sorted(stored.items(), key=lambda pair: (pair[0].namespace, pair[0].name))
@@ -167,7 +172,7 @@ def _lasts(snapshot: Snapshot, claim: Ref) -> bool:
 
 def _doubts(snapshot: Snapshot, ref: Ref, claims: Sequence[Ref]) -> Iterator[str]:
     for backup in snapshot.derived(_unreadable):
-        if backup.data:
+        if backup.data or ref.kind == INLINE_VOLUME:
             may_have_it = not {ref, *claims}.isdisjoint(backup.data)
         else:
             may_have_it = backup.tool not in _TOOLS_OF_ONE_NAMESPACE or backup.plan.namespace == ref.namespace

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.health.backups import inline_volumes
 from clusterspec.health.backups.model import CLAIM, Backup, Copied, LeftOut, Run
 from clusterspec.health.backups.objects import (
     Users,
@@ -279,11 +280,19 @@ def _snapshots(snapshot: Snapshot) -> dict[str, dict[Ref, JsonObject]]:
 
 
 def _dumped(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
-    """Yield the claims of the pods whose own command a run has asked for a dump."""
+    """Yield the volumes of the pods whose own command a run has asked for a dump."""
     if not any(str(job["metadata"]["name"]).endswith("-prebackup") for job in _jobs_of(snapshot, run)):
         return
-    for claim in snapshot.of(CLAIM, run.object.namespace):
-        pods = snapshot.derived(Users).pods.get(claim, ())
+    namespace = run.object.namespace
+    pods_by_volume = {
+        claim: snapshot.derived(Users).pods.get(claim, []) for claim in snapshot.of(CLAIM, namespace)
+    }
+    for volume, usage in inline_volumes.find_all(snapshot).items():
+        if volume.namespace == namespace:
+            pods_by_volume[volume] = [
+                pod for writer in usage.writers for pod, _ in snapshot.derived(Pods).alive(writer)
+            ]
+    for volume, pods in pods_by_volume.items():
         if any(_COMMAND in _annotations(snapshot.get(pod)) for pod in pods):
             doubt = f"{run.object} has stored what the {_COMMAND} of its pod prints; only a restore shows what that is"
-            yield replace(run.copy_of(claim), doubt=doubt)
+            yield replace(run.copy_of(volume), doubt=doubt)

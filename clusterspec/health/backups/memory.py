@@ -10,7 +10,7 @@ from pathlib import Path
 
 from clusterspec import text
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups import data, restores
+from clusterspec.health.backups import data, inline_volumes, restores
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table
 from clusterspec.reports import ignoring
@@ -33,7 +33,7 @@ def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snaps
     former = {
         name: plan
         for name, plan in (before or {}).items()
-        if not snapshot.lacks(Ref.parse(name))
+        if not inline_volumes.is_absent(snapshot, Ref.parse(name))
         and not any(fnmatchcase(data.place(Ref.parse(name)), pattern) for pattern in forget)
     }
     drills = tuple(drilled for drilled in restores.every(out) if drilled.cluster == identity)

@@ -8,6 +8,32 @@ from typing import Literal
 from clusterspec.findings.ref import Ref
 
 CLAIM = "PersistentVolumeClaim"
+INLINE_VOLUME = "InlineVolume"
+"""The kind of a persistent volume that a pod declares without a PVC."""
+INLINE_SOURCE_FIELDS = {
+    "hostPath": ("path",),
+    "nfs": ("server", "path"),
+    "iscsi": ("iqn", "lun"),
+    "cephfs": ("path",),
+    "rbd": ("pool", "image"),
+    "glusterfs": ("endpoints", "path"),
+    "awsElasticBlockStore": ("volumeID",),
+    "azureDisk": ("diskName",),
+    "azureFile": ("shareName",),
+    "cinder": ("volumeID",),
+    "gcePersistentDisk": ("pdName",),
+    "photonPersistentDisk": ("pdID",),
+    "portworxVolume": ("volumeID",),
+    "quobyte": ("volume",),
+    "scaleIO": ("volumeName",),
+    "storageos": ("volumeName",),
+    "csi": (),
+    "fc": (),
+    "flexVolume": (),
+    "flocker": (),
+    "vsphereVolume": (),
+}
+"""The fields that identify an inline volume, by type. Without any, the volume is named after its workload."""
 ETCD = Ref("Database", "", "etcd")
 """The cluster's own store, which is no object."""
 

@@ -10,7 +10,7 @@ from fnmatch import fnmatchcase
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import DESCRIBE, Rule
-from clusterspec.health.backups import data, k8up, plans
+from clusterspec.health.backups import data, inline_volumes, k8up, plans
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.model import CLAIM, Backup, LeftOut, Run
 from clusterspec.health.backups.objects import Users
@@ -169,7 +169,11 @@ def _absent_source(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
 def _misdeclared(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     """The claim that was meant has no backup by it, so nothing is green in error."""
     mounted = claims_of(backup.plan.namespace, table(template(snapshot.get(backup.plan)), "spec"))
-    if absent := [data.place(ref) for ref in backup.data if snapshot.lacks(ref) and ref not in mounted]:
+    if absent := [
+        data.place(ref)
+        for ref in backup.data
+        if inline_volumes.is_absent(snapshot, ref) and ref not in mounted
+    ]:
         yield Finding.of(
             BACKUP_SOURCE_MISSING,
             backup.plan,
@@ -387,7 +391,7 @@ def _promises_without_data(snapshot: Snapshot) -> Iterator[Finding]:
     """A misspelt pattern would otherwise be a promise that always holds."""
     places = [data.place(stored.ref) for stored in data.every(snapshot)]
     for pattern in snapshot.expectations.promised_backups if not snapshot.namespace else ():
-        namespace, _, name = pattern.rpartition("/")
+        namespace, _, name = pattern.partition("/") if ":" in pattern else pattern.rpartition("/")
         if snapshot.knows(CLAIM, namespace) and not any(fnmatchcase(place, pattern) for place in places):
             yield Finding.of(
                 BACKUP_PROMISE_BROKEN,

@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import own_addresses, tools
-from clusterspec.health.backups.cron_jobs import behind, named_hosts
+from clusterspec.health.backups.cron_jobs import behind, list_nfs_destinations, named_hosts
 from clusterspec.health.backups.model import CLAIM, Backup, Copied
 from clusterspec.health.backups.objects import Users, is_redacted, needs_of, text_at, texts_at
 from clusterspec.health.fields import containers, owner, template
@@ -97,7 +97,7 @@ def _hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Iterator[tuple[str, 
         for text in texts_at(item, *entry.address):
             yield from _hosts_in(text) or ([] if is_redacted(text) else [(text, 0)])
     elif ref.kind == "CronJob":
-        yield from ((server, 0) for server in texts_at(template(item), "spec.volumes.nfs.server"))
+        yield from ((server, 0) for server in list_nfs_destinations(snapshot, backup))
         for container in containers(template(item)):
             for variable in tables(container.get("env")):
                 if _NAMES_A_STORE.search(str(variable.get("name"))):

@@ -1,4 +1,4 @@
-"""The table of `clusterspec backups` and of the report: a row for each claim and database."""
+"""The table of `clusterspec backups` and of the report: a row for each PVC, database and inline volume."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Literal
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Check
-from clusterspec.health.backups import data, longhorn, stores, tools
+from clusterspec.health.backups import data, inline_volumes, longhorn, stores, tools
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.model import CLAIM, Backup
 from clusterspec.health.backups.objects import Users, text_at
@@ -128,7 +128,8 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
         if run.state == "failed" and run.object == copied.run
     }
     problems = [finding for finding in own if finding.level == "problem" and finding.object not in of_others]
-    users = snapshot.derived(Users).workloads.get(stored.ref, {})
+    usage = inline_volumes.find_all(snapshot).get(stored.ref)
+    users = sorted(usage.writers) if usage else snapshot.derived(Users).workloads.get(stored.ref, {})
     copiers = {*stored.destination_of, *(backup.plan for backup in stored.backups)}
     drills = [drilled for drilled in snapshot.expectations.drills if str(stored.ref) in drilled.data]
     # A proof for an earlier claim of this name says nothing about this one.
@@ -149,8 +150,16 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
         _state(stored, copies, problems, is_begun=_is_begun_by_hand(snapshot, stored)),
         copies,
         tuple(f"{finding.object}: {finding.reason}" for finding in own),
-        (*_notes(stored), *failed),
+        (*([_describe_inline_volume(stored.ref, usage)] if usage else []), *_notes(stored), *failed),
         Restore(proof.passed, proof.seconds, proof.scenario) if proof else None,
+    )
+
+
+def _describe_inline_volume(ref: Ref, usage: inline_volumes.Usage) -> str:
+    if not inline_volumes.is_host_path(ref):
+        return "not a PVC; backups that the storage server makes are not visible here"
+    return (
+        f"not a PVC; stored on {listed(sorted(usage.nodes)) if usage.nodes else 'the node where its pod ran'}"
     )
 
 
@@ -256,7 +265,8 @@ def _where(snapshot: Snapshot, stored: Data, store: stores.Store) -> tuple[Where
         return "same storage", ""
     if store.claims and set(store.claims) <= set(stored.claims):
         return "same volume", ""
-    node = _only_node(snapshot, stored.claims)
+    usage = inline_volumes.find_all(snapshot).get(stored.ref)
+    node = min(usage.nodes) if usage and len(usage.nodes) == 1 else _only_node(snapshot, stored.claims)
     if node and (
         store.is_on_node or node in {_only_node(snapshot, store.claims), *(each.name for each in store.nodes)}
     ):

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, cast
 
 from clusterspec import userfiles
+from clusterspec.health.backups.model import INLINE_SOURCE_FIELDS
 from clusterspec.health.operators.descriptions import Patterns
 from clusterspec.jsonobjects import JsonObject, table, tables
 
@@ -27,8 +28,8 @@ K8UP_FILTER = re.compile(r"(?i)(?:--?|RESTIC_)(?:i?exclude(?!_?caches)|files_?fr
 _NAME_OR_WORD = re.compile(
     r"(?:/data/)?[a-z0-9*][a-z0-9.*-]{0,252}|[A-Za-z]{1,40}|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
 )
-# photos, shop/orders, data-vault-*
-_PLACES = re.compile(r"[a-z0-9*?./,\s-]*")
+# photos, shop/orders, data-vault-*, hostPath:/srv/Photos
+_PLACES = re.compile(rf"(?:(?:{'|'.join(INLINE_SOURCE_FIELDS)}):[\w*?./:-]++|[a-z0-9*?./,\s-])*")
 
 GroupKind = tuple[str, str]
 

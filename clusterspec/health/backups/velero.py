@@ -13,8 +13,9 @@ from typing import Literal
 
 from clusterspec.durations import parse_go
 from clusterspec.findings.ref import Ref
+from clusterspec.health.backups import inline_copies
 from clusterspec.health.backups import velero_selection as selection
-from clusterspec.health.backups.model import CLAIM, Backup, Copied, LeftOut, Run
+from clusterspec.health.backups.model import CLAIM, INLINE_VOLUME, Backup, Copied, LeftOut, Run
 from clusterspec.health.backups.objects import (
     Users,
     backup_of,
@@ -117,6 +118,7 @@ def _by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator
                 left_out += _left_out(snapshot, last, claim, ever)
             elif is_selected and claim in ever and _was_to_be_moved(snapshot, settings, last, claim):
                 left_out.append(_as_earlier_runs(last, claim))
+    claims["files"] += sorted(ref for ref in in_last if ref.kind == INLINE_VOLUME)
     backup = replace(backup, method=_BY_SNAPSHOTS if settings.get("snapshotMoveData") else "")
     yield replace(backup, data=tuple(claims.pop("files", ())), copied=tuple(copied), left_out=tuple(left_out))
     for method, data in claims.items():
@@ -187,8 +189,10 @@ def _uploaded(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
         volume = snapshot.get(volume_of(snapshot, claim))
         if uploaded_bytes(upload) == 0:
             doubt = f"{run.object} found it empty, and has stored nothing"
-        elif upload["kind"] == "PodVolumeBackup" and (
-            selection.excludes_volumes(spec) or selection.is_excluded(volume)
+        elif (
+            claim.kind == CLAIM
+            and upload["kind"] == "PodVolumeBackup"
+            and (selection.excludes_volumes(spec) or selection.is_excluded(volume))
         ):
             # pvsToProvision in pkg/restore/restore.go
             doubt = (
@@ -251,7 +255,7 @@ def _failed_uploads(snapshot: Snapshot) -> Counter[tuple[str, str]]:
 
 
 def _uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, JsonObject]]]:
-    """Return the completed uploads of present claims, by the namespace and the name of their run."""
+    """Return the completed uploads of existing volumes, by the namespace and the name of their run."""
     by_uid = {uid_of(claim): ref for ref, claim in snapshot.of(CLAIM).items() if uid_of(claim)}
     found = defaultdict[tuple[str, str], list[tuple[Ref, JsonObject]]](list)
     for kind in _UPLOADS:
@@ -261,6 +265,8 @@ def _uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, JsonOb
             uid = labels(item).get("velero.io/pvc-uid")
             if claim := by_uid.get(uid) if uid else moved:
                 found[_run_of(snapshot, run.object)].append((claim, item))
+            for volume in () if uid else inline_copies.find_uploaded(snapshot, item):
+                found[_run_of(snapshot, run.object)].append((volume, item))
     return found
 
 

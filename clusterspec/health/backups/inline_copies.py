@@ -1,0 +1,99 @@
+"""Finds the inline volumes that a CronJob or Velero's node agent has backed up."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from fnmatch import fnmatchcase
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.backups import inline_volumes
+from clusterspec.health.backups.inline_volumes import contains, identify
+from clusterspec.health.backups.model import INLINE_VOLUME
+from clusterspec.health.backups.objects import text_at
+from clusterspec.health.fields import Pods, template
+from clusterspec.health.scheduling.node_fit import selected
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.text import listed
+
+
+def resolve_declared(snapshot: Snapshot, cron_job: Ref, pattern: str) -> list[Ref]:
+    """Return the volumes that match "[NAMESPACE/]TYPE:SOURCE", or else a nonexistent volume of that name."""
+    prefix, _, source = pattern.partition(":")
+    namespace, _, source_type = prefix.rpartition("/")
+    declared = Ref(INLINE_VOLUME, namespace or cron_job.namespace, f"{source_type}:{source}")
+    return [ref for ref in inline_volumes.find_all(snapshot) if fnmatchcase(ref, declared)] or [declared]
+
+
+def find_mounted(snapshot: Snapshot, cron_job: Ref, volumes: Sequence[JsonObject]) -> list[Ref]:
+    """Return the applications' inline volumes that a CronJob reaches through these volumes of its own."""
+    return [
+        ref
+        for ref, usage in inline_volumes.find_all(snapshot).items()
+        if any(writer.kind != "CronJob" for writer in usage.writers)
+        and any(exposes(cron_job, volume, [ref]) for volume in volumes)
+    ]
+
+
+def exposes(cron_job: Ref, volume: JsonObject, data: Iterable[Ref]) -> bool:
+    """Whether a CronJob's volume contains any of this data."""
+    source = identify(cron_job, volume)
+    return any(contains(source, ref) for ref in data)
+
+
+def list_visible_parts(cron_job: Ref, job: JsonObject, data: Ref) -> list[Ref]:
+    """Return a Job's mounts that overlap an inline volume."""
+    pod = template(job)
+    mounted = (
+        inline_volumes.append_sub_path(source, mount)
+        for volume in tables(table(pod, "spec").get("volumes"))
+        if (source := identify(cron_job, volume))
+        for mount in inline_volumes.list_mounts(pod, volume)
+    )
+    return [ref for ref in mounted if contains(ref, data) or contains(data, ref)]
+
+
+def describe_coverage(snapshot: Snapshot, cron_job: Ref, job: Ref, data: Ref) -> tuple[str, str]:
+    """Return `Copied.part` and `Copied.doubt` for a Job, or the CronJob itself, that mounts an inline volume."""
+    visible = list_visible_parts(cron_job, snapshot.get(job), data)
+    part = ""
+    if not any(contains(ref, data) for ref in visible):
+        part = f"the folder {listed(sorted({ref.name.removeprefix(f'{data.name}/') for ref in visible}))}"
+    data_nodes = inline_volumes.find_all(snapshot).get(data, inline_volumes.Usage()).nodes
+    if not data_nodes:
+        return part, ""
+    pods = (template(snapshot.get(ref)) for ref in (job, *snapshot.derived(Pods).owned.get(job, ())))
+    job_nodes = {inline_volumes.read_node_name(pod) for pod in pods} - {""} or {
+        node.name for node in selected(snapshot, table(template(snapshot.get(job)), "spec"))
+    }
+    if not job_nodes <= data_nodes:
+        return part, (
+            f"the data is on {listed(sorted(data_nodes))}, but {job} may have read that path on another node"
+        )
+    return part or (f"the files of 1 of {len(data_nodes)} nodes" if len(data_nodes) > 1 else ""), ""
+
+
+def find_uploaded(snapshot: Snapshot, upload: JsonObject) -> list[Ref]:
+    """Return the inline volumes in a PodVolumeBackup. Velero never backs up a hostPath."""
+    namespace, name = text_at(upload, "spec.pod.namespace"), text_at(upload, "spec.pod.name")
+    # If the pod was replaced, its controller still shows the volumes.
+    controllers = (
+        Ref(kind, namespace, name.rpartition("-")[0]) for kind in ("ReplicaSet", "StatefulSet", "DaemonSet")
+    )
+    candidates = (
+        Ref("Pod", namespace, name),
+        *controllers,
+        Ref("Deployment", namespace, name.rsplit("-", 2)[0]),
+    )
+    holder = next((ref for ref in candidates if ref in snapshot.objects), None)
+    if holder is None:
+        return []
+    # Older snapshots lack spec.volume. The kubelet's directory has the volume's name too.
+    directory = text_at(upload, "status.path").removesuffix("/mount").rpartition("/")[2]
+    return [
+        ref
+        for volume in tables(table(template(snapshot.get(holder)), "spec").get("volumes"))
+        if volume.get("name") in {text_at(upload, "spec.volume"), directory} and "hostPath" not in volume
+        for ref in inline_volumes.find_all(snapshot)
+        if contains(identify(snapshot.derived(Pods).top(holder), volume), ref)
+    ]
