@@ -259,12 +259,15 @@ def _require_gitops(order: _Order, poll: Poller) -> None:
 
 def _around_command(order: _Order, check: Check) -> tuple[Earlier, str]:
     """Check the cluster, and run the command; return that run, and how the command has failed."""
+    identity = (order.inventory.cluster.identity if order.inventory else None) or command.query_identity(
+        check.access
+    )
     snapshot, fingerprint = check.take()
     asked = (*check.websites(snapshot), check.alerts(snapshot)) if order.given.network else ()
     recorded = check.record(snapshot, fingerprint, asked, version=check.version())
     earlier = Earlier(recorded.run, fingerprint, tuple(store.folders(check.out)))
     sys.stdout.flush()
-    return earlier, command.run(order.given.passed, check.access)
+    return earlier, command.run(order.given.passed, check.access, identity)
 
 
 def _progress() -> Progress:

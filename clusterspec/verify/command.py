@@ -2,55 +2,30 @@
 
 from __future__ import annotations
 
-import contextlib
-import json
 import os
-import shlex
 import subprocess
-import tempfile
-from collections.abc import Generator, Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.probes.cluster.kubeconfig import Kubeconfig, read
-from clusterspec.probes.cluster.kubefiles import Unusable
-from clusterspec.provisioning import kubeconfig
+from clusterspec.probes.cluster.kubeconfig import Kubeconfig
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.provisioning.guard import contexts, isolation
+from clusterspec.provisioning.guard.contexts import Command, Identities
 
-# By these, kubectl, flux, Helm, helmfile, Terraform and Ansible leave the cluster of $KUBECONFIG.
-_CONTEXT_OPTIONS = ("--context", "--kube-context", "--kubecontext", "--kubeconfig-context")
-_CONTEXT_VARIABLES = ("HELM_KUBECONTEXT", "HELMFILE_KUBE_CONTEXT", "KUBE_CTX", "K8S_AUTH_CONTEXT")
-_FILE_OPTIONS = ("--kubeconfig",)
-_FILE_VARIABLES = ("KUBE_CONFIG_PATH", "KUBE_CONFIG_PATHS", "K8S_AUTH_KUBECONFIG")
-_OF_THIS_PROCESS = ("/dev/fd/", "/dev/stdin", "/proc/self/")
+_OF_THIS_PROCESS = ("/dev/fd/", "/dev/stdin", "/proc/")
+_WORKSTATION = LocalVantage("workstation")
 
 
 def require_same_cluster(words: Sequence[str], access: Kubeconfig, environment: Mapping[str, str]) -> None:
-    """Raise ``Problem`` if a command's own options or variables lead to another cluster.
-
-    What is no context or no kubeconfig is left to the program: talosctl has a `--context` too.
-    """
-    variables = (*_CONTEXT_VARIABLES, *_FILE_VARIABLES)
-    named = [*((name, environment.get(name)) for name in variables), *_assignments(words)]
-    of_files = {*_FILE_OPTIONS, *_FILE_VARIABLES, kubeconfig.VARIABLE}
-    files = [(name, value) for name, value in named if value and name in of_files]
-    contexts = [
-        (name, value) for name, value in named if value and name in {*_CONTEXT_OPTIONS, *_CONTEXT_VARIABLES}
-    ]
-    for of_file, file in files or [("", None)]:
-        for of_context, context in contexts or [("", None)]:
-            other = _found(file or str(access), context)
-            if (file or context) and other and not _is_same_cluster(other, access):
-                raise Problem(
-                    f"{of_context or of_file} leads {Path(words[0]).name} to the context {other.context} "
-                    f"({other.server}), but the context {access.context} ({access.server}) would be verified",
-                    "name the cluster only before --, by --context or --kubeconfig: the command gets it too",
-                )
+    """Raise ``Problem`` unless a command's own options and variables provably lead to the verified cluster."""
+    _check_overrides(Command(words, environment, Path.cwd()), access, Identities(_WORKSTATION))
 
 
 def require_current_cluster(access: Kubeconfig, inventory: Path) -> None:
     """Raise ``Problem`` if kubectl would reach another cluster than an inventory that the user has not named."""
-    current = _found(None, None)
-    if current and not _is_same_cluster(current, access):
+    current = contexts.read_context(Command((), os.environ, Path.cwd()).resolve_paths())
+    if current and not Identities(_WORKSTATION).is_same_cluster(current, access):
         raise Problem(
             f"the command would run in the current context {current.context} ({current.server}), "
             f"but {inventory} describes the context {access.context} ({access.server})",
@@ -58,66 +33,46 @@ def require_current_cluster(access: Kubeconfig, inventory: Path) -> None:
         )
 
 
-def run(words: Sequence[str], access: Kubeconfig) -> str:
-    """Run a command with this kubeconfig and context; return how it has failed, or ""."""
-    with _kubeconfig_of(access) as named:
-        environment = {**os.environ, kubeconfig.VARIABLE: named}
+def query_identity(access: Kubeconfig) -> str | None:
+    """Return the cluster's identity; None if it is unknown, as for a user who is limited to one namespace."""
+    identity = Identities(_WORKSTATION).query(access)
+    return identity if isinstance(identity, str) else None
+
+
+def run(words: Sequence[str], access: Kubeconfig, identity: str | None = None) -> str:
+    """Run a command with a kubeconfig that holds only this cluster; return how it has failed, or "".
+
+    Raises:
+        Problem: the cluster does not have this identity, or the command selects another cluster.
+
+    """
+    command, identities = Command(words, os.environ, Path.cwd()), Identities(_WORKSTATION)
+    if identity and (actual := identities.query(access)) != identity:
+        observed = f"leads to the cluster {actual}" if isinstance(actual, str) else f"failed: {actual}"
+        raise Problem(
+            f"the command is for the cluster {identity}, but the context {access.context} {observed}",
+            "use the right kubeconfig and context; after a rebuild, update cluster.identity",
+        )
+    overrides = [
+        context for context in _check_overrides(command, access, identities) if context.files == access.files
+    ]
+    files = [file for file in access.files if file.is_file() and not str(file).startswith(_OF_THIS_PROCESS)]
+    with isolation.isolate(
+        command, files, [access, *overrides, *identities.find_aliases(access)]
+    ) as environment:
         status = subprocess.run(words, check=False, env=environment).returncode
     ended = f"was killed by signal {-status}" if status < 0 else f"has failed with status {status}"
     return f"{Path(words[0]).name} {ended}" if status else ""
 
 
-@contextlib.contextmanager
-def _kubeconfig_of(access: Kubeconfig) -> Generator[str]:
-    """Yield a value for $KUBECONFIG. The credentials stay where they are, and the user's files as they are."""
-    if not _has_files(access):
-        yield str(access.path)
-        return
-    current = _found(str(access), None)
-    if current and current.context == access.context:
-        yield str(access)
-        return
-    with tempfile.TemporaryDirectory(prefix="clusterspec-context-") as folder:
-        choice = Path(folder, "context")
-        document = {"apiVersion": "v1", "kind": "Config", "clusters": [], "contexts": [], "users": []}
-        choice.write_text(json.dumps({**document, "current-context": access.context}), encoding="utf-8")
-        # Of several current contexts client-go takes the first, and the Python client the last.
-        yield os.pathsep.join((str(choice), str(access), str(choice)))
-
-
-def _has_files(access: Kubeconfig) -> bool:
-    """Whether the command can open them: a pipe was read to its end, and a descriptor is not inherited."""
-    return all(
-        file.is_file() and not str(file).startswith(_OF_THIS_PROCESS) and os.pathsep not in str(file)
-        for file in access.files
-    )
-
-
-def _found(files: str | None, context: str | None) -> Kubeconfig | None:
-    """Return a context of kubeconfig files, if they have it. A pipe is left for its reader."""
-    with contextlib.suppress(Problem, Unusable):
-        paths = kubeconfig.files(files)
-        if all(path.is_file() for path in paths):
-            return read(paths, context)
-    return None
-
-
-def _is_same_cluster(one: Kubeconfig, other: Kubeconfig) -> bool:
-    return (one.server, one.cluster.get("proxy-url")) == (other.server, other.cluster.get("proxy-url"))
-
-
-def _assignments(words: Sequence[str]) -> Iterator[tuple[str, str]]:
-    """Yield each word as a name with its value, which stands after = or in the next word; also within `sh -c …`."""
-    every = [part for word in words for part in _split(word)]
-    for word, following in zip(every, [*every[1:], ""], strict=True):
-        name, equals, value = word.partition("=")
-        yield name, value if equals else following
-
-
-def _split(word: str) -> list[str]:
-    if word.startswith("-") or os.path.lexists(word):
-        return [word]
-    try:
-        return [part.rstrip(";") for part in shlex.split(word)]
-    except ValueError:
-        return [word]
+def _check_overrides(command: Command, access: Kubeconfig, identities: Identities) -> list[Kubeconfig]:
+    overrides = list(command.find_overrides(access.files))
+    for setting, other in overrides:
+        if not identities.is_same_cluster(other, access):
+            raise Problem(
+                f"{setting} leads {Path(command.words[0]).name} to the context {other.context} "
+                f"({other.server}), but the context {access.context} ({access.server}) would be verified, "
+                "and the two do not report the same cluster identity",
+                "name the cluster only before --, by --context or --kubeconfig: the command gets it too",
+            )
+    return [context for _, context in overrides]

@@ -9,6 +9,7 @@ import pytest
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning import kubeconfig
+from clusterspec.provisioning.guard.contexts import Identities
 from clusterspec.verify import command
 
 TOKEN = "canary-of-the-kubeconfig"
@@ -40,6 +41,7 @@ def document(current):
 @pytest.fixture
 def file(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(Identities, "query", lambda _, context: context.names["cluster"])
     Path("config").write_text(document("b"))
     return tmp_path / "config"
 
@@ -49,15 +51,13 @@ def reported(access):
     return json.loads(Path("seen").read_text())
 
 
-def test_another_context_is_chosen_by_a_file_without_credentials(file):
-    context, files = reported(kubeconfig.find(file, "a"))
-    assert context == "a"
-    assert [name for name, content in files.items() if TOKEN in content] == [str(file)]
-    assert [name for name in files if Path(name).exists()] == [str(file)]
-
-
-def test_the_current_context_needs_only_the_file(file):
-    assert reported(kubeconfig.find(file)) == ["b", {str(file): document("b")}]
+@pytest.mark.parametrize(("name", "other"), ["ab", "ba"])
+def test_the_command_gets_a_temporary_kubeconfig_with_one_cluster(file, name, other):
+    context, files = reported(kubeconfig.find(file, name))
+    ((path, content),) = files.items()
+    assert (context, f"{name}.invalid" in content, f"{other}.invalid" in content) == (name, True, False)
+    assert not Path(path).parent.exists()
+    assert file.read_text() == document("b")
 
 
 def test_a_context_that_was_switched_meanwhile_is_not_followed(file):

@@ -1,0 +1,1 @@
+"""Keeps the user commands of `rebuild` and `verify` on the confirmed cluster."""

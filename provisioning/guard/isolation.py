@@ -1,0 +1,199 @@
+"""Gives a command a private kubeconfig that holds only the confirmed cluster."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import shutil
+import tempfile
+import threading
+from collections.abc import Callable, Generator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.jsonobjects import JsonObject
+from clusterspec.probes import memory
+from clusterspec.probes.cluster.kubeconfig import Kubeconfig
+from clusterspec.probes.cluster.kubefiles import Unusable
+from clusterspec.provisioning import kubeconfig
+from clusterspec.provisioning.guard import contexts, merging
+from clusterspec.provisioning.guard.contexts import Command
+
+_PREFIX = "clusterspec-kubeconfig-"
+_POLL_SECONDS = 0.005
+"""Shorter than the start of kubectl, which a script may call right after it has written a kubeconfig."""
+
+
+@contextlib.contextmanager
+def isolate(
+    command: Command,
+    files: Sequence[Path],
+    allowed: Sequence[Kubeconfig],
+    *,
+    state_directory: Path | None = None,
+    follow: bool = False,
+    is_running: Callable[[], object] = bool,
+) -> Generator[dict[str, str]]:
+    """Yield the command's environment; afterwards merge its kubeconfig changes into the user's files.
+
+    Args:
+        command: its variables are the basis of the result.
+        files: the user's kubeconfig files.
+        allowed: the contexts that the command may use; the first becomes the current one.
+        state_directory: holds the copy for a command that can outlive this process. Otherwise it is in memory.
+        follow: pass on a new kubeconfig that the command writes to the user's files by their own path.
+        is_running: whether the command still needs the copy at the end, which `recover` then removes later.
+
+    """
+    if state_directory is None:
+        _remove_abandoned_directories()
+    copy = _Copy(Path(tempfile.mkdtemp(prefix=f"{_PREFIX}{os.getpid()}-", dir=state_directory)))
+    with contextlib.ExitStack() as stack:
+        if state_directory is None and memory.available():
+            # kubectl creates a lock file beside the path, which it cannot do in /proc.
+            in_memory = stack.enter_context(contextlib.closing(memory.File("kubeconfig", b"")))
+            copy.config.symlink_to(in_memory.path)
+        stack.callback(lambda: None if is_running() else copy.close())
+        copy.write(files, allowed)
+        if follow:
+            stack.enter_context(_follow_files(copy, files, allowed))
+        redirected = [
+            name
+            for name in contexts.FILE_VARIABLES
+            if (value := command.environment.get(name)) and set(command.resolve_paths(value)) <= set(files)
+        ]
+        yield {**command.environment, **dict.fromkeys([kubeconfig.VARIABLE, *redirected], str(copy.config))}
+
+
+def recover(state_directory: Path) -> None:
+    """Merge and remove the copies of a killed run, whose commands have exited. Raises Problem."""
+    for directory in state_directory.glob(f"{_PREFIX}*"):
+        _Copy(directory).close()
+
+
+@dataclass(frozen=True, slots=True)
+class _Copy:
+    """A private directory with the kubeconfig, and a record of its origin that has no credentials."""
+
+    directory: Path
+
+    @property
+    def config(self) -> Path:
+        return self.directory / "config"
+
+    @property
+    def origin(self) -> Path:
+        return self.directory / "origin.json"
+
+    def write(self, files: Sequence[Path], allowed: Sequence[Kubeconfig]) -> None:
+        document = _build_document(allowed)
+        if self.config.is_symlink():
+            self.config.write_bytes(merging.serialize(document))
+        else:
+            merging.write_private(self.config, merging.serialize(document))
+        origin = {
+            "files": [str(file) for file in files],
+            "current": document["current-context"],
+            "digests": {context.context: merging.hash_context(context) for context in allowed},
+        }
+        merging.write_private(self.origin, json.dumps(origin).encode())
+
+    def close(self) -> None:
+        if self.origin.exists():
+            origin = json.loads(self.origin.read_bytes())
+            files = [Path(name) for name in origin["files"]]
+            try:
+                merging.merge_changes(self.config, files, origin["digests"], origin["current"])
+            except (OSError, Unusable) as error:
+                # This may be the only credential of a new cluster.
+                raise Problem(
+                    f"the command changed its kubeconfig {self.config}, which cannot be merged: {error}",
+                    f"repair {files[0]}, or merge the two files yourself and remove {self.directory}",
+                ) from None
+        shutil.rmtree(self.directory, ignore_errors=True)
+
+
+def _build_document(allowed: Sequence[Kubeconfig]) -> JsonObject:
+    ordered = allowed[::-1]  # so that the entries of the current context win
+    sections = {
+        "context": {context.context: context.names for context in ordered},
+        "cluster": {context.names["cluster"]: context.cluster for context in ordered},
+        "user": {context.names["user"]: context.user for context in ordered if context.names["user"]},
+    }
+    return {
+        "apiVersion": "v1",
+        "kind": "Config",
+        "current-context": allowed[0].context if allowed else "",
+        **{
+            f"{key}s": [{"name": name, key: entry} for name, entry in entries.items()]
+            for key, entries in sections.items()
+        },
+    }
+
+
+@contextlib.contextmanager
+def _follow_files(copy: _Copy, files: Sequence[Path], allowed: Sequence[Kubeconfig]) -> Generator[None]:
+    stopped, initial_state, initial_contexts = (
+        threading.Event(),
+        _stat_files(files),
+        contexts.read_contexts(files),
+    )
+    initial_copy_state = _stat_files([copy.config])
+
+    def poll() -> None:
+        state, copy_state = initial_state, initial_copy_state
+        # Once the command has written to the copy, that is the newest kubeconfig.
+        while not stopped.wait(_POLL_SECONDS) and _stat_files([copy.config]) == copy_state:
+            previous, state = state, _stat_files(files)
+            if state != previous and (successor := _find_successor(files, allowed, initial_contexts)):
+                copy.write(files, [successor])
+                copy_state = _stat_files([copy.config])
+
+    thread = threading.Thread(target=poll, name="kubeconfig follower", daemon=True)
+    thread.start()
+    try:
+        yield
+    finally:
+        stopped.set()
+        thread.join()
+
+
+def _find_successor(
+    files: Sequence[Path], allowed: Sequence[Kubeconfig], initial_contexts: Sequence[Kubeconfig]
+) -> Kubeconfig | None:
+    """Return the context that replaces the confirmed one. A context switch yields none."""
+    candidates = [
+        context
+        for context in contexts.read_contexts(files)
+        if not any(contexts.is_same_connection(context, initial) for initial in initial_contexts)
+    ]
+    if not allowed:  # the destroy has deleted the context
+        current = contexts.read_context(files)
+        return current if current in candidates else None
+    for confirmed in allowed:
+        for context in candidates:
+            has_new_ca = context.cluster.get(merging.CA) != confirmed.cluster.get(merging.CA)
+            if context.context == confirmed.context or (context.server == confirmed.server and has_new_ca):
+                return context
+    return None
+
+
+def _stat_files(files: Sequence[Path]) -> list[tuple[int, int, int]]:
+    states: list[tuple[int, int, int]] = []
+    for file in files:
+        with contextlib.suppress(OSError):
+            status = file.stat()
+            states.append((status.st_ino, status.st_mtime_ns, status.st_size))
+    return states
+
+
+def _remove_abandoned_directories() -> None:
+    for directory in Path(tempfile.gettempdir()).glob(f"{_PREFIX}*-*"):
+        try:
+            os.kill(int(directory.name.removeprefix(_PREFIX).partition("-")[0]), 0)
+        except ProcessLookupError:
+            shutil.rmtree(directory, ignore_errors=True)
+        except (PermissionError, ValueError, OverflowError):  # another user's, or not ours
+            continue

@@ -1,0 +1,168 @@
+"""Merges what a command wrote to its private kubeconfig into the user's files, without harming other contexts."""
+
+from __future__ import annotations
+
+import copy
+import hashlib
+import itertools
+import json
+import os
+from base64 import b64encode
+from collections.abc import Container, Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.cluster import kubefiles
+from clusterspec.probes.cluster.kubeconfig import Kubeconfig
+from clusterspec.provisioning.guard import contexts
+from clusterspec.state import atomic
+
+CA = "certificate-authority-data"
+_CURRENT = "current-context"
+
+
+def hash_context(context: Kubeconfig) -> str:
+    """Return a digest that changes with the context, its cluster or its user."""
+    content = json.dumps([context.names, context.cluster, context.user], sort_keys=True, default=str)
+    return hashlib.sha256(content.encode()).hexdigest()
+
+
+def serialize(document: JsonObject) -> bytes:
+    """Return YAML as kubectl writes it, because scripts edit kubeconfigs with sed."""
+    return yaml.dump(dict(document), Dumper=yaml.CSafeDumper).encode()
+
+
+def write_private(file: Path, content: bytes) -> None:
+    """Replace a file atomically; only its owner can read the result. A symbolic link to it stays."""
+    atomic.write(file.resolve(), content, private=True)
+
+
+def merge_changes(private: Path, files: Sequence[Path], digests: Mapping[str, str], current: str) -> None:
+    """Merge new, changed and deleted contexts. digests, current: of the private file before the command.
+
+    Raises:
+        OSError, Unusable: one of the user's files cannot be read or written.
+
+    """
+    changed = [
+        context
+        for context in contexts.read_contexts([private])
+        if digests.get(context.context) != hash_context(context)
+    ]
+    # A file that was replaced or removed as a whole deletes nothing.
+    remaining: JsonObject = {} if changed else _parse_leniently(private)
+    deleted = (
+        set(digests).difference(_get_entries([remaining], "context"))
+        if "contexts" in remaining
+        else set[str]()
+    )
+    if not ((changed or deleted) and files):
+        return
+    existing = [file for file in files if file.is_file()] or files[:1]
+    originals: dict[Path, JsonObject] = {
+        file: kubefiles.parsed(file) if file.exists() else {} for file in existing
+    }
+    documents = [dict(copy.deepcopy(document)) for document in originals.values()]
+    endpoints = {context.context: context for context in contexts.read_contexts(files)}
+    selected = contexts.read_context([private])
+    for name in deleted:
+        _delete_context(documents, name, remaining)
+    for context in changed:
+        namesake = endpoints.get(context.context)
+        is_own = context.context in digests or (namesake is not None and namesake.server == context.server)
+        name = (
+            context.context if is_own else _choose_name(context.context, _get_entries(documents, "context"))
+        )
+        _put_context(documents, name, context, {name, *digests}, private.parent)
+        holder = next((document for document in documents if document.get(_CURRENT)), documents[0])
+        # If the user has switched to another context meanwhile, that choice stays.
+        if context == selected and (holder.get(_CURRENT) or current) == current:
+            holder[_CURRENT] = name
+    for (file, original), document in zip(originals.items(), documents, strict=True):
+        if document != original:
+            write_private(file, serialize({"apiVersion": "v1", "kind": "Config", **document}))
+
+
+def _parse_leniently(private: Path) -> JsonObject:
+    try:
+        return kubefiles.parsed(private)
+    except kubefiles.Unusable:
+        return {}
+
+
+def _delete_context(documents: Sequence[dict[str, Any]], name: str, remaining: JsonObject) -> None:
+    """Also delete its cluster and user, if the command did so and no other context uses them."""
+    others = _get_entries(documents, "context")
+    references = {**others.pop(name, {}), "context": name}
+    for key in ("context", "cluster", "user"):
+        target = references.get(key)
+        if target in _get_entries([remaining], key) or any(
+            other.get(key) == target for other in others.values()
+        ):
+            continue
+        for document in documents:
+            if target in _get_entries([document], key):
+                document[f"{key}s"] = [item for item in parts(document, f"{key}s") if item["name"] != target]
+    for document in documents:
+        if document.get(_CURRENT) == name:
+            document[_CURRENT] = ""
+
+
+def _put_context(
+    documents: Sequence[dict[str, Any]], name: str, context: Kubeconfig, own: Container[str], directory: Path
+) -> None:
+    others = [entry for other, entry in _get_entries(documents, "context").items() if other not in own]
+    references = {key: value for key, value in context.names.items() if value}
+    for key, entry in (("cluster", context.cluster), ("user", _embed_files(context.user, directory))):
+        if key not in references:
+            continue
+        entries = _get_entries(documents, key)
+        previous = entries.get(references[key], {})
+        # Installers reuse names such as "default", so another cluster's context may depend on this entry.
+        is_shared = any(other.get(key) == references[key] for other in others)
+        if is_shared and previous != entry and not _is_token_refresh(previous, entry):
+            references[key] = _choose_name(references[key], entries)
+        _put_entry(documents, key, references[key], entry)
+    _put_entry(documents, "context", name, references)
+
+
+def _is_token_refresh(previous: JsonObject, user: JsonObject) -> bool:
+    """Kubectl stores renewed OIDC tokens in the kubeconfig, and the old refresh token may then be invalid."""
+    old, new = (part(entry, "auth-provider", "config") for entry in (previous, user))
+    return bool(old) and all(old.get(key) == new.get(key) for key in ("idp-issuer-url", "client-id"))
+
+
+def _embed_files(user: JsonObject, directory: Path) -> JsonObject:
+    """Credential files that the command wrote beside the private kubeconfig are removed with it."""
+    embedded = dict(user)
+    for key in ("client-certificate", "client-key", "tokenFile"):
+        if user.get(key) and Path(user[key]).is_relative_to(directory):
+            file = Path(os.path.normpath(embedded.pop(key)))
+            if not file.is_relative_to(directory):
+                embedded[key] = str(file)
+            elif key == "tokenFile":
+                embedded["token"] = file.read_text(encoding="utf-8").strip()
+            else:
+                embedded[f"{key}-data"] = b64encode(file.read_bytes()).decode()
+    return embedded
+
+
+def _get_entries(documents: Sequence[JsonObject], key: str) -> dict[str, JsonObject]:
+    return {
+        item["name"]: part(item, key) for document in documents[::-1] for item in parts(document, f"{key}s")
+    }
+
+
+def _put_entry(documents: Sequence[dict[str, Any]], key: str, name: str, entry: JsonObject) -> None:
+    """As with kubectl, an entry stays in its file, and a new entry goes to the first file."""
+    holder = next((document for document in documents if name in _get_entries([document], key)), documents[0])
+    entries = {**_get_entries([holder], key), name: entry}
+    holder[f"{key}s"] = [{"name": entry_name, key: dict(value)} for entry_name, value in entries.items()]
+
+
+def _choose_name(name: str, taken: Container[str]) -> str:
+    candidates = itertools.chain([name], (f"{name}-{number}" for number in itertools.count(1)))
+    return next(candidate for candidate in candidates if candidate not in taken)
