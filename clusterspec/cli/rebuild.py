@@ -100,6 +100,9 @@ def rebuild(given: argparse.Namespace) -> Answer:
         except KeyboardInterrupt:
             given.interrupted = str(run.explained(Problem("the rebuild is not complete", "")))
             raise
+        finally:
+            for warning in run.journal.warnings:
+                print(f"warning: {warning}", file=sys.stderr)
     return _destroyed(run) if given.destroy_only else _rebuilt(run)
 
 

@@ -12,7 +12,7 @@ from typing import Any
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem, Refusal, refusing_unreadable
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
-from clusterspec.provisioning.rebuild import commands, gate, live, sentinels, shell
+from clusterspec.provisioning.rebuild import commands, gate, recoverability, sentinels, shell
 from clusterspec.provisioning.rebuild.gate import Deletion
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
@@ -28,8 +28,10 @@ HEADINGS = {
     "destroy": "the destroy:",
     "needs": "what the rebuild needs, and where that is:",
     "volumes": "the data of these volumes is lost, unless you restore it:",
+    "inline_volumes": "this data outside PVCs is lost too, if the destroy removes its node or its server:",
     "backups": "their backups, which help only if they lie outside of this cluster:",
     "without_backup": "these have NO BACKUP; by agreeing you accept that they are lost:",
+    "restore_needs": "a restore needs these, and the destroy REMOVES them; keep a copy or a fallback:",
     "procedure": "the procedure:",
     "obstacles": "by the files of the repository, the rebuild is LIKELY TO FAIL after the destroy:",
 }
@@ -100,9 +102,8 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
         "untested": sentinels.missing(site.rebuild),
         "procedure": shell.remarks(site.rebuild, site.tool.environment),
         "obstacles": list(obstacles(site.checkout.root)) if obstacles else [],
-        **live.losses(site.inventory),
+        **recoverability.assess(site.inventory),
     }
-    content["backups"] = live.volume_backups(site.inventory) if content["volumes"] else []
     return saved(journal, content)
 
 
@@ -125,9 +126,10 @@ def still_true(site: Site, agreed: Agreement) -> None:
     ]
     if site.checkout.published() != agreed.content["commit"]:
         changed.append("the repository has changed")
-    now = live.losses(site.inventory)
+    now = recoverability.assess(site.inventory)
     for key, said in {"volumes": "the volume {} is new", "without_backup": "{} has lost its backup"}.items():
         changed += [said.format(each) for each in now[key] if each not in agreed.content.get(key, now[key])]
+    changed += recoverability.find_regressions(agreed.content, now)
     if changed:
         raise Refusal(f"{', and '.join(changed)} since the plan was made", f"leave out {PLAN_OPTION}")
 
@@ -138,7 +140,8 @@ def _plans(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Mapping[s
     plans: list[Mapping[str, Any]] = []
     for layer in site.doomed:
         state, file = layer.state(), plan_file(journal, layer)
-        site.tool.plan_destroy(layer, file)
+        with site.guard_tool(journal if journal.applied else None) as tool:
+            tool.plan_destroy(layer, file)
         with sealed(file) as plan:
             found = site.tool.show(layer, plan)
             deletes = gate.judge(found, site.rules(layer))

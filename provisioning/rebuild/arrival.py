@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import datetime, timedelta
 
 from clusterspec.inventory.problem import Problem, Refusal
-from clusterspec.jsonobjects import JsonObject, part, table
+from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube import argocd, flux
 from clusterspec.kube.objects import ref_of
 from clusterspec.probes.cluster.api_discovery import listable
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.waiting import NeverHappened, Progress, Timeouts, eventually
-from clusterspec.provisioning.rebuild import live, teardown
+from clusterspec.provisioning.rebuild import live
 from clusterspec.provisioning.rebuild.agreement import Agreement
+from clusterspec.provisioning.rebuild.cluster_guard import predates_destroy
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
 
@@ -22,8 +22,6 @@ _DELIVERING = {
     (f"helm.{flux.GROUP}", "HelmRelease"),
     (argocd.GROUP, "Application"),
 }
-_SKEW = timedelta(minutes=10)
-"""By which the clock of a new machine may be behind."""
 _EVERY = 2.0
 
 
@@ -52,12 +50,9 @@ def converged(site: Site, journal: Journal, agreed: Agreement) -> str:
 
 def refuse_an_older_cluster(site: Site, journal: Journal) -> None:
     """Raise Refusal if the cluster that answers was there before the destroy. Raises CannotObserve."""
-    began = next((each["at"] for each in journal.entries if each["what"] == teardown.BEGUN), None)
-    space = live.api(site.inventory).get("the age of the cluster", "/api/v1/namespaces/kube-system") or {}
-    made = datetime.fromisoformat(part(space, "metadata")["creationTimestamp"])
-    if began and made < datetime.fromisoformat(began) - _SKEW:
+    if predates_destroy(live.api(site.inventory), journal):
         raise Refusal(
-            f"the kubeconfig leads to the cluster {space['metadata']['uid']}, which is older than this rebuild",
+            f"the kubeconfig leads to the cluster {live.identity(site.inventory)}, which is older than this rebuild",
             "put the rebuilt cluster into the kubeconfig",
         )
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from clusterspec.health.snapshots import free_text
 from clusterspec.inventory.problem import Problem
+from clusterspec.text import clean
 
 _SECONDS = 120
 # https://github.com/fluxcd/terraform-provider-flux: creating and destroying `flux_bootstrap_git` commits its manifests.
@@ -46,27 +47,27 @@ class Checkout:
         return self._git("ls-remote", "--get-url")
 
     def follow(self) -> list[str]:
-        """Fast-forward to the upstream branch if Flux' provider alone has added to it; return the commits' subjects.
+        """Fast-forward over the commits of Flux' provider, up to the first other commit; return their subjects.
 
         Raises:
-            Problem: there is another commit, or the branches differ otherwise.
+            Problem: the fetch failed, or the branches have diverged.
 
         """
         self._fetch()
         subjects: list[str] = []
-        for commit in self._git("rev-list", "--reverse", f"HEAD..{_UPSTREAM}").split():
+        for commit in self._git("rev-list", "--reverse", "--first-parent", f"HEAD..{_UPSTREAM}").split():
             subject = self._git("show", "--no-patch", "--format=%s", commit)
             files = self._git("show", "--format=", "--name-only", commit).splitlines()
             if not _FLUX_COMMIT.fullmatch(subject) or not all(map(_FLUX_FILE.fullmatch, files)):
-                raise Problem(
-                    f"the commit {commit[:9]} ({free_text.of_git(subject)}) was pushed during the rebuild, "
-                    "and not by Flux' provider",
-                    f"check it, run `git merge --ff-only` in {self.root}",
-                )
+                break
+            self._git("merge", "--ff-only", "--quiet", commit)
             subjects.append(subject)
-        if subjects:
-            self._git("merge", "--ff-only", "--quiet", _UPSTREAM)
         return subjects
+
+    def list_unmerged(self) -> list[str]:
+        """Return the hash and subject of each fetched commit that the checkout lacks. Raises Problem."""
+        lines = self._git("log", "--reverse", "--format=%H %s", f"HEAD..{_UPSTREAM}").split("\n")
+        return [f"{line[:9]} ({clean(free_text.of_git(line.partition(' ')[2]))})" for line in lines if line]
 
     def _fetch(self) -> None:
         self._git("fetch", "--quiet")
@@ -78,7 +79,7 @@ class Checkout:
                 env={**self.environment, "GIT_TERMINAL_PROMPT": "0"},
                 stdin=subprocess.DEVNULL,
                 capture_output=True,
-                text=True,
+                errors="replace",
                 timeout=_SECONDS,
                 check=False,
             )

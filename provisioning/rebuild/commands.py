@@ -29,7 +29,7 @@ def run(
     limits: Limits,
     begins: Callable[[], None] = lambda: None,
 ) -> Ended:
-    """Run it with its output in the log. begins: is called just before. Raises as `watch.run`."""
+    """Run it with its output in the log. begins: is called just before. Raises WrongCluster, or as `watch.run`."""
     file = log.with_suffix(".status")
     reading, writing = os.pipe()
 
@@ -39,15 +39,16 @@ def run(
         os.write(writing, b"\n")
 
     try:
-        ended = watch.run(
-            ("sh", "-c", _GATED, str(file), f"/dev/fd/{reading}", *command),
-            site.rebuild.root,
-            site.tool.environment,
-            log,
-            limits,
-            started=started,
-            files=(reading,),
-        )
+        with site.guard(journal).protect(command, builds=command == site.rebuild.procedure) as environment:
+            ended = watch.run(
+                ("sh", "-c", _GATED, str(file), f"/dev/fd/{reading}", *command),
+                site.rebuild.root,
+                environment,
+                log,
+                limits,
+                started=started,
+                files=(reading,),
+            )
     finally:
         os.close(reading)
         os.close(writing)

@@ -46,8 +46,10 @@ class Destroy:
                 log = self.journal.folder / f"{layer.name}-{time.time_ns()}.jsonl"
                 # Only a layer that forgets needs to know it, and an API that is gone takes its time to fail.
                 answers = bool(layer.spec.forgets) and live.answers(self.site.inventory)
-                self.journal.write(f"{APPLIES}{layer.name}", answers=answers)
-                ended = self.site.tool.apply(layer, plan, log, self.limits, self._note)
+                with self.site.guard_tool(self.journal) as tool:
+                    self.journal.write(f"{APPLIES}{layer.name}", answers=answers)
+                    ended = tool.apply(layer, plan, log, self.limits, self._note)
+                    self._note(0)
             said = streams.messages(log)
             failed = sorted(
                 each for each in streams.failed_commands(said) if gate.matches(each, layer.spec.forgets)
@@ -83,7 +85,8 @@ class Destroy:
         if self._untouched(layer) and not refresh:
             return plan_file(self.journal, layer)
         file = self.journal.folder / f"{layer.name}-{time.time_ns()}.tfplan"
-        self.site.tool.plan_destroy(layer, file, refresh=refresh)
+        with self.site.guard_tool(self.journal) as tool:
+            tool.plan_destroy(layer, file, refresh=refresh)
         return file
 
     def _judged(self, layer: Layer, plan: Sealed) -> tuple[Deletion, ...]:

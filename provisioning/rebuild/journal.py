@@ -126,6 +126,11 @@ class Journal:
         return self.applied and self.last(COMPLETE) is None
 
     @property
+    def warnings(self) -> list[str]:
+        """Events that did not stop the rebuild, but that the user should know."""
+        return [entry["text"] for entry in self.entries if entry["what"] == "warning"]
+
+    @property
     def seconds(self) -> Mapping[str, float]:
         """The duration of each phase that ended well, over all attempts."""
         return {each["phase"]: each["seconds"] for each in self.entries if each["what"] == "done"}

@@ -137,10 +137,19 @@ def volume_backups(inventory: Inventory) -> list[str]:
 
 def backups_in(snapshot: Snapshot, inventory: Inventory) -> list[str]:
     """As `volume_backups`, of a snapshot."""
+    return [clean("; ".join(_of_row(row))) for row in list_backup_rows(snapshot, inventory)]
+
+
+def list_backup_rows(snapshot: Snapshot, inventory: Inventory) -> list[table.Row]:
+    """Return the rows of `clusterspec backups`, with the saved results of restore tests."""
     saved = restores.every(paths.runs(Path.cwd()))
     drills = tuple(drilled for drilled in saved if drilled.cluster == inventory.cluster.identity)
-    rows = table.rows(snapshot.expecting(replace(snapshot.expectations, drills=drills)))
-    return [clean("; ".join(_of_row(row))) for row in rows]
+    return table.rows(snapshot.expecting(replace(snapshot.expectations, drills=drills)))
+
+
+def name_row(row: table.Row) -> str:
+    """Return the name of a row in a plan."""
+    return f"{row.kind} {row.namespace}/{row.name}"
 
 
 def _of_row(row: table.Row) -> Iterator[str]:
@@ -148,7 +157,7 @@ def _of_row(row: table.Row) -> Iterator[str]:
     best = [copy for copy in made if not copy.part] or made
     goes_along = best and all(copy.is_in_cluster for copy in best)
     state = "no backup outside this cluster" if goes_along else row.state
-    yield f"{row.kind} {row.namespace}/{row.name}: {state}"
+    yield f"{name_row(row)}: {state}"
     yield from map(_of_copy, row.backups)
     if row.last_proven_restore:
         yield f"the last proven restore: {row.last_proven_restore.at}"

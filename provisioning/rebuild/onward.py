@@ -92,7 +92,8 @@ def _onward(problem: Exception, site: Site, journal: Journal, file: Path | None)
 
 def stopped(journal: Journal, ended: Ended, what: str, said: Sequence[Stream]) -> None:
     """Record that a command has ended. Raises Problem if it was interrupted."""
-    journal.write("process", group=0)
+    if (journal.last("process") or {}).get("group"):
+        journal.write("process", group=0)
     if ended.stopped:
         journal.write("stopped", why=ended.stopped)
         waits = "".join(f"\n  it waited for {each}" for one in said for each in streams.unfinished(one))

@@ -79,15 +79,19 @@ def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, Ended]:
     found.forget()
     # Terraform splits this variable as a shell does.
     flag = f"'-json-into={found.into}'" if site.tool.streams else "-json"
-    ended = watch.run(
-        (*_NOTING, str(_status(log)), *site.rebuild.procedure),
-        site.rebuild.root,
-        {**site.tool.environment, "TF_CLI_ARGS_apply": flag},
-        log,
-        limits,
-        started=lambda group: journal.write("process", group=group),
-        tick=found.tick,
-    )
+    with site.guard(journal).protect(site.rebuild.procedure, builds=True) as environment:
+        ended = watch.run(
+            (*_NOTING, str(_status(log)), *site.rebuild.procedure),
+            site.rebuild.root,
+            {**environment, "TF_CLI_ARGS_apply": flag},
+            log,
+            limits,
+            started=lambda group: journal.write("process", group=group),
+            tick=found.tick,
+        )
+        journal.write(
+            "process", group=0
+        )  # a server that it leaves behind must not keep the private kubeconfig
     attempt = _attempt(site, log, found.taken, ended.code, reported=True)
     note(journal, attempt)
     return attempt, ended

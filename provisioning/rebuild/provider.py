@@ -98,4 +98,4 @@ class RebuildProvider(ExistingProvider):
 
     def residue(self) -> Residue:
         """What is left of the ephemeral layers."""
-        return Residue(run.residue(Site.of(self._described)))
+        return Residue(run.residue(Site.of(self.inventory)))

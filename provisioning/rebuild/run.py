@@ -23,7 +23,7 @@ from clusterspec.provisioning.rebuild import (
 )
 from clusterspec.provisioning.rebuild.agreement import Agreement
 from clusterspec.provisioning.rebuild.destroy import Destroy
-from clusterspec.provisioning.rebuild.journal import COMPLETE, UNDONE, Journal
+from clusterspec.provisioning.rebuild.journal import COMPLETE, UNDONE, Journal, unfinished
 from clusterspec.provisioning.rebuild.onward import stopped
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.states import Layer
@@ -164,7 +164,7 @@ class Run:
         return Limits(self.site.rebuild.deadline, self.site.rebuild.silence, self.grace)
 
     def _plant(self) -> str:
-        planted = sentinels.plant(self.site.rebuild, self.site.tool.environment)
+        planted = sentinels.plant(self.site.rebuild, self.site.guard(self.journal).protect)
         self.journal.write("sentinels", planted=planted)
         return f"{len(planted)} planted"
 
@@ -182,21 +182,37 @@ class Run:
     def _look(self) -> str:
         if self.site.by_commands:
             teardown.await_silence(self.site)
-        commits = self.site.checkout.follow()
-        if left := residue(self.site):
+        commits = self._follow_upstream()
+        if left := residue(self.site, self.journal):
             listed = "".join(f"\n  {each}" for each in left)
             raise Problem(f"the destroy has left:{listed}", "remove it by hand")
         return "; ".join(["nothing", *commits])
+
+    def _follow_upstream(self) -> list[str]:
+        """Return what happened in Git. Nothing there may stop a rebuild whose cluster is already destroyed."""
+        subjects: list[str] = []
+        try:
+            subjects = self.site.checkout.follow()
+            warnings = [
+                f"commit {commit} was pushed during the rebuild and was not merged into the checkout"
+                for commit in self.site.checkout.list_unmerged()
+            ]
+        except Problem as problem:
+            warnings = [f"{problem.says}, so the checkout was used as it was"]
+        for warning in warnings:
+            if warning not in self.journal.warnings:
+                self.journal.write("warning", text=warning)
+        return [*subjects, *warnings]
 
     def _procedure(self) -> str:
         """Run it, unless it has run: a second apply may harm the nodes that the first one has made."""
         before, asked, self.asked = procedure.last(self.site, self.journal), self.asked, None
         if asked == "skip":
-            self.site.checkout.follow()
+            self._follow_upstream()
             return "it is skipped"
         if before and asked is None:
             if before.built:
-                self.site.checkout.follow()
+                self._follow_upstream()
                 return f"{before.end}, and has built every layer; it is not repeated"
             if not before.reported:
                 procedure.note(self.journal, before)
@@ -204,7 +220,7 @@ class Run:
         attempt, ended = procedure.run(self.site, self.journal, self._limits())
         self._report(attempt.streams)
         stopped(self.journal, ended, "the procedure", attempt.streams)
-        self.site.checkout.follow()
+        self._follow_upstream()
         if attempt.code or attempt.errors or attempt.unbuilt:
             raise attempt.problem()
         return f"it ended with 0 after {ended.seconds:.0f} s"
@@ -231,6 +247,7 @@ class Run:
             raise Problem(
                 "the cluster is the old one: it was not destroyed", "look for machines without a state"
             )
+        self.site.guard(self.journal).check_new_cluster()
         self.journal.write("built", identity=identity)
         return f'set identity = "{identity}" in [cluster]'
 
@@ -249,7 +266,8 @@ class Run:
         wrong: list[str] = []
         changes = False
         for layer in reversed(self.site.doomed):
-            changed = self.site.tool.changes(layer, self.journal.folder / f"{layer.name}-again.tfplan")
+            with self.site.guard_tool(self.journal) as tool:
+                changed = tool.changes(layer, self.journal.folder / f"{layer.name}-again.tfplan")
             changes |= bool(changed)
             wrong += [
                 f"{layer.name}: {each}" for each in changed if not gate.matches(each, layer.spec.volatile)
@@ -263,7 +281,9 @@ class Run:
 
     def _judge(self) -> str:
         planted = self.journal.last("sentinels") or {"planted": {}}
-        if lost := sentinels.lost(self.site.rebuild, planted["planted"], self.site.tool.environment):
+        if lost := sentinels.lost(
+            self.site.rebuild, planted["planted"], self.site.guard(self.journal).protect
+        ):
             raise Problem(
                 f"these sentinels did not survive: {', '.join(lost)}", "restore the backup, and correct it"
             )
@@ -275,13 +295,13 @@ class Run:
         return "; ".join([f"{len(planted['planted'])} sentinels survived", *slower])
 
 
-def residue(site: Site) -> tuple[str, ...]:
+def residue(site: Site, journal: Journal | None = None) -> tuple[str, ...]:
     """What a destroy has left of the ephemeral layers."""
     return (
         *(teardown.answering(site) if site.by_commands else ()),
         *(f"the kubelet of {node} still answers" for node in _answering(site)),
         *(f"{layer.name} has resources" for layer in site.doomed if not layer.state().empty),
-        *sentinels.residue(site.rebuild, site.tool.environment),
+        *sentinels.residue(site.rebuild, site.guard(journal or unfinished(site.name)).protect),
     )
 
 

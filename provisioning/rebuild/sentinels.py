@@ -1,19 +1,20 @@
 """Data that must survive a rebuild, planted and read by the owner's commands; and what is left after a destroy.
 
-variables: the environment of these commands; None: that of this process.
+variables: the environment of these commands; None: that of this process. A function provides it for each command.
 """
 
 from __future__ import annotations
 
 import secrets
 import subprocess
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from typing import get_args
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.inventory.rebuild import Rebuild, Sentinel, SentinelName
 
-Variables = Mapping[str, str] | None
+Variables = Mapping[str, str] | Callable[[Sequence[str]], AbstractContextManager[Mapping[str, str]]] | None
 _SECONDS = 600
 
 
@@ -59,17 +60,19 @@ def residue(rebuild: Rebuild, variables: Variables = None) -> list[str]:
 
 
 def _run(command: Sequence[str], rebuild: Rebuild, variables: Variables) -> subprocess.CompletedProcess[str]:
+    is_fixed = variables is None or isinstance(variables, Mapping)
     try:
-        return subprocess.run(
-            command,
-            cwd=rebuild.root,
-            env=variables,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            errors="replace",
-            timeout=_SECONDS,
-            check=False,
-        )
+        with nullcontext(variables) if is_fixed else variables(command) as environment:
+            return subprocess.run(
+                command,
+                cwd=rebuild.root,
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                errors="replace",
+                timeout=_SECONDS,
+                check=False,
+            )
     except subprocess.TimeoutExpired:
         why = f"did not end within {_SECONDS} s"
     except OSError as error:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import shutil
-from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from collections.abc import Callable, Generator, Iterator
+from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
 from pathlib import Path
@@ -15,6 +16,7 @@ from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.rebuild import journal, live, shell, states
 from clusterspec.provisioning.rebuild.checkout import Checkout
+from clusterspec.provisioning.rebuild.cluster_guard import ClusterGuard
 from clusterspec.provisioning.rebuild.gate import Rules
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.states import Layer
@@ -69,6 +71,16 @@ class Site:
         """Whether a command destroys it. It then has no layers."""
         return bool(self.rebuild.destroy)
 
+    def guard(self, record: Journal | None = None) -> ClusterGuard:
+        """Return the guard that every user command runs under. record: None while the rebuild is planned."""
+        return ClusterGuard(self.inventory, self.tool.environment, self.checkout.root, record)
+
+    @contextlib.contextmanager
+    def guard_tool(self, record: Journal | None = None) -> Generator[Tool]:
+        """Yield Terraform for one plan or apply, both of which can run the user's programs. Raises WrongCluster."""
+        with self.guard(record).protect() as variables:
+            yield replace(self.tool, environment=variables)
+
     def rules(self, layer: Layer) -> Rules:
         """What a plan of this layer may delete."""
         return Rules(layer.spec, self.rebuild.protected, states.held(self.layers), self.rebuild.machines)
@@ -114,6 +126,7 @@ class Site:
 def refuse(site: Site, confirmed: str | None) -> str:
     """Return the cluster's identity, or raise Problem with every reason not to destroy it."""
     identity = live.identified(site.inventory, confirmed)
+    site.guard().check()
     reasons = list(_reasons(site))
     if reasons:
         first, *others = reasons
@@ -125,7 +138,7 @@ def refuse(site: Site, confirmed: str | None) -> str:
 def _reasons(site: Site) -> Iterator[Problem]:
     yield from _risks(site)
     log = journal.private_home(site.name) / "check.log"
-    can_begin = partial(shell.check, site.rebuild, site.tool.environment, log)
+    can_begin = partial(_run_check, site, log)
     # The checkout last: the owner's check may be a formatter, which changes files.
     checks: tuple[Callable[[], object], ...] = (site.resting, site.intact, can_begin, site.checkout.published)
     for check in checks:
@@ -140,6 +153,11 @@ def _reasons(site: Site) -> Iterator[Problem]:
             yield Problem(
                 f"less than 1 GiB is free at {place}", "free some: states and plans are written there"
             )
+
+
+def _run_check(site: Site, log: Path) -> None:
+    with site.guard().protect(site.rebuild.check) as variables:
+        shell.check(site.rebuild, variables, log)
 
 
 def _risks(site: Site) -> Iterator[Problem]:

@@ -10,8 +10,10 @@ from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION, Consent
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
 from clusterspec.provisioning.events import Everyone, Listener, PhaseLog
+from clusterspec.provisioning.guard import isolation
 from clusterspec.provisioning.rebuild import agreement, by_commands, journal, live, onward, site, teardown
 from clusterspec.provisioning.rebuild.agreement import Agreement, Obstacles
+from clusterspec.provisioning.rebuild.cluster_guard import REPEATS
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.run import Run
 from clusterspec.provisioning.rebuild.site import Site
@@ -46,6 +48,10 @@ def rebuild(
             run = _resumed(here, consent, agrees)
         else:
             run = _new(here, consent, agrees, obstacles)
+        if not run.journal.applied:
+            here.guard().record_contexts(run.journal)
+        elif not run.journal.working:
+            here.guard(run.journal).check(built_by_hand=consent.procedure == "skip")
         run.listener, run.file = Everyone((PhaseLog(run.journal.phases), listener)), consent.inventory
         yield run
 
@@ -56,16 +62,19 @@ def again(inventory: Inventory, consent: Consent, listener: Listener) -> Generat
     here = _named(inventory, consent)
     with _alone(here):
         _, agreed = agreement.find(here, consent.plan or "")
-        yield Run(here, Journal.new(here.name), agreed, listener, file=consent.inventory)
+        record = Journal.new(here.name)
+        record.write(REPEATS, identity=agreement.successor(inventory))
+        yield Run(here, record, agreed, listener, file=consent.inventory)
 
 
 @contextlib.contextmanager
 def _alone(here: Site) -> Generator[None]:
-    """No lock of a state keeps the commands of two checkouts apart."""
+    """Lock the checkout and the cluster, which two checkouts may share; then clean up after a killed run."""
     with contextlib.ExitStack() as locks:
         locks.enter_context(journal.alone(here.checkout.root))
-        if here.by_commands:
-            locks.enter_context(journal.alone(journal.private_home(here.name)))
+        locks.enter_context(journal.alone(journal.private_home(here.name)))
+        if not any(record.working for record in Journal.all(here.name)):
+            isolation.recover(journal.home(here.name))
         yield
 
 

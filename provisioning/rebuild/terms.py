@@ -4,19 +4,13 @@ from __future__ import annotations
 
 import hashlib
 import json
-import os
 import secrets
-from collections.abc import Iterator, Mapping, Sequence
-from pathlib import Path
+from collections.abc import Mapping, Sequence
 from typing import Any
 
-from clusterspec import health
-from clusterspec.health.backups import table
-from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.provisioning import kubeconfig
 from clusterspec.provisioning.consent import PLAN_OPTION
 from clusterspec.provisioning.rebuild import (
     agreement,
@@ -24,7 +18,7 @@ from clusterspec.provisioning.rebuild import (
     backends,
     commands,
     dependencies,
-    live,
+    recoverability,
     sentinels,
     shell,
     teardown,
@@ -47,12 +41,11 @@ def now(site: Site, identity: str, salt: str = "") -> Terms:
     salt, rebuild = salt or secrets.token_hex(16), site.rebuild
     states = backends.every(rebuild, site.tool.environment)
     try:
-        api = live.api(site.inventory)
-        snapshot = health.take(api, secrets="none")
+        snapshot = recoverability.take_snapshot(site.inventory)
         needed = dependencies.of(site, snapshot, states)
     except CannotObserve as error:
         raise Problem(str(error), "repair the cluster first: what lives in it is not known") from error
-    if reasons := [*dependencies.problems(site, needed), *_other_context(site, api.server)]:
+    if reasons := [*dependencies.problems(site, needed)]:
         raise Refusal(reasons[0].says, "\n".join([reasons[0].change, *map(str, reasons[1:])]))
     claims = snapshot.of("PersistentVolumeClaim")
     return {
@@ -72,12 +65,10 @@ def now(site: Site, identity: str, salt: str = "") -> Terms:
             "NOT CHECKED: what else the commands need, such as another tool's state",
         ],
         "states": _fingerprint(states, salt),
-        **live.losses(site.inventory),
+        **recoverability.assess(site.inventory, snapshot),
         "uids": {
             f"{ref.namespace}/{ref.name}": part(item, "metadata").get("uid") for ref, item in claims.items()
         },
-        "backups": live.backups_in(snapshot, site.inventory),
-        "saved": [*_saved(snapshot)],
         "nodes": len(snapshot.of("Node")),
         "delivered": arrival.ready(snapshot.objects.values()),
     }
@@ -102,10 +93,9 @@ def still_true(agreed: Agreement, present: Terms) -> None:
         for name in present["volumes"]
         if name not in then["volumes"] or then["uids"].get(name) != present["uids"].get(name)
     ]
-    bare = (set(present["without_backup"]) - set(then["without_backup"])) | (
-        set(then["saved"]) - set(present["saved"])
-    )
+    bare = set(present["without_backup"]) - set(then["without_backup"])
     changed += [f"{name} has lost its backup" for name in sorted(bare)]
+    changed += recoverability.find_regressions(then, present)
     if changed:
         raise Refusal(f"{', and '.join(changed)} since the plan was made", f"leave out {PLAN_OPTION}")
 
@@ -123,27 +113,3 @@ def _of_commands(site: Site, salt: str) -> dict[str, Any]:
 def _fingerprint(states: Sequence[Backend], salt: str) -> str:
     said = [(each.folder, each.type, each.workspace, each.hosts, each.settings) for each in states]
     return hashlib.sha256(json.dumps([salt, said], sort_keys=True).encode()).hexdigest()
-
-
-def _saved(snapshot: Snapshot) -> Iterator[str]:
-    for row in table.rows(snapshot):
-        if any(copy.last_success and not (copy.part or copy.is_in_cluster) for copy in row.backups):
-            yield f"{row.kind} {row.namespace}/{row.name}"
-
-
-def _other_context(site: Site, server: str) -> Iterator[Problem]:
-    """A command that calls kubectl, Helm or Flux acts on the current context, whatever the inventory says."""
-    variables = site.tool.environment
-    named = variables.get(kubeconfig.VARIABLE) or str(
-        Path(variables.get("HOME") or Path.home(), ".kube/config")
-    )
-    files = [file for name in named.split(os.pathsep) if (file := site.checkout.root / name).is_file()]
-    try:
-        other = files and kubeconfig.find(files).server != server
-    except Problem:  # it has no current context
-        return
-    if other:
-        yield Problem(
-            f"the commands would find another cluster than {site.name} in the current context of {named}",
-            f"switch that context, or set {kubeconfig.VARIABLE}",
-        )

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import socket
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cache, cached_property
 from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
 from typing import Literal
 from urllib.parse import urlsplit
@@ -52,6 +52,29 @@ class Map:
                 return Place("inside", f"is at {host}, which leads to {owner}")
         doubt = next(self._doubts(host, addresses), "")
         return Place("doubt", f"is at {host}, {doubt}") if doubt else Place("outside", f"is at {host}")
+
+    @property
+    def is_local(self) -> bool:
+        """Whether this machine is the workstation, so that its resolver says something about the cluster."""
+        return self.inventory.vantages["workstation"].kind not in {"namespace", "ssh"}
+
+    def find_owner(self, host: str, namespace: str = "") -> str:
+        """Return the part of the cluster that serves a host; "" if none is known to."""
+        service = service_named(self.snapshot, host, namespace)
+        if service and service in self.snapshot.objects:
+            host = text_at(self.snapshot.get(service), "spec.externalName").lower().rstrip(".")
+            if not host:
+                return f"the {service}"
+        if host in self._own:
+            return self._own[host]
+        if self.is_local and (addresses := self._resolve(host)):
+            return next((self._own[address] for address in sorted(addresses) if address in self._own), "")
+        wildcards = (pattern for pattern in self._own if pattern.startswith("*."))
+        return next((self._own[pattern] for pattern in wildcards if routes.includes(pattern, host)), "")
+
+    @cached_property
+    def _resolve(self) -> Callable[[str], list[str]]:
+        return cache(_resolved)
 
     def this_machine(self) -> Place:
         """It has the journal, the checkout and local states."""

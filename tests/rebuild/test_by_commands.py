@@ -13,7 +13,7 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.consent import Consent
 from clusterspec.provisioning.events import Silence
 from clusterspec.provisioning.provider import Options, provider_for
-from clusterspec.provisioning.rebuild import arrival, journal, start
+from clusterspec.provisioning.rebuild import arrival, cluster_guard, journal, start
 from tests.rebuild.conftest import NAME, Owner
 from tests.rebuild.doubles import api
 from tests.unit.provisioning.test_existing import kubeconfig
@@ -114,10 +114,26 @@ def test_a_change_after_the_plan_is_refused(owner: Owner, change: str, said: str
 def test_a_current_context_of_another_cluster_is_refused(
     owner: Owner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    (owner.folder / "other").write_text(kubeconfig(1))  # it is only read
+    (owner.folder / "identity").write_text(OTHER)
     monkeypatch.setenv("KUBECONFIG", str(owner.folder / "other"))
-    with pytest.raises(Problem, match="would find another cluster"):
-        owner.planned()
+    with api.served(owner.folder) as port:
+        (owner.folder / "other").write_text(kubeconfig(port))
+        with pytest.raises(Problem, match="would find another cluster"):
+            owner.planned()
+
+
+def test_a_bot_commit_during_the_destroy_is_reported_and_not_merged(owner: Owner) -> None:
+    also(owner, "reset", f"(git clone -qb main ../o ../bot; cd ../bot; touch update; {COMMIT})")
+    (warning,) = owner.rebuild(owner.planned().digest).journal.warnings
+    assert "was pushed during the rebuild" in warning
+    assert (runs(owner), (owner.root / "update").exists()) == (["reset", "bootstrap"], False)
+
+
+def test_a_failed_fetch_does_not_leave_the_cluster_down(owner: Owner) -> None:
+    also(owner, "reset", "mv ../o ../unreachable")
+    (warning,) = owner.rebuild(owner.planned().digest).journal.warnings
+    assert "`git fetch` failed" in warning
+    assert runs(owner) == ["reset", "bootstrap"]
 
 
 def test_another_checkout_cannot_rebuild_it_meanwhile(owner: Owner) -> None:
@@ -222,7 +238,7 @@ def test_the_old_cluster_is_not_taken_for_a_new_one(owner: Owner) -> None:
 
 
 def test_an_older_cluster_is_not_taken_for_the_new_one(owner: Owner, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(arrival, "_SKEW", timedelta(days=-1))
+    monkeypatch.setattr(cluster_guard, "_CLOCK_SKEW", timedelta(days=-1))
     with pytest.raises(Problem, match="older than this rebuild"):
         owner.rebuild(owner.planned().digest)
 

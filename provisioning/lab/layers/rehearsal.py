@@ -89,6 +89,7 @@ class Rehearsal:
         program = (
             "env",
             f"PATH={path_outside(self._lab)}",
+            f"KUBECONFIG={self._lab.kubeconfig}",  # the user's current context may be a real cluster
             f"PYTHONPATH={paths.PACKAGE.parent}",
             sys.executable,
             "-m",

@@ -13,7 +13,15 @@ from clusterspec.inventory.errors import InventoryErrors
 from clusterspec.inventory.load import checked
 from clusterspec.inventory.problem import Problem
 from clusterspec.inventory.write import flattened
-from clusterspec.provisioning.rebuild import arrival, backends, dependencies, live, whereabouts
+from clusterspec.provisioning.rebuild import (
+    arrival,
+    backends,
+    dependencies,
+    live,
+    recoverability,
+    restore_needs,
+    whereabouts,
+)
 
 NAMES = {
     "nas.example.org": ["192.0.2.9"],
@@ -219,6 +227,103 @@ def test_the_table_of_backups_and_a_rebuild_know_the_same_addresses(refusals, ho
     assert (", ".join(map(str, (*found.nodes, *found.services))), found.is_elsewhere) == (owner, not owner)
     said = refusals(*items)
     assert f"is the {owner}: {INSIDE}" in said if owner else not said
+
+
+@pytest.fixture
+def assess(tmp_path, monkeypatch, refusals):  # noqa: ARG001 - it replaces the resolver and the API
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(restore_needs, "_RESOLVER_FILES", [tmp_path / "resolv.conf"])
+    monkeypatch.setattr(live, "losses", lambda _: {})
+    return lambda *items: recoverability.assess(
+        inventory(tmp_path), of_objects(json.loads(json.dumps([*CLUSTER, *items])))
+    )
+
+
+def pod_with(image):
+    return item("v1", "Pod", "data/app", spec={"containers": [{"name": "app", "image": image}]})
+
+
+def secret_store(server):
+    return item(
+        "external-secrets.io/v1",
+        "ClusterSecretStore",
+        "vault",
+        spec={"provider": {"vault": {"server": server}}},
+    )
+
+
+SOPS = {"decryption": {"provider": "sops", "secretRef": {"name": "sops-age"}}}
+K8UP = {
+    "backend": {"repoPasswordSecretRef": {"name": "restic", "key": "password"}},
+    "backup": {"schedule": "0 3 * * *"},
+}
+
+
+@pytest.mark.parametrize(
+    ("added", "need"),
+    [
+        (item("bitnami.com/v1alpha1", "SealedSecret", "data/secret"), "the sealing keys"),
+        (
+            item("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "data/all", spec=SOPS),
+            "Secret data/sops-age",
+        ),
+        (
+            item("volsync.backube/v1alpha1", "ReplicationSource", "data/files", spec=RESTIC),
+            "Secret data/secret",
+        ),
+        (item("k8up.io/v1", "Schedule", "data/daily", spec=K8UP), "Secret data/restic"),
+        (source("OCIRepository", url="oci://git.example.org/chart"), "served by the Ingress web/git"),
+        (source("HelmRepository", url="http://db.data.svc:8080"), "served by the Service data/db"),
+        (source("HelmRepository", url="http://nas.data"), ""),
+        (pod_with("db.example.org:5000/app:1"), "the image registry at db.example.org"),
+        (pod_with("nas.example.org/app:1"), ""),
+        (pod_with("db/app:1"), ""),
+        (secret_store("http://db.data.svc:8200"), "the secret store of ClusterSecretStore vault"),
+        (secret_store("https://nas.example.org"), ""),
+        (
+            item("v1", "Service", "dns/pihole", spec={"type": "LoadBalancer", "ports": [{"port": 53}]}),
+            "dns/pihole",
+        ),
+        (item("v1", "Service", "kube-system/kube-dns", spec={"ports": [{"port": 53}]}), ""),
+    ],
+)
+def test_the_plan_lists_what_a_restore_needs(assess, added, need):
+    plan = assess(added)
+    assert [need in line for line in plan["restore_needs"]] == [True] * bool(need)
+    assert any(recoverability.find_regressions(assess(), plan)) == bool(need)
+    assert not any(recoverability.find_regressions({}, plan)), "a plan of an earlier release stays valid"
+
+
+def test_data_in_a_host_path_is_a_loss(assess):
+    pod = pod_with("postgres:17")
+    pod["spec"]["volumes"] = [{"name": "data", "hostPath": {"path": "/srv/postgres"}}]
+    pod["spec"]["containers"][0]["volumeMounts"] = [{"name": "data", "mountPath": "/var/lib/postgresql/data"}]
+    plan = assess(pod)
+    (volume,) = plan["inline_volumes"]
+    assert "/srv/postgres" in volume
+    assert plan["backups"] == [f"{volume}: no backup"]
+    assert list(recoverability.find_regressions(assess(), plan)) == [f"a volume is new ({volume})"]
+
+
+def test_the_plan_lists_a_resolver_in_the_cluster(assess, tmp_path):
+    (tmp_path / "resolv.conf").write_text("nameserver 192.0.2.50\nnameserver 192.0.2.9\n")
+    assert assess()["restore_needs"] == [
+        "this machine's DNS resolver 192.0.2.50, served by the Service data/db"
+    ]
+
+
+@pytest.mark.parametrize(
+    ("planned", "state", "is_worse"),
+    [
+        ({"backup_states": {"a": "backed up"}}, "suspended", True),
+        ({"backup_states": {"a": "in part"}}, "failing", True),
+        ({"backup_states": {"a": "failing"}}, "failing", False),
+        ({"backup_states": {"a": "not yet"}}, "backed up", False),
+        ({"backups": ["a: backed up; the last copy"]}, "failing", True),
+    ],
+)
+def test_only_a_worse_backup_is_a_regression(planned, state, is_worse):
+    assert any(recoverability.find_regressions(planned, {"backup_states": {"a": state}})) == is_worse
 
 
 def test_the_checkouts_own_server_counts(refusals):

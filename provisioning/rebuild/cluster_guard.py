@@ -1,0 +1,224 @@
+"""Decides which cluster a rebuild's commands may reach: first the old one, then none, then the new one."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import os
+from collections.abc import Generator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from pathlib import Path
+
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.jsonobjects import part
+from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
+from clusterspec.probes.cluster.kubeconfig import Contexts, Kubeconfig
+from clusterspec.probes.cluster.kubefiles import Unusable
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning import credentials, kubeconfig, vantages
+from clusterspec.provisioning.existing import WrongCluster
+from clusterspec.provisioning.guard import contexts, isolation
+from clusterspec.provisioning.guard.contexts import Command, Identities
+from clusterspec.provisioning.rebuild.journal import APPLIES, Journal, private_home
+from clusterspec.provisioning.rebuild.journal import server as former_server
+
+_CLOCK_SKEW = timedelta(minutes=10)
+"""How far the clock of a new machine may be behind."""
+REPEATS = "repeats"
+"""The journal entry with the identity of the cluster that a second bootstrap runs on."""
+_CONTEXTS = "contexts"
+"""The journal entry with the contexts from before the destroy. Journals of earlier releases lack it."""
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterGuard:
+    """The guard of one rebuild. journal: None while the rebuild is planned."""
+
+    inventory: Inventory
+    environment: Mapping[str, str]
+    root: Path
+    journal: Journal | None = None
+
+    @contextlib.contextmanager
+    def protect(self, words: Sequence[str] = (), *, builds: bool = False) -> Generator[Mapping[str, str]]:
+        """Check the cluster, and yield the environment for one command. Raises WrongCluster."""
+        command, identities = Command(words, self.environment, self.root), self._create_identities()
+        files = command.resolve_paths()
+        checked = self._check_contexts(command, identities, built_by_hand=False)
+        allowed = [context for context in checked if set(context.files) <= set(files)]
+        allowed += identities.find_aliases(allowed[0]) if allowed else []
+        if _holds_only(files, allowed):
+            # Scripts may rely on the path of such a file, and may delete and recreate it.
+            yield self.environment
+            return
+        with isolation.isolate(
+            command,
+            files,
+            allowed,
+            state_directory=private_home(self.inventory.cluster.name),
+            follow=builds,
+            is_running=lambda: self.journal and self.journal.working,
+        ) as environment:
+            yield environment
+
+    def check(self, *, built_by_hand: bool = False) -> list[Kubeconfig]:
+        """Return the contexts that any command of the rebuild would use. Raises WrongCluster."""
+        identities = self._create_identities()
+        return [
+            context
+            for words in self._list_commands()
+            for context in self._check_contexts(
+                Command(words, self.environment, self.root), identities, built_by_hand=built_by_hand
+            )
+        ]
+
+    def check_new_cluster(self) -> None:
+        """Raise WrongCluster if the inventory's kubeconfig leads to a cluster that this rebuild cannot have built."""
+        if own := self._read_own_context():
+            self._require("the inventory", own, self._create_identities(), built_by_hand=True)
+
+    def record_contexts(self, journal: Journal) -> None:
+        """Record which contexts belong to the cluster, while it can still be queried. Raises WrongCluster."""
+        confirmed = self.check()
+        confirmed += self._create_identities().find_aliases(confirmed[0]) if confirmed else []
+        file_lists = {Command((), self.environment, self.root).resolve_paths()}
+        file_lists.update(context.files for context in confirmed)
+        digests = {
+            _hash_endpoint(context) for files in file_lists for context in contexts.read_contexts(files)
+        }
+        journal.write(
+            _CONTEXTS,
+            names=sorted({context.context for context in confirmed}),
+            servers=sorted({context.server for context in confirmed}),
+            others=sorted(digests.difference(map(_hash_endpoint, confirmed))),
+        )
+
+    def _list_commands(self) -> list[Sequence[str]]:
+        rebuild = self.inventory.rebuild
+        if rebuild is None:
+            return [()]
+        sentinels = (
+            words for sentinel in rebuild.sentinels.values() for words in (sentinel.plant, sentinel.read)
+        )
+        return [rebuild.procedure, rebuild.destroy or (), *rebuild.residue.values(), *sentinels]
+
+    def _create_identities(self) -> Identities:
+        return Identities(vantages.open_all(self.inventory)["workstation"])
+
+    def _read_own_context(self) -> Kubeconfig | None:
+        server = former_server(self.inventory.cluster.name) if self.journal else ""
+        try:
+            return credentials.access(self.inventory, server=server)
+        except Problem:  # the destroy may have removed the file
+            return None
+
+    def _check_contexts(
+        self, command: Command, identities: Identities, *, built_by_hand: bool
+    ) -> list[Kubeconfig]:
+        files, own = command.resolve_paths(), self._read_own_context()
+        # The current context counts even with a private copy: Terraform and sudo ignore $KUBECONFIG.
+        selections = [
+            ("current-context", contexts.read_context(files)),
+            ("the inventory", own),
+            *command.find_overrides(files),
+        ]
+        for setting, context in selections:
+            if context is None:
+                continue
+            self._require(setting, context, identities, built_by_hand=built_by_hand)
+            # Without a record, only the inventory tells which context of a file is the right one.
+            is_unrecorded = self.journal and context.context not in self._get_recorded("names")
+            if (
+                is_unrecorded
+                and own
+                and own.files == context.files
+                and not identities.is_same_cluster(context, own)
+            ):
+                raise self._refuse(
+                    setting, context, f"is not known to reach the cluster of the context {own.context}"
+                )
+        return [context for _, context in selections if context]
+
+    def _require(
+        self, setting: str, context: Kubeconfig, identities: Identities, *, built_by_hand: bool
+    ) -> None:
+        if reason := self._find_objection(context, identities, built_by_hand=built_by_hand):
+            raise self._refuse(setting, context, reason)
+
+    def _refuse(self, setting: str, context: Kubeconfig, reason: str) -> WrongCluster:
+        name = self.inventory.cluster.name
+        return WrongCluster(
+            f"the commands would find another cluster than {name}: {setting} selects the context "
+            f"{context.context} of {context}, which {reason}",
+            f"select the context of {name}, or set {kubeconfig.VARIABLE} to a file for that cluster alone",
+        )
+
+    def _find_objection(self, context: Kubeconfig, identities: Identities, *, built_by_hand: bool) -> str:
+        identity, journal = identities.query(context), self.journal
+        if identity == self._get_expected_identity():
+            return ""
+        if _hash_endpoint(context) in self._get_recorded("others"):
+            return "did not belong to the confirmed cluster before the destroy"
+        if isinstance(identity, CannotObserve):
+            return "" if self._may_be_down(context, identity) else f"cannot be identified: {identity.because}"
+        is_new_expected = journal and (
+            built_by_hand or (self._has_bootstrapped() and not journal.done("converge"))
+        )
+        if not (journal and journal.applied and is_new_expected):
+            return f"leads to the cluster {identity}, not to {self._get_expected_identity()}"
+        try:
+            is_older = predates_destroy(Api(context.path, identities.vantage), journal)
+        except CannotObserve as error:
+            return f"cannot be identified: {error.because}"
+        return f"leads to the cluster {identity}, which is older than this rebuild" if is_older else ""
+
+    def _may_be_down(self, context: Kubeconfig, error: CannotObserve) -> bool:
+        """Whether a context without an identity can be that of the destroyed or half-built cluster."""
+        if self.journal is None:
+            return False
+        servers = self._get_recorded("servers") or [
+            former_server(self.inventory.cluster.name) or context.server
+        ]
+        has_known_name = context.context in (self._get_recorded("names") or [context.context])
+        if is_forbidden(error):
+            return has_known_name and context.server in servers
+        return context.server in servers or (has_known_name and self._has_bootstrapped())
+
+    def _get_expected_identity(self) -> str | None:
+        journal = self.journal
+        entry = journal.last("built" if journal.done("converge") else REPEATS) if journal else None
+        return entry["identity"] if entry else self.inventory.cluster.identity
+
+    def _get_recorded(self, key: str) -> list[str]:
+        entry = self.journal.last(_CONTEXTS) if self.journal else None
+        return entry[key] if entry else []
+
+    def _has_bootstrapped(self) -> bool:
+        """The phase begins before the guard runs, so only a log shows that the procedure was started."""
+        journal = self.journal
+        return journal is not None and (
+            journal.done("procedure") or any(journal.folder.glob("procedure-*.log"))
+        )
+
+
+def predates_destroy(api: Api, journal: Journal) -> bool:
+    """Whether a cluster existed before this rebuild destroyed anything. Raises CannotObserve."""
+    began = next((entry["at"] for entry in journal.entries if entry["what"].startswith(APPLIES)), None)
+    namespace = api.get("the age of the cluster", "/api/v1/namespaces/kube-system") or {}
+    created = datetime.fromisoformat(part(namespace, "metadata")["creationTimestamp"])
+    return began is not None and created < datetime.fromisoformat(began) - _CLOCK_SKEW
+
+
+def _holds_only(files: Sequence[Path], allowed: Sequence[Kubeconfig]) -> bool:
+    existing = [file for file in files if file.is_file() and file.stat().st_size]
+    try:
+        return set(Contexts(existing).contexts) <= {context.context for context in allowed}
+    except Unusable:
+        # Either there is no context at all, or kubectl may read a file that could not be checked.
+        return not any(b"server" in file.read_bytes() for file in existing if os.access(file, os.R_OK))
+
+
+def _hash_endpoint(context: Kubeconfig) -> str:
+    return hashlib.sha256(repr((context.context, contexts.get_endpoint(context))).encode()).hexdigest()

@@ -1,0 +1,79 @@
+"""The part of a plan that says whether the data can be restored, and how that has become worse since."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from clusterspec import health
+from clusterspec.health.backups import table
+from clusterspec.health.backups.model import INLINE_VOLUME
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.inventory import Inventory
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.rebuild import live, restore_needs
+from clusterspec.provisioning.rebuild.whereabouts import Map
+from clusterspec.text import clean
+
+_RANKS = {
+    "backed up": 3,
+    "only once": 2,
+    "suspended": 2,
+    "in part": 1,
+    "unknown": 1,
+    "no backup": -1,
+    "lost": -1,
+}
+"""Higher is better; the other states of a row have 0."""
+
+
+def take_snapshot(inventory: Inventory) -> Snapshot:
+    """Read the cluster, with the names of Secrets: a backup needs its credentials. Raises CannotObserve."""
+    return health.take(live.api(inventory), secrets="names")
+
+
+def assess(inventory: Inventory, snapshot: Snapshot | None = None) -> dict[str, Any]:
+    """Return the plan's entries about losses, backups and restore needs. Raises Problem."""
+    losses = live.losses(inventory)
+    try:
+        snapshot = take_snapshot(inventory) if snapshot is None else snapshot
+        cluster = Map(snapshot, inventory, live.api(inventory).server)
+    except CannotObserve:
+        unknown = ["NOT CHECKED: the cluster did not list its objects"]
+        return {**losses, "backups": live.volume_backups(inventory), "restore_needs": unknown}
+    rows = {live.name_row(row): row for row in live.list_backup_rows(snapshot, inventory)}
+    return {
+        **losses,
+        "inline_volumes": [clean(name) for name, row in rows.items() if row.kind == INLINE_VOLUME],
+        "backups": live.backups_in(snapshot, inventory),
+        "backup_states": {name: row.state for name, row in rows.items()},
+        "saved": [name for name, row in rows.items() if _has_surviving_backup(row)],
+        "restore_needs": restore_needs.list_needs(cluster),
+    }
+
+
+def find_regressions(planned: Mapping[str, Any], present: Mapping[str, Any]) -> Iterator[str]:
+    """Yield each way in which a restore is less likely than the plan said. Older plans lack some entries."""
+    lost = set(planned.get("saved", ())) - set(present.get("saved", ()))
+    yield from (f"{name} has lost its backup" for name in sorted(lost))
+    for name, state in present.get("backup_states", {}).items():
+        before = _get_planned_state(planned, name)
+        if before and name not in lost and _RANKS.get(state, 0) < _RANKS.get(before, 0):
+            yield f'the backup of {name} went from "{before}" to "{state}"'
+    for key, label in {
+        "inline_volumes": "a volume is new",
+        "restore_needs": "a restore has a new need",
+    }.items():
+        if key in planned:
+            yield from (f"{label} ({line})" for line in present.get(key, ()) if line not in planned[key])
+
+
+def _get_planned_state(planned: Mapping[str, Any], name: str) -> str:
+    if "backup_states" in planned:
+        return planned["backup_states"].get(name, "")
+    was_backed_up = any(line.startswith(f"{name}: backed up") for line in planned.get("backups", ()))
+    return "backed up" if was_backed_up else ""
+
+
+def _has_surviving_backup(row: table.Row) -> bool:
+    return any(copy.last_success and not (copy.part or copy.is_in_cluster) for copy in row.backups)
