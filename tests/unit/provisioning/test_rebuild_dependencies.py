@@ -301,7 +301,7 @@ def test_data_in_a_host_path_is_a_loss(assess):
     plan = assess(pod)
     (volume,) = plan["inline_volumes"]
     assert "/srv/postgres" in volume
-    assert plan["backups"] == [f"{volume}: no backup"]
+    assert (list(plan["backup_states"]), plan["saved"]) == ([volume], [])
     assert list(recoverability.find_regressions(assess(), plan)) == [f"a volume is new ({volume})"]
 
 
