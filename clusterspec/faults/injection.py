@@ -14,6 +14,7 @@ from clusterspec.compat.keywords import method
 from clusterspec.faults import journal as journals
 from clusterspec.faults import old_journals, reach
 from clusterspec.faults.catalogue import discover
+from clusterspec.faults.conditions import CONDITIONS
 from clusterspec.faults.fault import Fault, SavedState
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.together import Together
@@ -157,7 +158,7 @@ def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILE
         CannotInject: the journal names an unknown fault, or one could not be reverted; its entry remains.
 
     """
-    known = discover()
+    known = {**discover(), **CONDITIONS}
     done: list[str] = []
     with contextlib.ExitStack() as stack:
         try:

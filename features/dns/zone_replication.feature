@@ -76,3 +76,17 @@ Feature: The VPS serves the zone as a secondary
     Given every workload of the platform has all its pods
     And a test zone with 10,000 records in PowerDNS
     Then an AXFR gives the VPS exactly these records
+
+  @id:axfr-without-icmp @disruptive @requires:processes
+  @needs:credentials.powerdns-api @needs:dns @needs:nodes @needs:probe @needs:services.powerdns
+  Scenario: With ICMP dropped, a large AXFR succeeds with TCP MTU probing and stalls without it
+    The link to the VPS has an MTU of 1280 bytes. The scenario changes a router's firewall, so it runs only in a lab.
+    Probing pauses the transfer for several seconds, so PowerDNS also needs a tcp-idle-timeout above its default of 5 s.
+
+    Given every workload of the platform has all its pods
+    And a test zone with 10,000 records in PowerDNS
+    And the path to the VPS drops ICMP fragmentation-needed and does not clamp the MSS
+    When PowerDNS is restarted to clear its cached path MTU
+    Then an AXFR gives the VPS exactly these records
+    When the AXFR is repeated with TCP MTU probing disabled
+    Then it stalls for the VPS, but completes for the operator's workstation

@@ -28,7 +28,8 @@ TRANSFER_INCOMPLETE = Rule(
     "TransferIncomplete",
     summary="A zone transfer from the primary fails, or does not have the zone's records.",
     remediation="Repeat it with `dig AXFR` from the same client. If it is refused, see `allow-axfr-ips`; if it "
-    "stalls, the MTU of the path; otherwise PowerDNS' log.",
+    "stalls, check the path MTU; if it is closed after a pause, raise `tcp-idle-timeout`. "
+    "Otherwise read the PowerDNS log.",
 )
 NAME_SERVER_ACCESS_DIFFERS = Rule(
     "NameServerAccessDiffers",

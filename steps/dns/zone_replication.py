@@ -12,15 +12,22 @@ from clusterspec.inventory import Planned
 from clusterspec.probes.nameservers import dns, powerdns, zone
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.serials import InStep
-from clusterspec.probes.nameservers.transfer import Record, RefusedTransfer, Transferred
+from clusterspec.probes.nameservers.transfer import (
+    CutAfterOpening,
+    Record,
+    RefusedTransfer,
+    Stalled,
+    Transferred,
+)
 from clusterspec.probes.nameservers.zone import Difference
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
-from clusterspec.probes.outcomes import Refused, TimedOut, Unreachable
+from clusterspec.probes.outcomes import CannotObserve, Refused, TimedOut, Unreachable
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, SOA_DIFFERS, TRANSFER_INCOMPLETE
 from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.change import Breaking
 from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
 from clusterspec.steps.vocabulary.names import (
     Axfr,
@@ -37,7 +44,7 @@ from clusterspec.steps.vocabulary.names import (
 )
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import ZONE_NOT_TRANSFERRED
-from clusterspec.steps.wiring import ScratchZone, Wait
+from clusterspec.steps.wiring import Inject, KillPod, ScratchZone, Wait
 
 scenarios("dns/zone_replication.feature")
 
@@ -207,3 +214,63 @@ def soa_is_within_limits(names: Names, inventory: Planned, record: Recorder) -> 
             f"expire is {found.expire} s (planned: at least {limits[0]} s), "
             f"minimum {found.minimum} s (planned: at most {limits[1]} s)"
         )
+
+
+@given("the path to the VPS drops ICMP fragmentation-needed and does not clamp the MSS")
+def drop_icmp(breaking: Breaking, inventory: Planned) -> None:
+    breaking.inject("icmp_dropped_at_subnet_routers" if inventory.tailnet else "icmp_dropped_at_gateway")
+
+
+@when("PowerDNS is restarted to clear its cached path MTU")
+def restart_powerdns(
+    kill_pod: KillPod, powerdns_pod: Callable[[], powerdns.Pod], eventually: Wait, vps: Vantage, names: Names
+) -> None:
+    # The cache belongs to the pod's network namespace, and would hide the black hole for 10 minutes.
+    old_pod = powerdns_pod()
+    kill_pod(old_pod.namespace, old_pod.name)
+    with blaming(ZONE_NOT_SERVED, names.zone):
+        eventually(
+            powerdns_pod,
+            lambda pod: pod.name != old_pod.name,
+            expected="a new PowerDNS pod is Ready",
+            timeouts="workload",
+        )
+    _wait_for_primary(eventually, vps, names)
+
+
+def _wait_for_primary(eventually: Wait, client: Vantage, names: Names) -> None:
+    """Wait until the DNS VIP leads to the new pod. The SOA response is small enough for any path."""
+    with blaming(ZONE_NOT_SERVED, names.zone):
+        eventually(
+            lambda: dns.query(client, names.primary, names.domain, "SOA", tcp=True, recurse=False),
+            lambda response: isinstance(response, Answer) and response.authoritative,
+            expected="the DNS VIP returns the SOA over TCP",
+            timeouts="service_answers",
+            vantage=client.name,
+        )
+
+
+@when("the AXFR is repeated with TCP MTU probing disabled", target_fixture="control_transfers")
+def transfer_without_probing(
+    inject: Inject, eventually: Wait, vps: Vantage, names: Names, scratch_zone: ScratchZone
+) -> list[Axfr]:
+    """Return the transfers to the VPS and to the workstation."""
+    # Reverted within the step, so that a diagnosis does not blame the scenario's own change.
+    with inject("mtu_probing_disabled"):
+        _wait_for_primary(eventually, vps, names)
+        return [request_axfr(client, names.primary, scratch_zone.name) for client in (vps, names.workstation)]
+
+
+@then("it stalls for the VPS, but completes for the operator's workstation")
+def check_black_hole(control_transfers: list[Axfr], names: Names, record: Recorder) -> None:
+    to_vps, to_workstation = (
+        record("an AXFR without TCP MTU probing", axfr.outcome, axfr.vantage) for axfr in control_transfers
+    )
+    with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
+        assert isinstance(to_workstation, Transferred), (
+            f"The AXFR to the workstation failed: {to_workstation}"
+        )
+    # Without a black hole the first transfer proved nothing, but the platform is not at fault.
+    if not isinstance(to_vps, CutAfterOpening | Stalled):
+        reason = f"the AXFR was expected to stall without probing, but its result was: {to_vps}"
+        raise CannotObserve("the effect of TCP MTU probing", "the VPS", reason)

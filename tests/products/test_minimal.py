@@ -6,7 +6,7 @@ The reports are in reports/out/proof/minimal.
 import pytest
 
 from clusterspec.faults.catalogue import discover
-from tests.products.variant import VariantLab, red
+from tests.products.variant import VariantLab, red, unnamed
 
 LAB = VariantLab("minimal", anew=True, cluster="minimal-lab")
 BOOTSTRAP, AXFR, SSO = "units-converge-without-help", "axfr-complete[the VPS]", "sso-admin[Gitea]"
@@ -38,3 +38,12 @@ def test_a_fault_fails_its_scenario_but_not_the_control(inventory, slug, failing
     assert outcome.verdicts == {failing: "fail", control: "pass"}, outcome.end
     diagnosis = outcome.scenarios[failing]["diagnosis"]
     assert cause in {entry["slug"] or entry["reason"] for entry in diagnosis}, outcome.end
+
+
+def test_an_axfr_without_icmp_needs_mtu_probing(inventory):
+    scenario, fault = "axfr-without-icmp", discover()["mtu_probing_disabled"]
+    healthy = LAB.specification(scenario, only=[scenario], inventory=inventory)
+    assert healthy.verdicts == {scenario: "pass"}, healthy.end
+    broken = LAB.specification(fault.slug, only=(*fault.must_fail, AXFR), faults=[fault], inventory=inventory)
+    assert broken.verdicts == {**dict.fromkeys(fault.must_fail, "fail"), AXFR: "pass"}, broken.end
+    assert unnamed(broken, fault) == []

@@ -17,7 +17,7 @@ LAB = VariantLab("tailnet")
 OWN = {str(name) for name in SCENARIOS if name.feature.startswith("networking/tailnet")}
 DISRUPTIVE = (
     *("tailnet-route-handed-over", "tailnet-control-lost", "tailnet-router-lost"),
-    *("tailnet-route-restored", "axfr-large-zone"),
+    *("tailnet-route-restored", "axfr-large-zone", "axfr-without-icmp"),
 )
 MEMBERS = ("vps", *(node.name for node in TARGET.inventory.controlplanes))
 OWN_MARK = "0x80000/0xff0000"

@@ -152,3 +152,12 @@ def test_nobody_sees_half_an_entry(tmp_path: Path) -> None:
     (tmp_path / f".something_broken.{os.getpid() + 1}").write_text('{"fault": ')
     with journal.abandoned(tmp_path) as entries:
         assert entries == ()
+
+
+def test_the_next_run_reverts_an_adverse_condition(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    slug, reverted = "icmp_dropped_at_gateway", []
+    monkeypatch.setattr(injection, "revert", lambda condition, *_, **__: reverted.append(condition.slug))
+    with journal.entry(tmp_path, slug, {"parts": [{"was": {}, "held": []}] * 2}):
+        pass
+    assert revert_leftovers(target(), tmp_path) == (slug,)
+    assert reverted == [slug]

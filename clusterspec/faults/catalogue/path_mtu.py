@@ -1,0 +1,22 @@
+"""Faults of path MTU discovery between PowerDNS and the VPS."""
+
+from __future__ import annotations
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.catalogue import names
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import kubernetes
+from clusterspec.probes.nameservers.powerdns import PROBING
+
+MTU_PROBING_DISABLED = Fault(
+    slug="mtu_probing_disabled",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.workload("powerdns"),
+        {"spec": {"template": {"spec": {"securityContext": {"sysctls": [{"name": PROBING, "value": "0"}]}}}}},
+    ),
+    says="TCP MTU probing is disabled in the PowerDNS pod",
+    cause=names.PACKETS_BLACKHOLED.cause,
+    object=names.PACKETS_BLACKHOLED.object,
+    must_fail=("powerdns-mtu-probing", "axfr-without-icmp"),
+    shows=symptoms.unprobed(),
+)

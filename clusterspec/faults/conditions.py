@@ -1,0 +1,44 @@
+"""Adverse network conditions that a scenario sets up, and that a healthy platform tolerates.
+
+They are injected and journaled like faults, so the next run reverts those of a killed run. They are not in the
+catalogue, because no scenario fails under them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds.network import NetworkChanged
+from clusterspec.faults.kinds.tailnet import FullSegmentsInvited
+from clusterspec.faults.kinds.together import Together
+from clusterspec.provisioning.lab.topology import ETHERNET_MSS
+
+_DROP_ICMP = "iptables filter OUTPUT -p icmp --icmp-type fragmentation-needed -j DROP"
+
+# In both, the VPS advertises Ethernet's MSS. With an MSS that is clamped to the link, no segment would be too large.
+ICMP_DROPPED_AT_GATEWAY = Fault(
+    slug="icmp_dropped_at_gateway",
+    kind=Together(
+        (
+            NetworkChanged(
+                "vps", "route {vips.dns}/32", f"via {{tailnet gateway}} dev tailnet0 advmss {ETHERNET_MSS}"
+            ),
+            NetworkChanged("gateway", f"{_DROP_ICMP} -d {{vips.dns}}"),
+        )
+    ),
+    says="the gateway sends no ICMP fragmentation-needed to the DNS VIP",
+    cause="",
+    must_fail=(),
+)
+ICMP_DROPPED_AT_SUBNET_ROUTERS = Fault(
+    slug="icmp_dropped_at_subnet_routers",
+    kind=Together((FullSegmentsInvited("vps"), NetworkChanged("every control-plane node", _DROP_ICMP))),
+    says="the Tailscale subnet routers send no ICMP fragmentation-needed",
+    cause="",
+    must_fail=(),
+    variant="tailnet",
+)
+CONDITIONS: Mapping[str, Fault] = {
+    condition.slug: condition for condition in (ICMP_DROPPED_AT_GATEWAY, ICMP_DROPPED_AT_SUBNET_ROUTERS)
+}
