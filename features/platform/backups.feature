@@ -2,7 +2,7 @@
 @needs:backups @needs:probe
 Feature: etcd and Vault are backed up every night
   When this fails, the loss of two control-plane nodes loses everything outside Git.
-  Not covered: off-site copies, snapshots on network storage.
+  Not covered: off-site copies. Snapshots on network storage cannot be inspected, so the result is then unsupported at best.
 
   @id:snapshot-age
   Scenario Outline: <store> has a snapshot of the last day

@@ -15,13 +15,16 @@ from clusterspec.inventory.services import ASSUMED_BACKUPS
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import CronJob, Snapshot
 from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.steps.platform.rules import SNAPSHOT_JOB_OVERDUE, SNAPSHOT_OUTDATED
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.wiring import At
+from clusterspec.steps.wiring import At, SayUnsupported
 from clusterspec.text import age
 
 scenarios("platform/backups.feature")
+
+_NOT_ON_A_NODE = "its snapshots cannot be inspected: they are not on a node-local PersistentVolume"
 
 
 class Name(NamedTuple):
@@ -77,14 +80,30 @@ def _recent(when: datetime, hours: int) -> bool:
 
 
 @then(parsers.parse("its node has a non-empty snapshot of the last {hours:d} hours"))
+def check_snapshot_file(
+    api: Api,
+    at_node: At,
+    record: Recorder,
+    unsupported: SayUnsupported,
+    job: Name,
+    cron_job: CronJob,
+    hours: int,
+) -> None:
+    if backups.folder(api, *job) is None:
+        unsupported(f"{job.ref} succeeded, but {_NOT_ON_A_NODE}")
+    snapshot_is_there(api, at_node, record, job, cron_job, hours)
+
+
 def snapshot_is_there(
     api: Api, at_node: At, record: Recorder, job: Name, cron_job: CronJob, hours: int
 ) -> None:
-    # None: the snapshots are on network storage, which no node has as a folder.
+    """Assert that the CronJob's volume has a recent, non-empty snapshot."""
     folder = record(f"the folder of {job}", backups.folder(api, *job))
-    found = record("the snapshots", folder and backups.snapshots_on(at_node(folder.node), folder.path))
+    if folder is None:
+        raise CannotObserve(f"the snapshots of {job.ref}", "the nodes", _NOT_ON_A_NODE)
+    snapshots = record("the snapshots", backups.snapshots_on(at_node(folder.node), folder.path))
     with blaming(SNAPSHOT_OUTDATED, job.ref):
-        assert found is None or _has_recent(found, hours), _outdated(cron_job, job, found or ())
+        assert _has_recent(snapshots, hours), _outdated(cron_job, job, snapshots)
 
 
 def _has_recent(snapshots: Sequence[Snapshot], hours: int) -> bool:

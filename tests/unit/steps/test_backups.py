@@ -12,6 +12,8 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import CronJob, Folder, Snapshot
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.runner.verdicts import Unsupported
 from clusterspec.steps.platform.rules import SNAPSHOT_OUTDATED
 
 
@@ -63,3 +65,18 @@ def test_a_folder_without_a_snapshot(cause):
 
 def test_a_new_snapshot_passes_although_its_name_sorts_first(cause):
     assert cause(snapshot("a", timedelta(minutes=12)), snapshot("b", timedelta(days=3))) is None
+
+
+def test_snapshots_on_network_storage_are_unsupported_and_never_pass(monkeypatch):
+    monkeypatch.setattr(pytest_bdd, "scenarios", lambda *_: None)
+    monkeypatch.setattr(backups, "folder", lambda *_: None)
+    steps = runpy.run_path(str(paths.STEPS / "platform/backups.py"))
+    job = steps["Name"]("kube-system", "etcd-snapshot")
+
+    def raise_unsupported(reason):
+        raise Unsupported(reason)
+
+    with pytest.raises(Unsupported, match="snapshots cannot be inspected"):
+        steps["check_snapshot_file"](None, str, None, raise_unsupported, job, None, 25)
+    with pytest.raises(CannotObserve, match="snapshots cannot be inspected"):
+        steps["snapshot_is_there"](None, str, lambda _what, value: value, job, None, 25)
