@@ -27,7 +27,7 @@ Feature: One command bootstraps the platform from scratch
     And no container has restarted
 
   @id:bootstrap-within-time @requires:units
-  Scenario: The bootstrap ends in time
+  Scenario: The bootstrap does not exceed a configured time limit
     A slow bootstrap is only a warning, unless `timeouts.bootstrap` is set.
 
     Then the bootstrap ended in time

@@ -28,7 +28,7 @@ Feature: Every website has a certificate of the chosen ACME environment
 
     @id:staging-root-trusted-inside-only @readonly
     @needs:acme.staging.roots @needs:services.cert-manager
-    Scenario: The cluster trusts staging only while it is chosen
+    Scenario: Trust bundles contain a staging root only while staging is selected
       Then the trust bundle of every namespace has a staging root exactly when staging is chosen
 
   Rule: Issuance

@@ -7,14 +7,14 @@ Feature: The issuer can be switched between staging and production
   Not covered: the certificates from before a switch, which stay until their Secrets are deleted.
 
   @id:switch-registers-account
-  Scenario: After a switch, the issuer has an account at the other environment
+  Scenario: A copy of the issuer registers an account after switching to the other ACME environment
     Given a Ready copy of the planned issuer
     When the copy is switched to the other environment
     Then it is Ready with an account of that environment
 
   @id:switch-issues-certificate
   @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
-  Scenario: After a switch, a new website has a certificate of the other environment
+  Scenario: A copy of the issuer issues a certificate after switching to the other ACME environment
     Given the other environment is staging, or has no rate limits
     And a Ready copy of the planned issuer
     When the copy is switched to the other environment

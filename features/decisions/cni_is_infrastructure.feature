@@ -1,11 +1,11 @@
 @conformance
 @needs:conventions
-Feature: Terraform installs the CNI, and GitOps never changes it
+Feature: GitOps does not manage the CNI
   GitOps itself runs on the pod network.
   When this fails, a reconciliation can remove that network and disconnect every worker.
   Not covered: commits that Flux has not reconciled yet.
 
   @id:cni-not-owned-by-gitops
-  Scenario: No CNI object is managed by GitOps
+  Scenario: No CNI object has a GitOps tracking label or annotation
     Given the CNI objects in the cluster
     Then at least one exists, and GitOps tracks none of them by a label or annotation

@@ -35,7 +35,7 @@ Feature: The parent zone delegates the domain to the VPS
 
   @id:soa-mname-exists @readonly
   @needs:dns @needs:vantages.vps.address
-  Scenario: The SOA names an existing name server
+  Scenario: The SOA names a name server from the inventory
     Then the SOA has a planned name server, and a mailbox in the parent's domain
 
   @id:answer-fits-size @readonly
@@ -56,7 +56,7 @@ Feature: The parent zone delegates the domain to the VPS
 
   @id:test-website-resolves-from-root @readonly @smoke
   @needs:node.resolvers @needs:services.test-app @needs:vantages.vps.address
-  Scenario: Public resolvers find the test website
+  Scenario: A public resolver resolves the test website to the VPS
     Then a public resolver returns the VPS' address for it
 
   @id:zonemaster-clean @readonly

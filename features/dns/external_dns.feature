@@ -23,11 +23,11 @@ Feature: external-dns publishes exactly the hosts of Ingresses
 
   @id:ingress-hosts-have-records @conformance
   @needs:services.powerdns
-  Scenario: Every Ingress host has DNS records
+  Scenario: Every Ingress host in the domain has DNS records
     Then the primary has an A record and an ownership TXT record for every Ingress host
 
   @id:ingress-hosts-public @conformance @readonly
-  Scenario: Every Ingress host is public
+  Scenario: The VPS serves a DNS record for every Ingress host in the domain
     Then within the refresh interval the VPS serves every Ingress host
 
   @id:no-orphan-records @conformance

@@ -36,35 +36,35 @@ Feature: PowerDNS is the domain's primary name server
   @id:pods-resolve-owner-names
   @needs:cluster.domain @needs:probe @needs:services.coredns @needs:services.test-app.host @needs:vantages.vps.address
   @needs:workers=2
-  Scenario: Pods resolve the domain
+  Scenario: A pod resolves a hostname in the cluster's domain
     Then a pod on the second worker resolves the test website as the primary does
 
   @id:pods-resolve-by-primary
   @needs:cluster.domain @needs:conventions @needs:probe @needs:services.coredns @needs:services.test-app.host @needs:vantages.vps.address
   @needs:workers=1
-  Scenario: Pods resolve the domain without the internet
+  Scenario: A copy of the cluster DNS resolves the domain without a public resolver
     Given a copy of the cluster DNS that reaches no public resolver
     Then it resolves the test website, and only the DNS VIP has answered it
 
   @id:dns-vip-on-every-node @readonly
   @needs:cluster.domain @needs:conventions @needs:services.powerdns @needs:vantages.vps.address
-  Scenario: The DNS VIP works through every node
+  Scenario: The DNS VIP's Services use externalTrafficPolicy Cluster and expose port 53
     Then its Services have externalTrafficPolicy "Cluster" and port 53 over UDP and TCP
 
   @id:powerdns-mtu-probing
   @needs:conventions @needs:services.powerdns
-  Scenario: PowerDNS probes the path MTU
+  Scenario: TCP MTU probing is enabled in the PowerDNS pod
     Then PowerDNS' pod has the sysctl "net.ipv4.tcp_mtu_probing=1"
     And its namespace admits privileged pods
 
   @id:powerdns-not-intercepted @readonly
   @needs:conventions @needs:services.powerdns
-  Scenario: Cilium does not intercept PowerDNS
+  Scenario: The PowerDNS pod is annotated to bypass Cilium's DNS proxy
     Then PowerDNS' pod excludes "53/TCP,53/UDP" from Cilium's proxy
 
   @id:axfr-allowed-networks
   @needs:conventions @needs:dns @needs:services.powerdns
-  Scenario: AXFR is allowed to planned networks only
+  Scenario: The AXFR allowlist of PowerDNS matches the inventory
     Then PowerDNS allows an AXFR to exactly the planned networks
 
   @id:unsigned-update-refused @readonly
@@ -79,6 +79,6 @@ Feature: PowerDNS is the domain's primary name server
 
   @id:powerdns-api-cluster-only @readonly
   @needs:cluster.domain @needs:services.powerdns @needs:vantages.vps.address
-  Scenario: Only the cluster reaches PowerDNS' API
+  Scenario: The PowerDNS API has only a ClusterIP Service and is closed at the DNS VIP
     Then the API's only Service has type ClusterIP
     And the DNS VIP accepts connections from the VPS on port 53, but not on the API's port

@@ -22,7 +22,7 @@ Feature: The VPS serves the zone as a secondary
 
   @id:secondary-within-refresh @conformance @readonly
   @needs:dns
-  Scenario: The VPS follows the primary
+  Scenario: The VPS has the primary's serial within the refresh interval
     Then within the refresh interval the VPS has the primary's serial
 
   @id:secondary-serves-every-record @conformance
@@ -58,7 +58,7 @@ Feature: The VPS serves the zone as a secondary
 
   @id:new-name-public @conformance
   @needs:dns @needs:ingress
-  Scenario: A new name becomes public
+  Scenario: The VPS serves a new DNS record within the refresh interval
     When a new Ingress has its A record at the primary
     Then within the refresh interval the VPS serves it
 

@@ -19,7 +19,7 @@ Feature: Flux applies the platform's Git repository
       | HelmRelease   |
 
   @id:custom-resources-ready
-  Scenario: Terraform objects and other custom resources are ready
+  Scenario: Custom resources that Flux applies are Ready
     Then every custom resource that Flux applies is ready by its own condition
 
   @id:latest-commit-applied
@@ -31,7 +31,7 @@ Feature: Flux applies the platform's Git repository
 
   @id:history-kept
   @needs:git-login
-  Scenario: No force push has removed an applied commit
+  Scenario: No force push has removed a recently applied commit
     Then every commit that Flux has applied within 2 days is still on its branch
 
   @id:fetched-manifests-available
@@ -45,10 +45,10 @@ Feature: Flux applies the platform's Git repository
     Then every Deployment of Flux is ready
 
   @id:alerts-delivered
-  Scenario: Alerts reach their provider
+  Scenario: No Flux Alert has reported a delivery failure in the last hour
     Then no Alert has failed within the last hour
 
   @id:upgrades-need-commits
   @needs:conventions @needs:gitops.helm
-  Scenario: HelmReleases are upgraded only by commits
+  Scenario: No HelmRelease was upgraded without a commit in the last 2 days
     Then no HelmRelease was upgraded without a commit within 2 days

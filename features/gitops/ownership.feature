@@ -5,12 +5,12 @@ Feature: Every object is defined in Git exactly once
   Not covered: what Terraform applies, the CNI's Helm release, and programs that use another tool's name.
 
   @id:single-owner
-  Scenario: No object has two owners
+  Scenario: No object is applied by two Kustomizations
     Then no two Kustomizations have applied the same object
 
   @id:no-object-beside-git
   @needs:conventions
-  Scenario: No object exists only in the cluster
+  Scenario: Every manually created or Flux-labelled object belongs to a Kustomization
     Then every object that a person created or Flux labelled belongs to a Kustomization
 
   @id:no-edit-beside-git

@@ -7,7 +7,7 @@ Feature: A person signs in, with any provider
   Not covered: passkeys and second factors, which make it unknown; the rights within a website; signing out.
 
   @id:test-account-arrives
-  Scenario: The test account signs in and arrives at every website
+  Scenario: The test account signs in to the websites that use its identity provider
     Given the test account
     When it signs in to every website of its provider, each in a new browser window
     Then it arrives at each of them

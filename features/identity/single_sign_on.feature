@@ -60,7 +60,7 @@ Feature: Users sign in to every application at the identity provider
       | <party> |
 
   @id:sso-sign-out
-  Scenario Outline: Signing out of <party> ends the session
+  Scenario Outline: Signing out of <party> and the identity provider ends both sessions
     Given a new user of <party>
     And the user has signed in without admin rights
     When the user signs out of <party> and of the identity provider

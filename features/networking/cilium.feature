@@ -14,7 +14,7 @@ Feature: Cilium connects every node, pod and Service
     Then a pod of Cilium's operator is ready
 
   @id:pods-have-endpoints @readonly
-  Scenario: Cilium manages every pod
+  Scenario: Every pod in the pod network has a ready CiliumEndpoint
     Then every running pod has a ready CiliumEndpoint with its address
 
   @id:nodes-reach-each-other
@@ -24,6 +24,6 @@ Feature: Cilium connects every node, pod and Service
 
   @id:cilium-replaces-kube-proxy
   @needs:cni.cilium.replaces_kube_proxy @needs:program=kubectl @needs:reach=pods
-  Scenario: Services need no kube-proxy
+  Scenario: No kube-proxy runs, and every Cilium agent lists every Service address
     Then no kube-proxy runs, and every agent replaces it
     And every agent translates every cluster IP and load balancer address

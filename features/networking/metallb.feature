@@ -8,7 +8,7 @@ Feature: MetalLB assigns addresses to LoadBalancer Services
     Then MetalLB has exactly the planned pools and ranges
 
   @id:pool-assignment @conformance @readonly
-  Scenario Outline: <pool> assigns addresses <when>
+  Scenario Outline: <pool> is configured to assign addresses <when>
     Then <pool> assigns addresses <when>
 
     @each:pool

@@ -34,7 +34,7 @@ Feature: An Ingress makes a website public
 
   @id:large-uploads-accepted @readonly
   @needs:acme @needs:uploads
-  Scenario: Websites accept large uploads
+  Scenario: Websites accept a request that announces a large upload
     Then every host with a planned upload size accepts such a request from the public internet
 
   @id:only-planned-hosts-public

@@ -1,6 +1,6 @@
 @conformance @readonly
 @needs:vantages.vps
-Feature: Only the VPS reaches the cluster, through the tailnet
+Feature: The VPS reaches the VIPs through the tailnet, and the API VIP is not public
   When this fails, public websites are down, or the cluster is open to the internet.
   Not covered: the tailnet's nodes and keys, and route failover, which have features of their own.
 

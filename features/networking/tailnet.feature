@@ -15,11 +15,11 @@ Feature: The tailnet carries the route to the VIPs
     Then the control server lists each machine as online
 
   @id:tailnet-route-approved @needs:credentials.headscale-api
-  Scenario: Every control-plane node can serve the route
+  Scenario: Every control-plane node advertises the route and has it approved
     Then the control-plane nodes, and no others, advertise the route and have it approved
 
   @id:tailnet-route-served @needs:credentials.headscale-api
-  Scenario: A working node serves the route
+  Scenario: The active subnet router is online and has a valid key
     Then the node that serves the route is online, and its key is valid
 
   @id:tailnet-route-accepted

@@ -24,7 +24,7 @@ Feature: The control plane is complete and rejects anonymous requests
 
   @id:anonymous-request-refused
   @needs:node.services @needs:nodes
-  Scenario Outline: An anonymous request to <endpoint> for <resource> is answered 401
+  Scenario Outline: An anonymous request to <endpoint> for <resource> is rejected
     Off the roadmap's platform, 403 is a refusal too: the server knows an anonymous user, who has no rights.
 
     When an anonymous client requests <resource> from <endpoint>
@@ -73,7 +73,7 @@ Feature: The control plane is complete and rejects anonymous requests
 
   @id:kubelet-read-only-port
   @needs:nodes @needs:reach=kubelets @needs:reach=node-proxy
-  Scenario: Kubelets have no anonymous port
+  Scenario: The kubelet's read-only port is closed on every node
     Then every kubelet refuses connections on port 10255, but answers the API server
 
   @id:bootstrap-tokens-expire

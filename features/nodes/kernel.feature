@@ -6,7 +6,7 @@ Feature: Nodes have the planned sysctls, clocks and services
 
   @id:node-sysctls
   @needs:conventions @needs:probe
-  Scenario: TCP MTU probing is the only unsafe sysctl allowed
+  Scenario: Kubelets allow TCP MTU probing and only the unsafe sysctls in the inventory
     When on every node one pod sets net.ipv4.tcp_mtu_probing=1, and another net.core.somaxconn=1024
     Then the first runs with this value
     But the other fails with SysctlForbidden
@@ -24,5 +24,5 @@ Feature: Nodes have the planned sysctls, clocks and services
 
   @id:node-single-ipv4
   @needs:conventions @needs:probe @needs:vips.api
-  Scenario: No node has a second address
+  Scenario: No node has a second IPv4 address on its primary interface, except the API VIP
     Then the interface of every node has only its planned IPv4 address, besides the API VIP

@@ -22,7 +22,7 @@ Feature: The cluster consists of the planned nodes
 
   @id:node-card-single-ipv4
   @needs:conventions @needs:nodes @needs:probe @needs:vips.api
-  Scenario: Every network card has one IPv4 address
+  Scenario: Every node's primary interface has its expected IPv4 address, and one also has the API VIP
     Then every network card has only its planned address, and one the API VIP too
 
   @id:nodes-have-roles @readonly
@@ -32,7 +32,7 @@ Feature: The cluster consists of the planned nodes
 
   @id:nodes-have-version @readonly
   @needs:cluster.kubernetes_version @needs:nodes
-  Scenario: Every node runs the planned Kubernetes version
+  Scenario: The API server runs the expected Kubernetes version, and every kubelet is compatible
     Then the API has the planned version, and every kubelet one that this API supports
     And on the roadmap's platform, every kubelet has the planned version too
 
@@ -47,7 +47,7 @@ Feature: The cluster consists of the planned nodes
 
   @id:workers-announce-addresses @readonly
   @needs:conventions @needs:nodes @needs:product=metallb
-  Scenario: Every worker may announce load balancer addresses
+  Scenario: No worker is labelled as excluded from load balancers
     Then no worker has a label that excludes it from load balancing
 
   @id:nodes-resolve-public-names
@@ -57,5 +57,5 @@ Feature: The cluster consists of the planned nodes
 
   @id:node-resolvers-outside
   @needs:acme @needs:cluster.pod_network @needs:cluster.service_network @needs:nodes @needs:probe @needs:vips.dns
-  Scenario: Nodes start without the cluster's DNS
+  Scenario: Every node has a DNS resolver outside the cluster
     Then every node has a resolver outside the cluster

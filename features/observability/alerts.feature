@@ -22,7 +22,7 @@ Feature: Alerts arrive
 
   @id:alerts-routed
   @needs:metrics
-  Scenario: Every critical alert would reach somebody
+  Scenario: Every critical alert is routed to a receiver and is never muted
     Then an alert with the labels of each critical rule would be sent now, and at every hour of the week
 
   @id:warnings-sent
@@ -32,12 +32,12 @@ Feature: Alerts arrive
 
   @id:notifications-delivered
   @needs:metrics
-  Scenario: Receivers accept the notifications of real alerts
+  Scenario: Alertmanager's counters show no ongoing notification failures
     Then the last notifications by every integration were delivered
 
   @id:notifications-steady
   @needs:metrics
-  Scenario: Notifications neither stop nor flood
+  Scenario: The available history shows no stop or surge in notifications
     Then notifications that never paused for a week go on, and none are sent at five times their earlier rate
 
   @id:no-critical-alert
@@ -50,5 +50,5 @@ Feature: Alerts arrive
     Then every silence names an alert or an object, and ends in time
 
   @id:alertmanager-reloaded
-  Scenario: Alertmanager runs with its latest configuration
+  Scenario: The last configuration reload of every Alertmanager succeeded
     Then the last reload of every Alertmanager succeeded, and each knows the others

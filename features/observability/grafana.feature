@@ -5,7 +5,7 @@ Feature: Grafana shows data
   Not covered: how panels look; data sources that have no health check; queries in other languages than PromQL.
 
   @id:data-sources-healthy
-  Scenario: Every data source is healthy
+  Scenario: No Grafana data source fails its health check
     Then Grafana reaches every one of its data sources
 
   @id:node-dashboards-have-data

@@ -2,7 +2,8 @@
 @needs:logs
 Feature: The logs of pods are collected and kept
   When this fails, the log of a crash is gone with its pod. In time is within 60 seconds, unless the inventory says otherwise.
-  Not covered: logs of the nodes' own services; whether lines are deleted after their retention.
+  Not covered: logs of the nodes' own services; whether lines are deleted after their retention; the full retention period
+  on a store that is younger than that period.
 
   @id:lines-found
   @needs:nodes @needs:probe
@@ -31,13 +32,13 @@ Feature: The logs of pods are collected and kept
     Then the store has the latest lines that the kubelets have of the running pods
 
   @id:lines-steady
-  Scenario: No namespace falls silent or floods the store
+  Scenario: The available history shows no namespace whose logs have stopped or surged
     Then every namespace that never paused for a week still logs, and none logs ten times as much as ever before
 
   @id:logs-kept
-  Scenario: Lines are kept for as long as promised
-    Then the log store has the promised retention, a line of last night, and one as old as its retention or its own age
+  Scenario: The log retention setting is sufficient, and no loss of history is evident so far
+    Then the log store has the required retention setting, and lines as far back as its age and that retention allow
 
   @id:logs-have-room
-  Scenario: The log store has room for its retention
+  Scenario: The projected log volume for the retention period fits the log store
     Then the lines of its retention fit into the log store's size limit and its volume

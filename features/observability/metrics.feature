@@ -15,11 +15,11 @@ Feature: Metrics are collected and kept
     Then every job for nodes stores samples, and every node has its processor, memory, disk and network metrics
 
   @id:rules-have-series
-  Scenario: Alerts get the series that they read
+  Scenario: No metric that an alert uses is dropped or stored under another job
     Then no metric that an alert reads is dropped after its scrape, or stored under another job
 
   @id:series-steady
-  Scenario: No series disappears, and cardinality does not explode
+  Scenario: The available history shows no lost series and no surge in cardinality
     Then every pod, job and metric of an alert that had series still has them, and no job has ten times as many
 
   @id:targets-up
@@ -35,11 +35,11 @@ Feature: Metrics are collected and kept
     Then every job has a sample of its last three scrapes
 
   @id:metrics-kept
-  Scenario: Samples are kept for as long as promised
+  Scenario: The Prometheus retention setting is sufficient, and no loss of history is evident so far
     Then Prometheus has the promised retention, and a sample as old as its retention or its own age
 
   @id:metrics-have-room
-  Scenario: Prometheus has room for its retention
+  Scenario: The projected samples for the retention period fit Prometheus' storage
     Then the samples of its retention fit into Prometheus' size limit and its volume
 
   @id:rules-evaluate
@@ -47,5 +47,5 @@ Feature: Metrics are collected and kept
     Then every PrometheusRule is loaded, and every rule is evaluated in time and without error
 
   @id:prometheus-reloaded
-  Scenario: Prometheus runs with its latest configuration
+  Scenario: The last configuration reload of every Prometheus succeeded
     Then the last reload of every Prometheus succeeded

@@ -8,19 +8,19 @@ Feature: New host names become public sooner
 
   @id:planned-vps-direct-updates
   @needs:dns.direct_zone
-  Scenario: external-dns writes to the VPS
+  Scenario: A new hostname in the zone that is updated at the VPS becomes public in time
     Given the public internet does not reach the API of the VPS' name server
     When an Ingress is created in the zone that is written at the VPS
     Then its name is public in time
 
   @id:planned-parent-answers
   @needs:dns.hosted_zone @needs:dns.parent_server
-  Scenario: external-dns writes to the provider of the parent zone
+  Scenario: A new hostname in the zone at the parent's DNS provider becomes public in time
     When an Ingress is created in the zone that is written at the provider
     Then its name is public in time
 
   @id:planned-short-refresh
   @needs:dns.short_refresh_zone
-  Scenario: The VPS asks for changes every few minutes
+  Scenario: A new hostname in a zone with a short SOA refresh becomes public in time
     When an Ingress is created in a zone that the VPS refreshes within 10 minutes
     Then its name is public in time

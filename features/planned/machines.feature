@@ -11,6 +11,6 @@ Feature: The nodes and the hypervisor get what is planned for them
     Then its kernel is not that of its node
 
   @id:planned-no-orphaned-volume
-  Scenario: The hypervisor has no volume of an earlier cluster
+  Scenario: Every volume on the hypervisor belongs to a PersistentVolume
     Given the hypervisor has volumes
     Then each of them belongs to a PersistentVolume

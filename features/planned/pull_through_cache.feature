@@ -1,6 +1,6 @@
 @planned
 @needs:acme @needs:conventions @needs:probe @needs:registry @needs:workers=2
-Feature: The registry caches images of every public registry
+Feature: The registry caches images from every mirrored registry
   When this fails, bootstraps are slow, and public registries answer "429 Too Many Requests".
   Not covered: the cache's hit rate; registries that `registry.mirrored` does not name.
 

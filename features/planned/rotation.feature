@@ -1,6 +1,6 @@
 @planned
 @needs:product=external-secrets
-Feature: Every secret can be rotated
+Feature: ExternalSecrets come from Vault, and a database password can be rotated
   When this fails, a password stays for a year, or changes in the Secret and not in its database.
   Not covered: a rotation of other secrets; how long the application is interrupted; connections that it keeps open;
   Secrets that the bootstrap or sealed-secrets creates.
@@ -11,7 +11,7 @@ Feature: Every secret can be rotated
     Then each of them has all its values from Vault, and none from a generator
 
   @id:planned-secrets-refreshed-daily
-  Scenario: Secrets are refreshed daily, also those that are read at a first start
+  Scenario: Every ExternalSecret is Ready and has a refresh interval of at most one day
     Given the ExternalSecrets of the platform
     Then each of them is Ready and refreshed at least once a day
 

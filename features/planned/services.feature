@@ -1,10 +1,10 @@
 @planned
-Feature: The planned services work, and ask the public internet for a login
+Feature: The planned services respond, and redirect public logins to the identity provider
   When this fails, users see an error page or a certificate warning, or strangers see the service.
   Not covered: the end of a login, stored data.
 
   @id:planned-service
-  Scenario Outline: <service> (<what for>) is healthy
+  Scenario Outline: <service> (<what for>) responds to an HTTP check inside its pod
     Given the ready pods of <service>
     Then inside its pod <service> answers as itself
 

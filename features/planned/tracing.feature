@@ -1,6 +1,6 @@
 @planned
 @needs:probe @needs:workers=1
-Feature: The platform collects traces
+Feature: The platform accepts traces
   When this fails, requests cannot be followed across services.
   Not covered: queries for the span.
 

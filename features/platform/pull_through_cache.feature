@@ -14,6 +14,6 @@ Feature: Nodes pull images through the registry cache
 
   @id:mirrors-have-fallback
   @needs:services.registry.host
-  Scenario: Every mirror falls back to the upstream registry
+  Scenario: Every mirror configuration lists the cache first and the upstream registry last
     Then every node has a mirror for each planned registry
     And each mirror tries the cache first and the upstream registry last

@@ -5,7 +5,7 @@ Feature: The Git server shows a repository to its owner, and to nobody else
 
   @id:repository-served
   @needs:accounts=gitea @needs:acme @needs:credentials.identity-admin @needs:internet @needs:program=git
-  Scenario: A pushed commit is shown, edited and downloaded, but only by its owner
+  Scenario: The owner can view, edit and download a private repository, and other users cannot read it
     Given a user has pushed a commit to a new private repository
     Then the Git server shows the commit, and the address to which it was pushed
     And the user commits and reads a file with "#" in its name, on a branch with "/", and downloads an archive

@@ -1,5 +1,5 @@
 @conformance
-Feature: Every workload runs, and can be rolled out and moved
+Feature: Workloads are available, and nothing blocks a rollout or an eviction
   When this fails, an application is down, or the next update, drain or lost node takes it down.
   Not covered: what a Ready pod answers; node capacity.
 
@@ -21,7 +21,7 @@ Feature: Every workload runs, and can be rolled out and moved
     Then no quota and no admission webhook rejects the next pod of a workload
 
   @id:budgets-allow-eviction @readonly
-  Scenario: Every node can be drained
+  Scenario: Every PodDisruptionBudget allows an eviction when its pods are healthy
     Then every PodDisruptionBudget allows an eviction while all its pods are healthy
 
   @id:aggregated-apis-available @readonly @health @smoke
@@ -29,7 +29,7 @@ Feature: Every workload runs, and can be rolled out and moved
     Then every APIService with a Service is Available
 
   @id:none-out-of-memory @readonly @health @smoke
-  Scenario: No container runs out of memory
+  Scenario: No container was recently OOMKilled
     Only the kills of the last day count.
 
     Then no container's last restart had the reason OOMKilled

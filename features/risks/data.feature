@@ -5,7 +5,7 @@ Feature: Volumes are mounted and backed up
   Not covered: whether a copy can be restored; backups that no object declares; permissions of files; pools of a hypervisor.
 
   @id:backups-work @readonly @health @smoke
-  Scenario: Every backup works
+  Scenario: No backup is failing or overdue
     Then every backup is recent, has its source and its destination, and none is gone
 
   @id:claims-mounted @needs:probe

@@ -1,5 +1,5 @@
 @conformance
-Feature: Nothing has changed outside Git
+Feature: Settings outside Git match the accepted baseline
   When this fails, somebody has changed a setting that no commit records, and that a rebuild would lose.
   Not covered: the values of secrets; other objects of the cluster (gitops/ownership.feature); Gitea's login sources.
 

@@ -1,10 +1,10 @@
 @conformance
-Feature: Anonymous users have no access
+Feature: Common routes to anonymous or excessive access are closed
   When this fails, anybody on the internet, or any pod, gets an account, data or rights.
   Not covered: vulnerabilities; passwords other than the published defaults; guests of Matrix.
 
   @id:applications-closed @readonly @needs:internet @needs:relying_parties
-  Scenario: Applications give an anonymous visitor no access
+  Scenario: Applications allow no anonymous sign-up, anonymous read or default password
     Then no application lets a visitor sign up, read its data, or sign in with a default password
 
   @id:provider-closed @readonly @needs:identity @needs:internet
@@ -12,7 +12,7 @@ Feature: Anonymous users have no access
     Then the identity provider lets no visitor sign up, or sign in with a default password
 
   @id:internals-not-public @readonly @needs:acme @needs:internet
-  Scenario: No website shows its internals
+  Scenario: No website in the inventory exposes metrics, profiles, its environment or a Git folder
     Then no website shows a visitor its metrics, profiles, environment or Git folder
 
   @id:nothing-granted-to-all @readonly @health @smoke
@@ -20,10 +20,10 @@ Feature: Anonymous users have no access
     Then no binding lets an anonymous client see objects, or any pod change objects or read Secrets
 
   @id:no-pod-administers @readonly @needs:gitops @needs:conventions
-  Scenario: No application administers the cluster
+  Scenario: Only Flux and kube-system pods have cluster-admin permissions
     Then only pods of Flux and of kube-system have the rights of cluster-admin
 
   @id:vault-roles-bound
   @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
-  Scenario: Vault admits only named accounts
+  Scenario: No Vault role admits every account, and the default policy exposes no secret
     Then no role of Vault admits every account, and its default policy opens no secret

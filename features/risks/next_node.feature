@@ -9,15 +9,15 @@ Feature: The next node can be drained and restarted
     Then every node is Ready and not cordoned, and has its system pods
 
   @id:evictions-safe
-  Scenario: Pods can be evicted now
+  Scenario: No drain would be blocked or evict the last replicas of a workload
     Then no PodDisruptionBudget would block a drain, and no drain would evict the last replicas of a workload
 
   @id:moved-pods-start
-  Scenario: Every pod that works would start again
+  Scenario: Evicted pods could be scheduled, and the objects that they refer to exist
     Then every such pod could be scheduled on another node, and the objects that it refers to exist
 
   @id:moved-pods-admitted
-  Scenario: No admission webhook would refuse an evicted pod
+  Scenario: Every fail-closed admission webhook for pods has a ready, replaceable pod
     Then every webhook that fails closed for pods has a ready pod, which could be recreated
 
   @id:storage-not-degraded

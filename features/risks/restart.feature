@@ -1,5 +1,5 @@
 @conformance
-Feature: Everything would survive a restart
+Feature: The prerequisites for restarts and renewals are met
   When this fails, everything still runs, but only until the next restart, renewal or node failure.
   Not covered: whether a program accepts its settings; the files of a node; registries' mirrors; rate limits of ACME.
 
@@ -20,23 +20,23 @@ Feature: Everything would survive a restart
     Then no webhook that fails closed must admit its own pods
 
   @id:one-node-dispensable @readonly @needs:pod-nodes=2 @needs:redundancy
-  Scenario: Replicated workloads survive the loss of one node
+  Scenario: Replicas are spread, and the other nodes have capacity if one node fails
     Then no node has all replicas or the majority of a workload, and the other nodes have room for its pods
 
   @id:pods-have-controllers @readonly
-  Scenario: Every pod would be created again
+  Scenario: Every long-running pod has a controller
     Then every pod that is meant to keep running has a controller
 
   @id:images-pullable
-  Scenario: Every image can still be pulled
+  Scenario: The registries still serve the image of every pod template
     Then the registry of every image of a pod template serves it, with the workload's pull secrets
 
   @id:moved-images-pullable @next-node
-  Scenario: The image of every pod that works can be pulled on another node
+  Scenario: The registries still serve the image of every ready pod that a drain would move
     Then the registry of every image of a ready pod that a drain moves serves it
 
   @id:next-start-reads-same @needs:probe
-  Scenario: No container would restart with untested configuration
+  Scenario: Every container has the current values of its Secrets and ConfigMaps
     Then every container has the present values of its Secrets and ConfigMaps
 
   @id:database-passwords-valid
@@ -50,6 +50,6 @@ Feature: Everything would survive a restart
     Then the stored unseal keys decrypt what Vault's seal encrypts
 
   @id:renewals-possible @needs:node.resolvers @needs:pod-nodes=1 @needs:probe @needs:services.cert-manager
-  Scenario: Every certificate could be renewed now
+  Scenario: The prerequisites for renewing every certificate are met
     Then every issuer has its Secrets, a valid account, a solver that may write its records, and CAA records that allow it
     And every certificate of cert-manager that is in use has one Certificate

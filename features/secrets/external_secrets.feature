@@ -16,7 +16,7 @@ Feature: External Secrets copies values from their stores into Secrets
 
   @id:external-secrets-refreshed @readonly
   @needs:conventions
-  Scenario: Values from Vault are refreshed
+  Scenario: Every ExternalSecret that reads from a store has a refresh interval
     Then every ExternalSecret with values from a store has a refresh interval
 
   @id:cluster-has-vault-value
@@ -34,10 +34,10 @@ Feature: External Secrets copies values from their stores into Secrets
 
   @id:generated-secrets-stable @readonly
   @needs:conventions
-  Scenario: Generated secrets are not regenerated
+  Scenario: ExternalSecrets with a generator are refreshed at most once a year
     Then every ExternalSecret with a generator has a refresh interval of at least 8760 hours
 
   @id:no-outdated-generated-secret @readonly
   @needs:conventions
-  Scenario: Pods use the current generated secrets
+  Scenario: No pod is older than a generated Secret that it uses
     Then no pod is older than a generated Secret that it uses

@@ -9,5 +9,5 @@ Feature: Secret values are stored only in Secrets
     Then no object contains the value of a Secret in plain text or base64
 
   @id:no-literal-env
-  Scenario: Containers take secret environment variables from Secrets
+  Scenario: No environment variable that is named like a secret has a literal value
     Then no environment variable contains a password, token or key as a literal

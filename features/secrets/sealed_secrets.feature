@@ -10,7 +10,7 @@ Feature: The cluster decrypts SealedSecrets with the layer 00 key pair and no ot
 
   @id:controller-serves-layer-00-certificate
   @needs:credentials.sealing_certificate @needs:credentials.sealing_key @needs:services.sealed-secrets
-  Scenario: kubeseal receives the layer 00 certificate
+  Scenario: The sealed-secrets controller serves the layer 00 certificate
     Then the sealed-secrets controller serves the certificate of layer 00
 
   @id:sealed-secrets-open

@@ -1,11 +1,11 @@
 @conformance @readonly
 @needs:credentials.sealing_certificate @needs:credentials.sealing_key
-Feature: Layer 00 keeps the sealing key pair across rebuilds
+Feature: The sealing key pair in layer 00 is strong and valid
   When this fails, a rebuilt cluster cannot decrypt the secrets in Git.
   Not covered: the key pair in the cluster (sealed_secrets.feature).
 
   @id:sealing-key-strong
-  Scenario: The sealing key is strong
+  Scenario: The sealing key is a 4096-bit RSA key that matches its certificate
     Then the sealing certificate has a 4096-bit RSA key that matches the private key
 
   @id:sealing-certificate-valid

@@ -11,7 +11,7 @@ Feature: Vault stores secrets on three Raft peers
 
   @id:vault-raft-voters
   @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:workers=1
-  Scenario: Three Raft peers follow one leader
+  Scenario: Every Vault server is a Raft voter and follows one leader
     Then each Vault server is a voter with its own address
     And the voters follow the one active server
     And each server has its own volume with access mode RWO
@@ -31,7 +31,7 @@ Feature: Vault stores secrets on three Raft peers
 
   @id:vault-auth-method
   @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:workers=1
-  Scenario Outline: Vault accepts <method> logins
+  Scenario Outline: Vault's <method> auth method is enabled and has the platform's role
     Then the auth method <method> is enabled
     And <method> accepts the platform's role and rejects an unknown role
 

@@ -6,7 +6,7 @@ Feature: The platform's data can be restored
 
   @id:gitea-restore
   @needs:drills.gitea @needs:credentials.gitea-admin
-  Scenario: Gitea runs on a copy of its newest backup, with all that it had
+  Scenario: Gitea starts on its latest restored backup and serves every repository
     Given the newest backup of "{drills.gitea}" is restored
     # Gitea makes these again.
     Then the copy has the files of the original, also those that its backup excludes, except "/data/log, data/indexers, data/queues, data/repo-archive"

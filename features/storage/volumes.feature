@@ -11,7 +11,7 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
 
   @id:claims-bound-and-rwo @readonly
   @needs:storage
-  Scenario: Every PersistentVolumeClaim is Bound
+  Scenario: Every PVC is Bound or waits for its first pod
     Then every PersistentVolumeClaim is Bound, or waits for its first pod
     And on the roadmap's platform, every PersistentVolume of the planned StorageClass is RWO
 

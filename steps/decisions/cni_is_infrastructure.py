@@ -1,4 +1,4 @@
-"""Terraform installs the CNI, and GitOps never changes it."""
+"""GitOps does not manage the CNI."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Only the VPS reaches the cluster, through the tailnet."""
+"""The VPS reaches the VIPs through the tailnet, and the API VIP is not public."""
 
 from __future__ import annotations
 

@@ -138,6 +138,9 @@ def lines_are_steady(
 @then(
     "the log store has the promised retention, a line of last night, and one as old as its retention or its own age"
 )
+@then(
+    "the log store has the required retention setting, and lines as far back as its age and that retention allow"
+)
 def lines_are_kept(settles: Settles, pipeline: Callable[[], Pipeline], inventory: Planned) -> None:
     table = inventory.logs
     settles(

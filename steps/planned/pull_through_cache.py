@@ -1,4 +1,4 @@
-"""The registry caches images of every public registry."""
+"""The registry caches images from every mirrored registry."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every secret can be rotated."""
+"""ExternalSecrets come from Vault, and a database password can be rotated."""
 
 from __future__ import annotations
 

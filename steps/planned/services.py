@@ -1,4 +1,4 @@
-"""The planned services work, and ask the public internet for a login."""
+"""The planned services respond, and redirect public logins to the identity provider."""
 
 from __future__ import annotations
 

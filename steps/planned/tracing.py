@@ -1,4 +1,4 @@
-"""The platform collects traces."""
+"""The platform accepts traces."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every workload runs, and can be rolled out and moved."""
+"""Workloads are available, and nothing blocks a rollout or an eviction."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Nothing has changed outside Git."""
+"""Settings outside Git match the accepted baseline."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Anonymous users have no access."""
+"""Common routes to anonymous or excessive access are closed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Nothing is lost."""
+"""No object in the accepted baseline has disappeared."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Everything would survive a restart."""
+"""The prerequisites for restarts and renewals are met."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Layer 00 keeps the sealing key pair across rebuilds."""
+"""The sealing key pair in layer 00 is strong and valid."""
 
 from __future__ import annotations
 

@@ -137,7 +137,7 @@ SCENARIOS: Mapping[Check, Scenario] = {
         whole_cluster=True,
         selects=_has_server,
     ),
-    "memory": Scenario("none-out-of-memory", "No container runs out of memory", "pod", ("Pod",)),
+    "memory": Scenario("none-out-of-memory", "No container was recently OOMKilled", "pod", ("Pod",)),
     "next-pods": Scenario(
         "next-pods-have-objects",
         "The objects that pod templates refer to exist",
@@ -192,7 +192,7 @@ SCENARIOS: Mapping[Check, Scenario] = {
         whole_cluster=True,
     ),
     "backups": Scenario(
-        "backups-work", "Every backup works", "backup", optional=True, selects=declares_a_backup
+        "backups-work", "No backup is failing or overdue", "backup", optional=True, selects=declares_a_backup
     ),
 }
 """As in the feature files, which a check of a file does not run."""
@@ -206,7 +206,7 @@ FURTHER: Mapping[Check, Scenario] = {
     ),
     "renewal": Scenario(
         "renewals-possible",
-        "Every certificate could be renewed now",
+        "The prerequisites for renewing every certificate are met",
         "Secret",
         ("Secret",),
         needs=("Certificate",),
@@ -215,17 +215,19 @@ FURTHER: Mapping[Check, Scenario] = {
     ),
     "spreading": Scenario(
         "one-node-dispensable",
-        "Replicated workloads survive the loss of one node",
+        "Replicas are spread, and the other nodes have capacity if one node fails",
         "workload",
         _WITH_TEMPLATE,
         needs=("Node", "Pod"),
         reads=_FOR_SCHEDULING,
         whole_cluster=True,
     ),
-    "controllers": Scenario("pods-have-controllers", "Every pod would be created again", "pod", ("Pod",)),
+    "controllers": Scenario(
+        "pods-have-controllers", "Every long-running pod has a controller", "pod", ("Pod",)
+    ),
     "administrators": Scenario(
         "no-pod-administers",
-        "No application administers the cluster",
+        "Only Flux and kube-system pods have cluster-admin permissions",
         "binding",
         ("ClusterRoleBinding",),
         needs=("ClusterRole", "Deployment", "Pod"),
@@ -235,7 +237,10 @@ FURTHER: Mapping[Check, Scenario] = {
         "workloads-have-pods", "No workload is scaled to 0", "workload", ("Deployment", "StatefulSet")
     ),
     "budgets": Scenario(
-        "budgets-allow-eviction", "Every node can be drained", "PodDisruptionBudget", ("PodDisruptionBudget",)
+        "budgets-allow-eviction",
+        "Every PodDisruptionBudget allows an eviction when its pods are healthy",
+        "PodDisruptionBudget",
+        ("PodDisruptionBudget",),
     ),
     "rollouts": Scenario(
         "rollouts-finished",
@@ -252,7 +257,7 @@ FURTHER: Mapping[Check, Scenario] = {
     ),
     "evictions": Scenario(
         "evictions-safe",
-        "Pods can be evicted now",
+        "No drain would be blocked or evict the last replicas of a workload",
         "pod",
         ("Pod",),
         needs=("Deployment", "PodDisruptionBudget", "StatefulSet"),
@@ -260,7 +265,7 @@ FURTHER: Mapping[Check, Scenario] = {
     ),
     "comeback": Scenario(
         "moved-pods-start",
-        "Every pod that works would start again",
+        "Evicted pods could be scheduled, and the objects that they refer to exist",
         "workload",
         ("Deployment", "StatefulSet", "DaemonSet"),
         needs=("Node", "Pod"),
@@ -269,7 +274,7 @@ FURTHER: Mapping[Check, Scenario] = {
     ),
     "admission": Scenario(
         "moved-pods-admitted",
-        "No admission webhook would refuse an evicted pod",
+        "Every fail-closed admission webhook for pods has a ready, replaceable pod",
         "admission webhook",
         ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"),
         needs=("Namespace", "Pod", "Service"),

@@ -4,7 +4,7 @@ Feature: Documents match the configuration
   Not covered: prose; archives; examples; other organisations' addresses.
 
   @id:decision-documents-real-addresses
-  Scenario: Addresses in documents exist in the configuration
+  Scenario: Documents contain no IP address from before a renumbering
     Documents kept old addresses after the cluster was renumbered.
     Then the repository has no violation of documents-name-real-addresses
 

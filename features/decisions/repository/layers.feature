@@ -1,15 +1,15 @@
 @decision
-Feature: Layers: Talos manages CoreDNS, Terraform the CNI, Flux the applications
+Feature: Layers: Flux manages neither CoreDNS nor the CNI, and no layer depends on a later one
   When this fails, a bootstrap waits for something that only a later layer provides.
-  Not covered: what scripts do besides waiting; remote Terraform modules.
+  Not covered: whether Terraform installs the CNI and Talos installs CoreDNS; what scripts do besides waiting; remote Terraform modules.
 
   @id:decision-cni-by-terraform
-  Scenario: Terraform manages the CNI, not Flux
+  Scenario: Flux does not manage the CNI
     Workers need the CNI before they can pull the images of Flux.
     Then the repository has no violation of cni-not-by-flux
 
   @id:decision-coredns-by-talos
-  Scenario: Talos manages CoreDNS, not Flux
+  Scenario: Flux does not manage CoreDNS
     Two managers overwrite each other's changes.
     Then the repository has no violation of coredns-not-by-flux
 

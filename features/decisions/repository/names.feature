@@ -9,6 +9,6 @@ Feature: DNS: the VPS transfers the zone by AXFR, without NOTIFY
     Then the repository has no violation of notify-is-off
 
   @id:decision-axfr-requirements
-  Scenario: PowerDNS meets the requirements of AXFR
+  Scenario: The PowerDNS manifests have the settings that AXFR requires
     Transfers need TCP MTU probing, no Cilium DNS proxy and externalTrafficPolicy Cluster.
     Then the repository has no violation of axfr-requirements

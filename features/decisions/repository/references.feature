@@ -1,5 +1,5 @@
 @decision
-Feature: What the repository renders can be applied, and does what it says
+Feature: Rendered manifests have no broken references
   When this fails, a pod does not start, a route leads nowhere, or a setting is silently empty.
   Not covered: what charts outside the repository, operators and people make; kinds of class, and certificates, of which the repository defines none.
 

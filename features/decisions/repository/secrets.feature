@@ -19,7 +19,7 @@ Feature: Secrets: SealedSecrets for bootstrap, External Secrets for runtime
     Then the repository has no violation of stores-resolve
 
   @id:decision-generators-do-not-rotate
-  Scenario: Generators do not rotate credentials in use
+  Scenario: Generated credentials are refreshed at most once a year
     The application keeps the first value, so a new one breaks its login.
     Then the repository has no violation of generators-do-not-rotate
 

@@ -9,7 +9,7 @@ Feature: Storage: Proxmox CSI with ReadWriteOnce volumes only
     Then the repository has no violation of rwo-means-recreate
 
   @id:decision-no-shared-volumes
-  Scenario: No PersistentVolumeClaim requests ReadWriteMany
+  Scenario: No PVC requests ReadWriteMany from a StorageClass that does not support it
     Proxmox CSI supports ReadWriteOnce only.
     Then the repository has no violation of no-shared-volumes
 

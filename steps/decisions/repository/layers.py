@@ -1,4 +1,4 @@
-"""Layers: Talos manages CoreDNS, Terraform the CNI, Flux the applications."""
+"""Layers: Flux manages neither CoreDNS nor the CNI, and no layer depends on a later one."""
 
 from __future__ import annotations
 

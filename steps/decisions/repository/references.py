@@ -1,4 +1,4 @@
-"""What the repository renders can be applied, and does what it says."""
+"""Rendered manifests have no broken references."""
 
 from __future__ import annotations
 
