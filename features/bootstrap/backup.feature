@@ -1,8 +1,8 @@
 @bootstrap @destroys @requires:rebuild @requires:units
 @needs:accounts=gitea @needs:acme @needs:credentials.identity-admin @needs:drills.gitea @needs:gitops @needs:internet
 @needs:program=git
-Feature: A user's account and work are backed up before the destroy
-  It runs before the destroy, and `restore.feature` after it. Only the lab has it.
+Feature: A user's account and repository are backed up before the platform is destroyed
+  This feature runs before the platform is destroyed, and `restore.feature` runs afterwards. It runs only in the lab.
 
   When this fails, the rebuild has no backup to restore.
   Not covered: data of other applications.

@@ -1,8 +1,8 @@
 @bootstrap @destroys @requires:rebuild
-Feature: A destroy removes everything but layer 00
+Feature: Destroying the platform removes everything except layer 00
   Layer 00-persistent-auth holds what survives a rebuild, such as the sealing key pair.
 
-  When this fails, remains of old clusters fill the machine, or the new cluster depends on them.
+  When this fails, leftovers from old clusters fill the machine, or the new cluster depends on them.
   Not covered: data outside the platform, such as the secondary zone.
 
   @id:destroy-leaves-no-trace

@@ -7,7 +7,7 @@ Feature: The bootstrap starts everything after its dependencies
     Given the platform was bootstrapped from scratch
 
   @id:units-start-after-their-needs @requires:units
-  Scenario: Every unit of the plan starts after the units that it needs
+  Scenario: Every bootstrap unit starts after its dependencies
     Then no unit started before the units that it needs were ready
 
   @id:secrets-before-identity-before-applications @requires:units

@@ -1,10 +1,10 @@
 @bootstrap @requires:rebuild @requires:second-bootstrap
 @needs:node.services @needs:nodes @needs:probe
 Feature: A second bootstrap changes nothing
-  On an owner's cluster it runs only with `rebuild.repeatable`, since a second apply may harm running nodes.
+  Outside the lab, this feature runs only with `rebuild.repeatable`, since a second apply may harm running nodes.
 
   When this fails, the second run has rotated a credential, replaced an object or restarted a service.
-  Not covered: memory of containers, leases, events, CronJobs.
+  Not covered: in-memory container state, Leases, Events, CronJobs.
 
   @id:second-bootstrap-changes-nothing
   Scenario: A second bootstrap leaves the platform unchanged

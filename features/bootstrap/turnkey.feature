@@ -3,7 +3,7 @@ Feature: One command bootstraps the platform from scratch
   The bootstrap deploys the workloads and, on a cluster with Flux, every object that Flux applies.
 
   When this fails, the report's timeline ends at the failed unit.
-  Not covered: the time for downloads and compilation; a service of Talos that died and runs again, which Talos does not count.
+  Not covered: the time for downloads and compilation; Talos service restarts, which Talos does not count.
 
   Background:
     Given the platform was bootstrapped from scratch

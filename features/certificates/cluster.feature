@@ -1,8 +1,8 @@
 @conformance @readonly
 @needs:nodes
 Feature: The cluster's own certificates do not expire soon
-  When this fails, the API rejects its clients, or every object whose webhook has an expired authority.
-  Not covered: client certificates of nodes, the service account key.
+  When this fails, the API rejects its clients, or every object whose webhook has an expired CA certificate.
+  Not covered: node client certificates, the ServiceAccount signing key.
 
   @id:cluster-certificates-valid
   Scenario Outline: The certificates of <owner> do not expire soon

@@ -1,5 +1,5 @@
 @conformance
-Feature: Every website has a certificate of the chosen ACME environment
+Feature: Every website has a certificate from the selected ACME environment
   cert-manager requests certificates from production or staging, by DNS-01 challenges.
 
   When this fails, browsers reject the websites, and services that call each other fail with "x509".
@@ -13,12 +13,12 @@ Feature: Every website has a certificate of the chosen ACME environment
 
     @id:website-chain-of-environment @readonly @smoke
     @needs:vips.ingress
-    Scenario: Every website serves a chain of the chosen environment
+    Scenario: Every website serves a certificate chain from the selected ACME environment
       Then every website's chain verifies with the chosen environment's roots
 
     @id:staging-never-as-production @readonly
     @needs:vips.ingress
-    Scenario: No website serves a chain of the other environment
+    Scenario: No website serves a certificate chain from the other ACME environment
       Then no website's chain verifies with the other environment's roots
 
     @id:certificate-names-website @readonly @smoke
@@ -42,12 +42,12 @@ Feature: Every website has a certificate of the chosen ACME environment
 
     @id:issuer-asks-environment @readonly
     @needs:acme
-    Scenario: The issuer uses the chosen environment
+    Scenario: The issuer uses the selected ACME environment
       Then the planned issuer has the chosen environment's directory URL
 
     @id:dns01-only @readonly
     @needs:cluster.domain @needs:conventions @needs:product=cert-manager
-    Scenario: Only DNS-01 challenges prove names
+    Scenario: ACME issuers use only DNS-01 challenges
       Then every ACME issuer has only DNS-01 solvers, one of them for the domain
       And every recent challenge is DNS-01
 

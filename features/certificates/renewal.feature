@@ -11,7 +11,7 @@ Feature: cert-manager renews certificates before they expire
 
   @id:due-certificate-renewed
   @needs:acme @needs:conventions @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
-  Scenario: A due certificate is renewed and served
+  Scenario: A certificate that is due for renewal is renewed and served
     Given an ACME environment without rate limits
     And a website whose certificate is due 30 seconds after issuance
     When the ingress VIP serves its first certificate

@@ -1,9 +1,9 @@
 @conformance
 @needs:acme @needs:conventions @needs:product=cert-manager
 Feature: The issuer can be switched between staging and production
-  A copy of the planned issuer is switched, with the same account key and solvers. The websites keep their certificates.
+  The scenarios switch a copy of the inventory's issuer, with the same account key and solvers. The websites keep their certificates.
 
-  When this fails, no certificate is issued after the next switch of the environment.
+  When this fails, no certificate is issued after the next change of ACME environment.
   Not covered: the certificates from before a switch, which stay until their Secrets are deleted.
 
   @id:switch-registers-account

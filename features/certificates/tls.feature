@@ -1,7 +1,7 @@
 @conformance @readonly @thorough
 @needs:acme @needs:program=testssl @needs:vantages.vps.address
 Feature: testssl.sh finds no weakness in the websites' TLS
-  It scans the website whose certificate expires first, and so verifies our own TLS probe.
+  testssl.sh scans the website whose certificate expires first. The scan also cross-checks our TLS probe.
 
   When this fails, future browsers may reject the websites, or our probe is wrong.
   Not covered: other websites, findings below MEDIUM, HTTP headers, compression, expiry.
@@ -13,4 +13,4 @@ Feature: testssl.sh finds no weakness in the websites' TLS
     Then it reports the same certificate as our own probe
     And it reports no other findings of severity MEDIUM or above than these:
       | finding         | because                                            |
-      | cert_revocation | a private authority may name neither CRL nor OCSP  |
+      | cert_revocation | a private CA may name neither CRL nor OCSP  |

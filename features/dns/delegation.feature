@@ -6,7 +6,7 @@ Feature: The parent zone delegates the domain to the VPS
 
   @id:parent-delegates @readonly
   @needs:dns.parent_server @needs:services.test-app @needs:vantages.vps.address
-  Scenario: The parent delegates with glue
+  Scenario: The parent zone delegates the domain with glue records
     Then the parent's referral has exactly the planned name servers, with the VPS' address as glue
 
   @id:ns-records-agree @readonly
@@ -40,7 +40,7 @@ Feature: The parent zone delegates the domain to the VPS
 
   @id:answer-fits-size @readonly
   @needs:dns @needs:udp=internet @needs:vantages.vps.address
-  Scenario Outline: The NS answer fits <size> bytes
+  Scenario Outline: The NS response fits in <size> bytes
     Then the VPS returns all NS records in at most <size> bytes
 
     Examples:
@@ -51,7 +51,7 @@ Feature: The parent zone delegates the domain to the VPS
 
   @id:public-names-reachable
   @needs:conventions @needs:services.powerdns
-  Scenario: No name has a private address
+  Scenario: No DNS record in the zone has a private address
     Then no record of the zone has a private address
 
   @id:test-website-resolves-from-root @readonly @smoke

@@ -2,7 +2,7 @@
 Feature: external-dns publishes exactly the hosts of Ingresses
   Each host has an A record with the VPS' address and an ownership TXT record.
 
-  When this fails, websites do not resolve, or records of others are lost.
+  When this fails, websites do not resolve, or records that external-dns does not own are lost.
   Not covered: other sources, IPv6, duplicate hosts.
 
   @id:new-ingress-name-at-primary @conformance
@@ -37,7 +37,7 @@ Feature: external-dns publishes exactly the hosts of Ingresses
 
   @id:foreign-name-untouched @disruptive @touches:powerdns
   @needs:ingress @needs:services.powerdns
-  Scenario: external-dns leaves records of others unchanged
+  Scenario: external-dns does not change records that it does not own
     Given every workload of the platform has all its pods
     And no wildcard answers for unknown names of the domain
     And an Ingress that also requests the first name server's name

@@ -1,7 +1,7 @@
 @conformance
 @needs:cluster.domain @needs:conventions @needs:services.powerdns @needs:vantages.vps.address @needs:vips.dns
 Feature: PowerDNS sends no NOTIFY
-  The VPS rejects NOTIFY from other addresses than the DNS VIP.
+  The VPS rejects NOTIFY from any address other than the DNS VIP.
 
   When this fails, PowerDNS does not start, or the VPS logs rejections.
   Not covered: NOTIFY from the VPS.

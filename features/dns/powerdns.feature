@@ -1,7 +1,7 @@
 @conformance
 @needs:vips.dns
 Feature: PowerDNS is the domain's primary name server
-  When this fails, new names and certificates do not appear.
+  When this fails, new DNS records are not published and no certificates are issued.
   Not covered: DNSSEC, IPv6, its database.
 
   @id:powerdns-answers-at-vip

@@ -1,8 +1,8 @@
 @needs:cluster.domain @needs:conventions @needs:vantages.vps.address @needs:vips.dns
 Feature: The VPS serves the zone as a secondary
-  It transfers the zone (AXFR) after each refresh interval.
+  The VPS transfers the zone (AXFR) after each refresh interval.
 
-  When this fails, new names are not public and get no certificate; after expiry no name resolves.
+  When this fails, new hostnames are not public and get no certificate; once the zone expires, no hostname resolves.
   Not covered: IXFR, resolver caches.
 
   @id:axfr-complete @conformance
@@ -33,7 +33,7 @@ Feature: The VPS serves the zone as a secondary
 
   @id:soa-timers @conformance @readonly
   @needs:dns
-  Scenario: The SOA has the planned timers
+  Scenario: The SOA timers match the inventory
     Then the primary and the VPS have the planned refresh and retry
     And the SOA's expire and minimum are within the planned limits
 
@@ -64,7 +64,7 @@ Feature: The VPS serves the zone as a secondary
 
   @id:axfr-grown-zone @conformance
   @needs:dns @needs:ingress @needs:probe @needs:services.powerdns
-  Scenario: AXFR of a grown zone reaches the VPS
+  Scenario: AXFR reaches the VPS after 100 hostnames are added
     When 100 new names have A records at the primary
     And the VPS requests an AXFR from the DNS VIP
     Then it receives exactly the records in PowerDNS

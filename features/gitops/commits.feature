@@ -11,7 +11,7 @@ Feature: Commits reach the cluster
     Then Flux applies it within its interval
 
   @id:removed-manifest-pruned
-  Scenario: An object without a manifest is deleted
+  Scenario: Flux prunes an object when its manifest is removed
     Given a branch with a ConfigMap that Flux has applied
     When a commit removes the ConfigMap
     Then Flux deletes it within its interval
@@ -25,6 +25,6 @@ Feature: Commits reach the cluster
 
   @id:push-reported
   @needs:gitops.webhook
-  Scenario: The Git server reports a push
+  Scenario: A push triggers Flux through the Git server's webhook
     When a branch is pushed
     Then Flux fetches the platform's source at once

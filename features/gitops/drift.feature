@@ -1,8 +1,8 @@
 @disruptive
 @needs:gitops
 Feature: Flux reverts changes in the cluster
-  When this fails, the cluster slowly becomes different from Git.
-  Not covered: fields that Git does not have.
+  When this fails, the cluster drifts from Git.
+  Not covered: fields that are not set in Git.
 
   @id:edit-reverted
   Scenario: An edited object is restored within the interval

@@ -36,7 +36,7 @@ Feature: Flux applies the platform's Git repository
 
   @id:fetched-manifests-available
   Scenario: Fetched manifests are available
-    If a NetworkPolicy keeps the API server from source-controller, Flux' own latest downloads count.
+    If a NetworkPolicy blocks the API server's access to source-controller, the latest downloads by Flux are checked instead.
 
     Then the artifact of every source can be downloaded
 

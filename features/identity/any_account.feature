@@ -1,10 +1,10 @@
 @conformance @browser
 @needs:test-account
-Feature: A person signs in, with any provider
-  A real browser fills in the provider's own form. The password is typed only there, and not again once it is refused.
+Feature: A test account can sign in with any identity provider
+  A real browser fills in the provider's own form. The password is typed only there, and is not retried after a rejection.
 
-  When this fails, a person with the right password does not get to a website.
-  Not covered: passkeys and second factors, which make it unknown; the rights within a website; signing out.
+  When this fails, a user with the correct password cannot access a website.
+  Not covered: passkeys and second factors, which make the result unknown; permissions within a website; signing out.
 
   @id:test-account-arrives
   Scenario: The test account signs in to the websites that use its identity provider

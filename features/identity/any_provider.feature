@@ -1,18 +1,18 @@
 @conformance @readonly
 Feature: Logins work and cannot be forged, with any provider
-  A visitor without an account follows the login of each published host, by its redirects and links.
+  An anonymous client follows the login redirects and links of each published host.
 
   When this fails, nobody can sign in, or anybody can.
-  Not covered: logins that only a script starts; providers of other owners, unless the inventory names them; SAML.
+  Not covered: logins that only a script starts; third-party providers, unless the inventory names them; SAML.
 
   @id:logins-reach-provider
-  Scenario: Every login leads to a provider that accepts it
+  Scenario: Every login redirects to an identity provider that accepts the request
     When a visitor without a cookie follows the login of every website
     Then every website and every provider answers
     And each login is at a public HTTPS address, and its provider does not reject it
 
   @id:provider-serves-keys
-  Scenario: Every provider serves its discovery document and its keys
+  Scenario: Every identity provider serves its OIDC discovery document and signing keys
     OpenID Connect Discovery 1.0, sections 3 and 4; RFC 7517.
 
     When the discovery document and the keys of every provider are requested
@@ -21,15 +21,15 @@ Feature: Logins work and cannot be forged, with any provider
     And each provider serves a key that verifies its tokens, and no secret one
 
   @id:foreign-redirect-refused
-  Scenario: No provider sends a login to a foreign address
+  Scenario: No identity provider redirects to an unregistered redirect URI
     RFC 9700, section 4.1. As a control, the same request is sent with the client's own redirect URI.
 
     When the request of every login is repeated with foreign redirect URIs
     Then no provider redirects to one of them
 
   @id:forged-identity-refused
-  Scenario: A forged cookie, token or identity header opens no website
-    As a control, the same request without the forgery must be asked for a login.
+  Scenario: No website accepts a forged cookie, token or identity header
+    As a control, the same request without the forgery must require a login.
 
     When every website that asks for a login gets a made-up cookie, an unsigned token and identity headers
     Then none of them opens it

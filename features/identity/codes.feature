@@ -1,7 +1,7 @@
 @conformance
 @needs:acme @needs:client-secret=<party> @needs:credentials.identity-admin
 Feature: An authorization code is bound to its client, single-use and short-lived
-  When this fails, a code from a log or a browser's history opens an account.
+  When this fails, a code from a log or a browser's history gives access to an account.
   Not covered: revocation of the first tokens after a second exchange.
 
   @id:code-needs-verifier

@@ -1,7 +1,7 @@
 @conformance
 @needs:acme @needs:application=<party>
 Feature: Applications and the identity provider reject forged logins
-  When this fails, a leaked code or token opens an account.
+  When this fails, a leaked code or token gives access to an account.
   Not covered: tokens with a false issuer or signature; Grafana, which does not check the audience, and Harbor, whose
   error gives no reason; sessions of Vault and Matrix, which are tokens, not cookies.
 

@@ -53,7 +53,7 @@ Feature: The identity provider follows OpenID Connect for every relying party
 
   @id:provider-clock
   @needs:client-secret=<party> @needs:credentials.identity-admin
-  Scenario Outline: ID tokens for <party> have the right time
+  Scenario Outline: ID tokens for <party> have valid timestamps
     Given a user in the allowed group
     When the user's code for <party> is exchanged
     Then the ID token was issued at most 30 seconds from now

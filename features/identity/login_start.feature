@@ -1,7 +1,7 @@
 @conformance @readonly
 @needs:acme @needs:application=<party>
 Feature: A login starts at the public identity provider
-  When this fails, the browser gets an error page, or a host name of the cluster.
+  When this fails, the browser gets an error page, or is redirected to a cluster-internal hostname.
   Not covered: the rest of the login.
 
   @id:login-leads-to-provider

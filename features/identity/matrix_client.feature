@@ -1,17 +1,17 @@
 @conformance
 @needs:acme @needs:application=matrix
-Feature: Matrix clients sign users in by single sign-on
+Feature: Matrix clients sign users in with SSO
   When this fails, no Matrix client can sign in.
   Not covered: Element, encryption.
 
   @id:matrix-offers-sso @readonly
-  Scenario: Matrix offers its clients the identity provider
+  Scenario: Matrix offers SSO in its login flows
     When a client requests the login flows of Matrix
     Then they include single sign-on by the identity provider
 
   @id:matrix-login-token
   @needs:credentials.identity-admin
-  Scenario: A Matrix login token opens one session
+  Scenario: A Matrix login token can be used only once
     Given a user in the allowed group
     When the user signs in to Matrix by a client
     Then the client gets a login token

@@ -1,7 +1,7 @@
 @conformance
 @needs:accounts=<party> @needs:acme @needs:credentials.identity-admin
 Feature: The identity provider rejects users without permission
-  When this fails, users without permission open an application.
+  When this fails, users without permission can access an application.
   Not covered: rate limits; sessions that were open before; sessions of Vault and Matrix, which are tokens, not cookies.
 
   @id:wrong-password-refused

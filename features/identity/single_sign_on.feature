@@ -1,10 +1,10 @@
 @conformance @browser
 @needs:accounts=<party> @needs:acme @needs:credentials.identity-admin
-Feature: Users sign in to every application at the identity provider
+Feature: Users sign in to every application with SSO
   A real browser on the public internet trusts the ACME environment.
 
-  When this fails, users cannot sign in, or have the wrong rights.
-  Not covered: open sessions after a change of groups; the rights in Harbor's user list; Vault's command line; Element.
+  When this fails, users cannot sign in, or have the wrong permissions.
+  Not covered: open sessions after a group change; the permissions in Harbor's user list; Vault's command line; Element.
 
   @id:sso-admin
   @needs:admin-group=<party>
@@ -20,7 +20,7 @@ Feature: Users sign in to every application at the identity provider
       | <party> |
 
   @id:sso-user @smoke
-  Scenario Outline: <party> SSO login creates a user without admin rights
+  Scenario Outline: <party> SSO login creates a user without admin permissions
     Given a new user of <party>
     When the user signs in to <party> in a browser
     Then the user is not an administrator of <party>
@@ -33,7 +33,7 @@ Feature: Users sign in to every application at the identity provider
 
   @id:sso-demoted
   @needs:admin-group=<party>
-  Scenario Outline: Leaving the admin group of <party> removes admin rights at the next login
+  Scenario Outline: Leaving the admin group of <party> removes admin permissions at the next login
     Given a new user in the admin group of <party>
     And the user has signed in as an administrator
     When the user leaves the admin group and signs in with a new browser
@@ -47,7 +47,7 @@ Feature: Users sign in to every application at the identity provider
 
   @id:sso-promoted
   @needs:admin-group=<party>
-  Scenario Outline: Joining the admin group of <party> grants admin rights at the next login
+  Scenario Outline: Joining the admin group of <party> grants admin permissions at the next login
     Given a new user of <party>
     And the user has signed in without admin rights
     When the user joins the admin group and signs in with a new browser

@@ -10,7 +10,7 @@ Feature: Cilium connects every node, pod and Service
     Then a Cilium agent is ready on every node, and reports no failure
 
   @id:cilium-operator-runs @readonly
-  Scenario: The operator runs
+  Scenario: The Cilium operator is ready
     Then a pod of Cilium's operator is ready
 
   @id:pods-have-endpoints @readonly

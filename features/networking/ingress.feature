@@ -10,7 +10,7 @@ Feature: One ingress controller serves every website
 
   @id:ingress-class-default
   @needs:conventions @needs:ingress @needs:product=ingress
-  Scenario: IngressClasses are as planned
+  Scenario: The default IngressClass matches the inventory, and every referenced IngressClass exists
     Then only the planned IngressClass is a default
     And every Ingress has an existing IngressClass
 
@@ -31,7 +31,7 @@ Feature: One ingress controller serves every website
 
   @id:ingress-unknown-host
   @needs:conventions @needs:cluster.domain @needs:product=ingress @needs:vips.ingress
-  Scenario: An unknown host is answered 404
+  Scenario: A request for an unknown host returns 404
     Given the websites of the cluster
     When a client requests an unknown host
     Then it receives status 404 and no website's certificate

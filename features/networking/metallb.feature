@@ -4,7 +4,7 @@ Feature: MetalLB assigns addresses to LoadBalancer Services
   Not covered: BGP, client source addresses.
 
   @id:pools-as-planned @conformance @readonly
-  Scenario: Address pools are as planned
+  Scenario: Address pools match the inventory
     Then MetalLB has exactly the planned pools and ranges
 
   @id:pool-assignment @conformance @readonly

@@ -2,7 +2,7 @@
 @needs:cni.enforces_policies @needs:pod-nodes=1 @needs:probe
 Feature: NetworkPolicies are enforced
   When this fails, every pod reaches what a policy is meant to protect, and nothing reports it.
-  Not covered: egress, selectors of namespaces and addresses, connections that are already open.
+  Not covered: egress, namespace selectors, IP blocks, connections that are already open.
 
   @id:policy-denies
   Scenario: A deny-all policy blocks a client that could connect before

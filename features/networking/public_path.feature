@@ -39,7 +39,7 @@ Feature: An Ingress makes a website public
 
   @id:only-planned-hosts-public
   @needs:cluster.domain @needs:services.powerdns @needs:vantages.vps.address @needs:vips.dns @needs:vips.ingress
-  Scenario: Only planned websites are public
+  Scenario: Only the websites in the inventory are public
     Given the websites of the cluster
     Then of all Ingress hosts and all names of the zone, only the planned ones answer the public internet
 

@@ -28,7 +28,7 @@ Feature: The tailnet carries the route to the VIPs
 
   @id:tailnet-route-forwards
   @needs:vips.api @needs:vips.dns @needs:vips.ingress
-  Scenario: The router forwards the connections of the VPS
+  Scenario: The subnet router forwards connections from the VPS
     Given the VIPs that accept a connection from the operator's workstation
     Then each of them accepts a connection from the VPS
 
@@ -41,5 +41,5 @@ Feature: The tailnet carries the route to the VIPs
     Then the node keys and the API key are valid for the planned days
 
   @id:tailnet-certificate-valid
-  Scenario: The certificate of the control server does not expire soon
+  Scenario: The control server's certificate does not expire soon
     Then the VPS trusts the certificate of the control server, which is valid for the planned days

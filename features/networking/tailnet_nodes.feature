@@ -3,8 +3,8 @@
 Feature: Nodes reach their own network without the tailnet
   The advertised route is a part of the nodes' network. A node that accepts it sends to its neighbours through the tunnel.
 
-  When this fails, a node's connection to the API depends on the tailnet, and answers take another path than requests.
-  Not covered: other addresses of the route than the VIPs.
+  When this fails, a node's connection to the API depends on the tailnet, and routing is asymmetric.
+  Not covered: addresses in the route other than the VIPs.
 
   @id:nodes-reach-vips-directly
   Scenario: No node routes a VIP through the tailnet

@@ -14,7 +14,7 @@ Feature: The route survives the loss of a router and of the control server
     Then the VPS reaches a VIP through another router in time
 
   @id:tailnet-router-lost @requires:power @needs:control-planes=3
-  Scenario: Another router takes over when the serving one fails
+  Scenario: Another subnet router takes over when the active one fails
     Given every node of the inventory is Ready
     When the serving router is powered off
     Then the VPS reaches a VIP through another router in time
@@ -23,7 +23,7 @@ Feature: The route survives the loss of a router and of the control server
     And every machine is in the tailnet again, and the VPS reaches all VIPs
 
   @id:tailnet-control-lost @needs:tailnet.service @needs:vps
-  Scenario: Traffic goes on while the control server is down
+  Scenario: Traffic continues while the control server is down
     When the control server is stopped
     Then the VPS reaches all VIPs for 30 s
     When the control server is started again

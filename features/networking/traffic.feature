@@ -1,11 +1,11 @@
 @conformance
 @needs:nodes @needs:probe
-Feature: Real traffic leaves every node
+Feature: Large responses and egress traffic work on every node
   When this fails, probes and small requests pass, and downloads, database copies or calls to the internet hang on some nodes.
   Not covered: throughput, UDP, IPv6.
 
   @id:large-answers-cross-nodes
-  Scenario: A large response gets from every node to the next
+  Scenario: A pod on each node downloads a large response from the next node
     Given a pod that says its own name runs on every node of the inventory
     Then each pod downloads 1 MB from the pod on the next node
 

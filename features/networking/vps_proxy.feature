@@ -12,7 +12,7 @@ Feature: The VPS forwards TLS by SNI without terminating it
 
   @id:vps-answers-itself @readonly
   @needs:vantages.vps.address @needs:vips.ingress
-  Scenario Outline: TLS with <sni> ends at the VPS
+  Scenario Outline: The VPS does not forward a TLS connection with <sni>
     When a public client connects to the VPS with <sni>
     Then the VPS does not forward it to the cluster
 

@@ -28,7 +28,7 @@ Feature: Websites recover from lost pods, nodes and routes
 
   @id:tailnet-route-restored @needs:route-switch
   @touches:ingress @touches:powerdns @touches:registry @touches:tailnet @touches:vault
-  Scenario: Websites recover with the tailnet route
+  Scenario: Websites recover when the tailnet route is restored
     When the VPS loses the tailnet route
     Then no website answers
     When the tailnet route is restored

@@ -25,7 +25,7 @@ Feature: The control plane is complete and rejects anonymous requests
   @id:anonymous-request-refused
   @needs:node.services @needs:nodes
   Scenario Outline: An anonymous request to <endpoint> for <resource> is rejected
-    Off the roadmap's platform, 403 is a refusal too: the server knows an anonymous user, who has no rights.
+    Without `cluster.conventions`, 403 also counts: the server allows anonymous authentication but grants no permissions.
 
     When an anonymous client requests <resource> from <endpoint>
     Then every answer is "401 Unauthorized", but the operator gets "200 OK"
@@ -67,7 +67,7 @@ Feature: The control plane is complete and rejects anonymous requests
     Then only its own node is allowed; the others are answered "403 Forbidden"
 
   @id:no-rights-no-secrets
-  Scenario: A service account without rights cannot read Secrets
+  Scenario: A ServiceAccount without permissions cannot read Secrets
     When a service account without rights lists all Secrets
     Then the answer is "403 Forbidden", but the operator may list them
 
@@ -79,6 +79,6 @@ Feature: The control plane is complete and rejects anonymous requests
   @id:bootstrap-tokens-expire
   @needs:control-planes=1
   Scenario: Every bootstrap token expires
-    The one token of Talos' machine configuration cannot expire, and does not count.
+    The token in the Talos machine configuration cannot expire, so it is ignored.
 
     Then every token that lets a node join has an expiration

@@ -1,6 +1,6 @@
 @conformance @readonly
 @needs:etcd
-Feature: etcd has the planned members and answers only clients with a certificate
+Feature: etcd has the expected members and requires client certificates
   When this fails, etcd loses its quorum earlier than planned, or any client reads every Secret.
   Not covered: peer connections, defragmentation.
 

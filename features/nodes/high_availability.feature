@@ -23,7 +23,7 @@ Feature: The control plane survives the loss of one control-plane node
 
   @id:quorum-lost
   @needs:control-planes=3 @needs:etcd @needs:etcd-members=3 @needs:vips.api
-  Scenario: Without a quorum of etcd, writes fail
+  Scenario: Writes fail when etcd loses quorum
     When two control-plane nodes are powered off
     Then 1 of 3 etcd members answers, without a leader
     And no API server accepts a write

@@ -1,6 +1,6 @@
 @conformance
 @needs:nodes
-Feature: Nodes have the planned sysctls, clocks and services
+Feature: Nodes have the expected sysctls, clocks and services
   When this fails, zone transfers hang, or certificates are "not yet valid".
   Not covered: kernel version and modules.
 

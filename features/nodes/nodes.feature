@@ -1,5 +1,5 @@
 @conformance
-Feature: The cluster consists of the planned nodes
+Feature: The cluster's nodes match the inventory
   When this fails, pods stay Pending, or run on control-plane nodes.
   Not covered: CPU, memory, disks, topology labels.
 
@@ -16,7 +16,7 @@ Feature: The cluster consists of the planned nodes
 
   @id:nodes-have-addresses @readonly
   @needs:nodes
-  Scenario: Every node has its planned address
+  Scenario: Every node's InternalIP matches the inventory
     Then every node has the planned InternalIP
     And on the roadmap's platform, no node has a second IPv4 InternalIP
 

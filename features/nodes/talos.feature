@@ -1,22 +1,22 @@
 @needs:nodes @needs:talos-nodes
-Feature: Talos is healthy, as planned, and closed to anonymous clients
-  When this fails, an upgrade or a reboot does not end, or anybody on the network can configure a node.
+Feature: Talos is healthy, matches the inventory and rejects anonymous clients
+  When this fails, an upgrade or a reboot hangs, or anybody on the network can configure a node.
   Not covered: the machine configuration, upgrades, disk encryption, the roles of client certificates.
 
   @id:talos-answers @conformance @readonly
-  Scenario: Every node answers at Talos' API
+  Scenario: The Talos API responds on every node
     Then every node tells talosctl its version
 
   @id:talos-health @conformance @readonly
   @needs:control-planes=1
-  Scenario: Talos' own checks of the cluster pass
-    They are about etcd and its members, apid, memory, disks, diagnostics, kubelets, the boot, the Nodes, the control
+  Scenario: The Talos cluster health checks pass
+    The checks cover etcd and its members, apid, memory, disks, diagnostics, kubelets, the boot, the Nodes, the control
     plane's pods, kube-proxy and CoreDNS.
 
     Then "talosctl health" passes for the nodes of the inventory
 
   @id:talos-booted @conformance @readonly
-  Scenario: Every node has finished its boot
+  Scenario: Every node has finished booting
     Then every node is in Talos' stage "running"
 
   @id:talos-conditions-met @conformance @readonly
@@ -29,12 +29,12 @@ Feature: Talos is healthy, as planned, and closed to anonymous clients
 
   @id:talos-version @conformance @readonly
   @needs:talos
-  Scenario: Every node runs the planned version of Talos
+  Scenario: Every node runs the expected Talos version
     Then every node has the planned version of Talos
 
   @id:talos-extensions @conformance @readonly
   @needs:talos
-  Scenario: Every node has the planned extensions
+  Scenario: Every node has the expected system extensions
     Then every node has exactly the system extensions that are planned for its role
 
   @id:talos-needs-certificate @conformance @readonly
@@ -44,7 +44,7 @@ Feature: Talos is healthy, as planned, and closed to anonymous clients
 
   @id:talos-worker-reboots @disruptive @requires:reboot
   @needs:workers=1
-  Scenario: A worker that is rebooted through Talos' API returns at its address
+  Scenario: A worker keeps its address after a reboot through the Talos API
     Given every node of the inventory is Ready
     When the last worker is rebooted through Talos' API
     Then it is Ready after a new boot, at its planned address, and Talos runs there without an unmet condition

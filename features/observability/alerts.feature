@@ -1,12 +1,12 @@
 @conformance
 @needs:alerts
-Feature: Alerts arrive
-  When this fails, something breaks and nobody is told.
-  Not covered: whether a person reads the receiver; alerts that another program than Prometheus evaluates.
+Feature: Alerts are delivered
+  When this fails, something breaks and nobody is notified.
+  Not covered: whether anyone reads the notifications; alerts that Prometheus does not evaluate.
 
   @id:alert-arrives
   @needs:alerts.test_receiver @needs:metrics @needs:probe
-  Scenario: A failing pod becomes an alert that reaches the receiver and resolves there
+  Scenario: The receiver is notified when the alert for a failing pod fires and resolves
     Given alerts about the scenario's pods reach the test receiver and nobody else
     When a pod fails again and again
     Then its alert fires
@@ -46,7 +46,7 @@ Feature: Alerts arrive
     Then there are critical alerting rules, and none of them fires
 
   @id:silences-narrow
-  Scenario: No silence is broad or endless
+  Scenario: No silence is too broad or too long
     Then every silence names an alert or an object, and ends in time
 
   @id:alertmanager-reloaded

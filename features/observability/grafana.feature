@@ -2,7 +2,7 @@
 @needs:dashboards @needs:credentials.grafana-admin
 Feature: Grafana shows data
   When this fails, dashboards are empty although the data exists.
-  Not covered: how panels look; data sources that have no health check; queries in other languages than PromQL.
+  Not covered: how panels look; data sources that have no health check; queries in languages other than PromQL.
 
   @id:data-sources-healthy
   Scenario: No Grafana data source fails its health check

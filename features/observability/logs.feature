@@ -1,34 +1,34 @@
 @conformance
 @needs:logs
-Feature: The logs of pods are collected and kept
-  When this fails, the log of a crash is gone with its pod. In time is within 60 seconds, unless the inventory says otherwise.
+Feature: Pod logs are collected and retained
+  When this fails, crash logs are lost with their pod. "In time" means within 60 seconds, unless the inventory says otherwise.
   Not covered: logs of the nodes' own services; whether lines are deleted after their retention; the full retention period
   on a store that is younger than that period.
 
   @id:lines-found
   @needs:nodes @needs:probe
-  Scenario: Lines from every node arrive
+  Scenario: Log lines from every node are collected
     When a pod on every node prints 100 numbered lines
     Then each of the 100 lines is found in time and once, with its namespace, pod and node
 
   @id:long-lines-found
   @needs:nodes @needs:probe
-  Scenario: A stack trace and a very long line arrive whole
+  Scenario: A stack trace and a very long line are collected without truncation
     When a pod prints a stack trace and a line of 100 KB
     Then both are found in time and whole
 
   @id:burst-found
   @needs:nodes @needs:probe
-  Scenario: No line of a burst is lost
+  Scenario: No log line is lost in a burst
     When one pod prints 10000 numbered lines at once
     Then each of the 10000 lines is found in time and once, with its namespace, pod and node
 
   @id:namespaces-logged
-  Scenario: Every namespace that logs is in the store
+  Scenario: The log store has logs from every namespace that logged in the last hour
     Then the store has lines of every namespace in which a pod has printed in the last hour
 
   @id:pods-logged
-  Scenario: The last lines of every workload on every node are in the store
+  Scenario: The log store has recent logs from every workload on every node
     Then the store has the latest lines that the kubelets have of the running pods
 
   @id:lines-steady

@@ -1,7 +1,7 @@
 @conformance
 @needs:metrics
-Feature: Metrics are collected and kept
-  When this fails, graphs have gaps, and alerts stay silent about what is not measured.
+Feature: Metrics are collected and retained
+  When this fails, graphs have gaps, and alerts on the missing metrics never fire.
   Not covered: whether the values are right; remote write; all but the first replica of Prometheus, except for its reload.
 
   @id:nodes-exported
@@ -27,11 +27,11 @@ Feature: Metrics are collected and kept
     Then every target of Prometheus is up
 
   @id:monitors-select
-  Scenario: Every monitor selects something
+  Scenario: Every scrape job, ServiceMonitor and PodMonitor has a target
     Then every scrape job, ServiceMonitor and PodMonitor has a target
 
   @id:samples-fresh
-  Scenario: The newest sample is fresh
+  Scenario: Every scrape job has a recent sample
     Then every job has a sample of its last three scrapes
 
   @id:metrics-kept

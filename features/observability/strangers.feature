@@ -1,7 +1,7 @@
 @conformance
 @needs:nodes
 Feature: Logs and metrics are closed to anonymous clients
-  When this fails, anyone can read what the applications print, or silence every alert.
+  When this fails, anyone can read the application logs, or silence every alert.
   Not covered: pods of the cluster; exporters on the nodes' own addresses; proxies in other namespaces.
 
   @id:stores-refuse-strangers

@@ -5,6 +5,6 @@ Feature: Traces are collected
   Not covered: OTLP over gRPC; a collector that keeps only a sample of the traces.
 
   @id:span-found
-  Scenario: A trace is found by its ID, whole
+  Scenario: A complete trace can be retrieved by its ID
     When a pod sends a trace of three spans by OTLP
     Then the store has each span with its parent, name, duration and attribute

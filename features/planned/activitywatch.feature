@@ -1,8 +1,8 @@
 @planned
 @needs:acme @needs:credentials.identity-admin @needs:identity @needs:internet
-Feature: ActivityWatch keeps the events of its user
-  When this fails, events are lost, or strangers read what the owner does all day.
-  Not covered: the watchers, which need another way past the login than a browser's.
+Feature: ActivityWatch stores its user's events
+  When this fails, events are lost, or anonymous users can read the owner's activity history.
+  Not covered: the watchers, which cannot use a browser login.
 
   @id:planned-activitywatch
   Scenario: An event is stored and read back, behind a login

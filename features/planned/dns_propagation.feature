@@ -1,10 +1,10 @@
 @planned
 @needs:dns @needs:ingress @needs:internet @needs:node.resolvers @needs:vantages.vps.address
 Feature: New host names become public sooner
-  Each scenario measures one way, from the creation of an Ingress to the answer of a public resolver.
+  Each scenario measures one update method, from creating an Ingress to the response from a public resolver.
 
   When this fails, a new website is unreachable until the next SOA refresh.
-  Not covered: a resolver that was asked for the name before it existed; changed and removed names.
+  Not covered: negative caching in resolvers; changed and deleted records.
 
   @id:planned-vps-direct-updates
   @needs:dns.direct_zone

@@ -1,11 +1,11 @@
 @planned
 Feature: Google Drive is copied to a volume
-  When this fails, a file that is lost in the Drive is lost for good.
+  When this fails, a file that is deleted from Google Drive cannot be recovered.
   Not covered: Google's own documents. The backup is a CronJob with rclone, whose account may write one small file.
 
   @id:planned-drive-backup
   @disruptive
-  Scenario: A new file is copied, and is still there after its deletion
+  Scenario: A new file is backed up, and stays in the backup after it is deleted
     Given the CronJob that copies Google Drive
     When a file is put into the Drive
     And the backup runs

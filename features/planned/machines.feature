@@ -1,11 +1,11 @@
 @planned
-Feature: The nodes and the hypervisor get what is planned for them
+Feature: Nodes support gVisor, and the hypervisor has no orphaned volumes
   When this fails, pods lack a sandbox, or the hypervisor's disks fill up.
   Not covered: the network of a sandbox; the destroy itself (bootstrap/destroy.feature).
 
   @id:planned-sandbox
   @needs:probe
-  Scenario: A pod in gVisor runs on another kernel than its node
+  Scenario: A gVisor pod does not run on its node's kernel
     Given a RuntimeClass for gVisor
     When a pod of this class runs
     Then its kernel is not that of its node

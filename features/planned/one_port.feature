@@ -5,7 +5,7 @@ Feature: The VPS routes all its services by SNI
 
   @id:planned-one-tls-port
   @needs:acme @needs:dns @needs:internet @needs:services.test-app.host @needs:vantages.vps.address @needs:vps.own_sites
-  Scenario: The VPS offers TLS on one port, also for the tailnet's control server
+  Scenario: The VPS serves all TLS on one port, including Headscale
     Given the VPS runs Headscale
     Then on port 443 of the VPS, one of its own names is Headscale's
     And the test website answers the public internet there too

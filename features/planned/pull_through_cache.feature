@@ -8,7 +8,7 @@ Feature: The registry caches images from every mirrored registry
     Given several upstream registries, and of each an image that neither the cache nor a node has
 
   @id:planned-proxy-project
-  Scenario: An image of each upstream registry comes by the cache
+  Scenario: An image from each upstream registry is pulled through the cache
     When pods on the first worker use these images
     Then the pods run, and the cache has these images
 

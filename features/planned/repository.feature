@@ -1,5 +1,5 @@
 @planned
-Feature: The repository automates what is done by hand today
+Feature: The repository automates ownership checks, tailnet keys and linting
   When this fails, two Kustomizations overwrite each other, every plan creates a key, or providers are not declared.
   Not covered: two owners of which one is Terraform or Helm; whether a developer has installed the hooks.
 
@@ -13,7 +13,7 @@ Feature: The repository automates what is done by hand today
 
   @id:planned-tailnet-keys-on-demand @disruptive @touches:checkout
   @needs:repository.list_keys @needs:repository.plan
-  Scenario: A second plan makes no key for the tailnet
+  Scenario: A second Terraform plan creates no tailnet key
     Given the Terraform blocks of the repository that create a key for the tailnet
     And the tailnet has keys
     When the operator plans again

@@ -17,7 +17,7 @@ Feature: ExternalSecrets come from Vault, and a database password can be rotated
 
   @id:planned-password-rotates @disruptive @touches:vault
   @needs:credentials.vault-root @needs:probe @needs:rotation @needs:services.cert-manager @needs:services.vault @needs:workers=1
-  Scenario: A database's password changes in Vault
+  Scenario: A database password is rotated through Vault
     Given a database accepts the password that Vault has for it
     And its application answers
     When the password changes in Vault

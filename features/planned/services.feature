@@ -1,7 +1,7 @@
 @planned
 Feature: The planned services respond, and redirect public logins to the identity provider
-  When this fails, users see an error page or a certificate warning, or strangers see the service.
-  Not covered: the end of a login, stored data.
+  When this fails, users see an error page or a certificate warning, or anonymous users can access the service.
+  Not covered: completing a login, stored data, the services' own functions.
 
   @id:planned-service
   Scenario Outline: <service> (<what for>) responds to an HTTP check inside its pod
@@ -22,7 +22,7 @@ Feature: The planned services respond, and redirect public logins to the identit
 
   @id:planned-service-login
   @needs:acme @needs:internet @needs:services.identity.host
-  Scenario Outline: <service> sends its visitors to the identity provider
+  Scenario Outline: <service> redirects logins to the identity provider
     Then from the public internet a login to <service> leads to the identity provider
 
     Examples:

@@ -1,12 +1,12 @@
 @planned
 @needs:credentials.syncthing-api @needs:vantages.vps.address
-Feature: Syncthing keeps the files of other devices
+Feature: Syncthing stores files from other devices
   When this fails, a laptop's files have no copy in the cluster, or lose it with a pod.
-  Not covered: discovery and relays. The laptops are the program syncthing on the VPS, at the port 22099.
+  Not covered: discovery and relays. The laptops are simulated by syncthing processes on the VPS, on port 22099.
 
   @id:planned-syncthing
   @disruptive
-  Scenario: A laptop's file arrives, and outlives the pod
+  Scenario: A file from a laptop is synchronized and survives a pod restart
     Given the ready pods of Syncthing
     When a laptop on the internet shares a folder with a file
     Then Syncthing has the file in time

@@ -2,14 +2,14 @@
 @needs:cluster.domain @needs:probe @needs:vantages.vps.address @needs:workers=1
 Feature: qBittorrent reaches the internet only through a VPN
   When this fails, trackers, peers or name servers learn the home address.
-  Not covered: IPv6, incoming peers. Tracker and seed are opentracker and qbittorrent-nox on the VPS, at the ports 6969 and 6899.
+  Not covered: IPv6, incoming peers. Tracker and seed are opentracker and qbittorrent-nox on the VPS, on ports 6969 and 6899.
 
   Background:
     Given the ready pods of qBittorrent
 
   @id:planned-torrents-by-vpn
   @disruptive
-  Scenario: A download shows only the tunnel's address, and nothing leaves without the tunnel
+  Scenario: A download reveals only the VPN address, and HTTP and DNS are blocked without the VPN
     When it gets a torrent whose tracker and seed are on the internet
     Then a peer connects to the seed in time
     And the download completes in time

@@ -1,8 +1,8 @@
 @planned
 @needs:acme @needs:dns @needs:internet
 Feature: A commit publishes a website
-  When this fails, the personal website stays on the VPS, or each application repeats the settings of TLS.
-  Not covered: other pages than the first; the aliases of the parent domain, such as www; whether a certificate is a wildcard.
+  When this fails, the personal website stays on the VPS, or each application repeats the TLS settings.
+  Not covered: pages other than the front page; the aliases of the parent domain, such as www; whether a certificate is a wildcard.
 
   @id:planned-own-website
   @needs:vips.ingress

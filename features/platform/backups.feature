@@ -5,7 +5,7 @@ Feature: etcd and Vault are backed up every night
   Not covered: off-site copies. Snapshots on network storage cannot be inspected, so the result is then unsupported at best.
 
   @id:snapshot-age
-  Scenario Outline: <store> has a snapshot of the last day
+  Scenario Outline: <store> has a non-empty snapshot from the last 25 hours
     Given the CronJob that takes snapshots of <store>
     Then it last succeeded within 25 hours and is not suspended
     And its next run is within 25 hours

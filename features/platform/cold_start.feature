@@ -1,7 +1,7 @@
 @disruptive @requires:power @requires:blackout
 @needs:acme @needs:conventions @needs:credentials.identity-admin @needs:git-login @needs:identity @needs:internet @needs:nodes
 @needs:probe
-Feature: The platform starts by itself after a power cut
+Feature: The platform recovers from a power failure without intervention
   When this fails, two services wait for each other.
   Not covered: the VPS' power, damaged disks, a registry cache without its upstream.
 
@@ -11,7 +11,7 @@ Feature: The platform starts by itself after a power cut
 
   @id:cold-start
   @needs:application=vault @needs:services.cert-manager @needs:services.vault @needs:workers=1
-  Scenario: All nodes lose power
+  Scenario: The platform recovers after all nodes lose power
     When all nodes lose power, and it returns
     Then the user signs in to every application in time
     And every workload has new, ready pods in time
@@ -19,7 +19,7 @@ Feature: The platform starts by itself after a power cut
     And Flux fetches the platform's repository
 
   @id:cold-start-without-internet @requires:processes
-  Scenario: The internet returns after the nodes
+  Scenario: The platform recovers when the nodes start before the internet connection
     When the router is off
     And all nodes lose power, and it returns
     Then these have new, ready pods in time: coredns, metallb, ingress, powerdns, vault, identity

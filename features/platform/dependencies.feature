@@ -1,6 +1,6 @@
 @conformance @readonly
 @needs:product=vault
-Feature: No workload waits for itself
+Feature: Workloads have no circular startup dependencies
   When this fails, workloads wait for each other's Secrets after a rebuild.
   Not covered: dependencies at run time, Secrets created by hand.
 

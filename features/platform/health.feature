@@ -1,8 +1,8 @@
 @conformance @readonly @health @smoke
-Feature: Every object is healthy, whatever it is
+Feature: Objects of every kind are healthy
   When this fails, something is down, or will be at its next start or renewal.
-  What is still starting or rolling out does not count, nor do the objects of running scenarios.
-  Not covered: what a Ready pod answers; matters of taste, such as missing limits and unused objects.
+  Objects that are still starting or rolling out are ignored, as are objects created by running scenarios.
+  Not covered: the responses of Ready pods; best practices, such as missing limits and unused objects.
 
   @id:services-have-endpoints
   Scenario: Every Service leads to a ready pod

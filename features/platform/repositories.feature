@@ -1,5 +1,5 @@
 @conformance
-Feature: The Git server shows a repository to its owner, and to nobody else
+Feature: Only its owner can access a private repository
   When this fails, a push succeeds and the repository looks empty, some files or branches cannot be opened, or private code is public.
   Not covered: ssh, LFS, pull requests, webhooks.
 

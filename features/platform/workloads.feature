@@ -1,7 +1,7 @@
 @conformance
 Feature: Workloads are available, and nothing blocks a rollout or an eviction
   When this fails, an application is down, or the next update, drain or lost node takes it down.
-  Not covered: what a Ready pod answers; node capacity.
+  Not covered: the responses of Ready pods; node capacity.
 
   @id:workloads-available @readonly @health @smoke
   Scenario: Every workload is available
@@ -17,7 +17,7 @@ Feature: Workloads are available, and nothing blocks a rollout or an eviction
     Then every Deployment and StatefulSet has replicas, except the planned ones
 
   @id:next-pods-admitted
-  Scenario: The API accepts the next pod of every workload
+  Scenario: The API server would admit a new pod for every workload
     Then no quota and no admission webhook rejects the next pod of a workload
 
   @id:budgets-allow-eviction @readonly
@@ -30,6 +30,6 @@ Feature: Workloads are available, and nothing blocks a rollout or an eviction
 
   @id:none-out-of-memory @readonly @health @smoke
   Scenario: No container was recently OOMKilled
-    Only the kills of the last day count.
+    Only OOM kills in the last 24 hours count.
 
     Then no container's last restart had the reason OOMKilled

@@ -1,18 +1,18 @@
 @conformance
-Feature: Nothing is running out
+Feature: No resource is nearly exhausted, and no credential expires soon
   When this fails, something is nearly full, or will be full or expire within cluster.days_left of the inventory; the finding has the date.
   Not covered: the hypervisor's storage; disks of the VPS; the domain's registration; opaque tokens, whose expiry cannot be read.
 
   @id:space-left @needs:probe @needs:reach=node-proxy
-  Scenario: Nodes, volumes and containers have room
+  Scenario: Nodes, volumes and containers have spare capacity
     Then no node, volume or container runs out of space, inodes, processes or memory
 
   @id:quotas-left @readonly @health @smoke
-  Scenario: Quotas have room
+  Scenario: No ResourceQuota is nearly exhausted
     Then no ResourceQuota runs out
 
   @id:addresses-left @readonly @health @smoke
-  Scenario: There are pods and addresses left
+  Scenario: Pod capacity and IP addresses are not nearly exhausted
     Then no node is near its pod limit, no range or pool is out of addresses, and no ConfigMap is near 1 MiB
 
   @id:etcd-space-left @readonly @needs:etcd

@@ -4,7 +4,7 @@ Feature: Settings outside Git match the accepted baseline
   Not covered: the values of secrets; other objects of the cluster (gitops/ownership.feature); Gitea's login sources.
 
   @id:settings-as-accepted
-  Scenario Outline: The settings of <source> are the accepted ones
+  Scenario Outline: The settings of <source> match the accepted baseline
     Then the settings of <source> equal those that `clusterspec drift --accept` has recorded
 
     @needs:conventions
@@ -29,5 +29,5 @@ Feature: Settings outside Git match the accepted baseline
       | the zone |
 
   @id:rbac-as-accepted @readonly
-  Scenario: Roles and bindings that Git does not declare are the accepted ones
+  Scenario: Roles and bindings outside Git match the accepted baseline
     Then the settings of RBAC equal those that `clusterspec drift --accept` has recorded

@@ -1,14 +1,14 @@
 @conformance
 Feature: Common routes to anonymous or excessive access are closed
-  When this fails, anybody on the internet, or any pod, gets an account, data or rights.
-  Not covered: vulnerabilities; passwords other than the published defaults; guests of Matrix.
+  When this fails, anybody on the internet, or any pod, gets an account, data or permissions.
+  Not covered: vulnerabilities; passwords other than the published defaults; Matrix guest accounts.
 
   @id:applications-closed @readonly @needs:internet @needs:relying_parties
   Scenario: Applications allow no anonymous sign-up, anonymous read or default password
     Then no application lets a visitor sign up, read its data, or sign in with a default password
 
   @id:provider-closed @readonly @needs:identity @needs:internet
-  Scenario: A visitor gets no account at the identity provider
+  Scenario: The identity provider allows no anonymous sign-up or default password
     Then the identity provider lets no visitor sign up, or sign in with a default password
 
   @id:internals-not-public @readonly @needs:acme @needs:internet
@@ -16,7 +16,7 @@ Feature: Common routes to anonymous or excessive access are closed
     Then no website shows a visitor its metrics, profiles, environment or Git folder
 
   @id:nothing-granted-to-all @readonly @health @smoke
-  Scenario: RBAC grants no sensitive rights to anonymous users or to all pods
+  Scenario: RBAC grants no sensitive permissions to anonymous users or to all pods
     Then no binding lets an anonymous client see objects, or any pod change objects or read Secrets
 
   @id:no-pod-administers @readonly @needs:gitops @needs:conventions

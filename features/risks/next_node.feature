@@ -1,8 +1,8 @@
 @conformance @readonly @next-node
 Feature: The next node can be drained and restarted
-  When this fails, draining and restarting a node would stop something that works, or would not end.
-  What is down already does not count. What passes by itself, such as a running backup, counts only in the profile next-node.
-  Not covered: what the new version of a node breaks; workloads with one replica, which every drain interrupts.
+  When this fails, draining and restarting a node would cause an outage or hang.
+  Workloads that are already down are ignored. Transient states, such as a running backup, count only in the next-node profile.
+  Not covered: failures caused by a node's new version; workloads with one replica, which every drain interrupts.
 
   @id:nodes-in-service
   Scenario: Every node is in service
@@ -21,7 +21,7 @@ Feature: The next node can be drained and restarted
     Then every webhook that fails closed for pods has a ready pod, which could be recreated
 
   @id:storage-not-degraded
-  Scenario: Replicated storage has all its copies
+  Scenario: Replicated storage is not degraded
     Then no volume of Longhorn and no cluster of Ceph is degraded
 
   @id:no-backup-running

@@ -1,7 +1,7 @@
 @conformance
 Feature: The prerequisites for restarts and renewals are met
   When this fails, everything still runs, but only until the next restart, renewal or node failure.
-  Not covered: whether a program accepts its settings; the files of a node; registries' mirrors; rate limits of ACME.
+  Not covered: whether a program accepts its settings; files on nodes; registry mirrors; ACME rate limits.
 
   @id:next-pods-have-objects @readonly @health @smoke
   Scenario: The objects that pod templates refer to exist

@@ -42,6 +42,6 @@ Feature: Vault stores secrets on three Raft peers
 
   @id:vault-page-public @readonly
   @needs:acme @needs:internet @needs:services.vault.host
-  Scenario: The Vault UI opens at its public name
+  Scenario: The Vault UI loads at its public hostname
     When a client on the public internet opens the Vault UI
     Then the page loads with a certificate of the chosen ACME environment

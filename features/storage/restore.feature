@@ -2,31 +2,31 @@
 @needs:program=kubectl @needs:reach=pods
 Feature: The platform's data can be restored
   When this fails, a backup that reports success would not bring the data back.
-  Not covered: older backups, and data that was written after the newest began; the identity provider's rows.
+  Not covered: older backups, and data that was written after the latest backup started; the identity provider's rows.
 
   @id:gitea-restore
   @needs:drills.gitea @needs:credentials.gitea-admin
   Scenario: Gitea starts on its latest restored backup and serves every repository
     Given the newest backup of "{drills.gitea}" is restored
-    # Gitea makes these again.
+    # Gitea recreates these directories.
     Then the copy has the files of the original, also those that its backup excludes, except "/data/log, data/indexers, data/queues, data/repo-archive"
     And the copy has the rows of the original in the SQLite file "/data/gitea.db"
-    # They need the identity provider, and would set up an empty volume too.
+    # The init containers need the identity provider, and would also initialize an empty volume.
     When its application is started on the copy without its init containers
     Then the page "/user/login" of the copy has "/user/oauth2/"
     And the copy serves every repository of the original with its last commit, with the password "gitea-admin"
 
   @id:powerdns-restore
   @needs:drills.powerdns
-  Scenario: A new database server has the zone from the newest dump
+  Scenario: The latest PowerDNS dump restores the zone to a new database server
     Given the newest backup of "{drills.powerdns}" is restored
     Then the copy has the rows of the original, also those that its backup excludes
     And the query "select name, type from records" of the copy gives "{cluster.domain} | SOA"
 
   @id:identity-provider-restore
   @needs:drills.identity_provider @needs:relying_parties.gitea
-  Scenario: The newest backup of the identity provider has its database
+  Scenario: The identity provider's latest backup contains its database
     Given the newest backup of "{drills.identity_provider}" is restored
     Then the copy has the files of the original, also those that its backup excludes
-    # Only Java reads the rows of H2, which stores a text as it is.
+    # Reading H2 rows needs Java, but H2 stores strings as plain text.
     And the file "h2/keycloakdb.mv.db" of the copy has "{relying_parties.gitea.redirect_uri}"

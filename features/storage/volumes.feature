@@ -5,7 +5,7 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
 
   @id:storage-class-default @readonly
   @needs:storage
-  Scenario: The planned StorageClass is the only default
+  Scenario: The StorageClass in the inventory is the only default
     Then the planned StorageClass is the only default
     And on the roadmap's platform, its volumes have the reclaim policy Retain
 

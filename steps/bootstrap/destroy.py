@@ -1,4 +1,4 @@
-"""A destroy removes everything but layer 00."""
+"""Destroying the platform removes everything except layer 00."""
 
 from __future__ import annotations
 

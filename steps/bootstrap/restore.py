@@ -1,4 +1,4 @@
-"""A user's account and work come back after a rebuild."""
+"""A user's account and repository are restored after a rebuild."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every website has a certificate of the chosen ACME environment."""
+"""Every website has a certificate from the selected ACME environment."""
 
 from __future__ import annotations
 

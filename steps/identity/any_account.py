@@ -1,4 +1,4 @@
-"""A person signs in, with any provider."""
+"""A test account can sign in with any identity provider."""
 
 from __future__ import annotations
 

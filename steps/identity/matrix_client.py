@@ -1,4 +1,4 @@
-"""Matrix clients sign users in by single sign-on."""
+"""Matrix clients sign users in with SSO."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Real traffic leaves every node."""
+"""Large responses and egress traffic work on every node."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""etcd has the planned members and answers only clients with a certificate."""
+"""etcd has the expected members and requires client certificates."""
 
 from __future__ import annotations
 

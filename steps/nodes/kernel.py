@@ -1,4 +1,4 @@
-"""Nodes have the planned sysctls, clocks and services."""
+"""Nodes have the expected sysctls, clocks and services."""
 
 from __future__ import annotations
 

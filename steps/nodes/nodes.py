@@ -1,4 +1,4 @@
-"""The cluster consists of the planned nodes."""
+"""The cluster's nodes match the inventory."""
 
 from __future__ import annotations
 

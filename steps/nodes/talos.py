@@ -1,4 +1,4 @@
-"""Talos is healthy, as planned, and closed to anonymous clients."""
+"""Talos is healthy, matches the inventory and rejects anonymous clients."""
 
 from __future__ import annotations
 

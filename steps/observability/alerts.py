@@ -1,4 +1,4 @@
-"""Alerts arrive."""
+"""Alerts are delivered."""
 
 from __future__ import annotations
 

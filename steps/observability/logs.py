@@ -1,4 +1,4 @@
-"""The logs of pods are collected and kept."""
+"""Pod logs are collected and retained."""
 
 from __future__ import annotations
 

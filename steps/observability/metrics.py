@@ -1,4 +1,4 @@
-"""Metrics are collected and kept."""
+"""Metrics are collected and retained."""
 
 from __future__ import annotations
 

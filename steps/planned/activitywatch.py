@@ -1,4 +1,4 @@
-"""ActivityWatch keeps the events of its user."""
+"""ActivityWatch stores its user's events."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The nodes and the hypervisor get what is planned for them."""
+"""Nodes support gVisor, and the hypervisor has no orphaned volumes."""
 
 from __future__ import annotations
 

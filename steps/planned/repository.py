@@ -1,4 +1,4 @@
-"""The repository automates what is done by hand today."""
+"""The repository automates ownership checks, tailnet keys and linting."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Syncthing keeps the files of other devices."""
+"""Syncthing stores files from other devices."""
 
 from __future__ import annotations
 

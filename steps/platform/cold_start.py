@@ -1,4 +1,4 @@
-"""The platform starts by itself after a power cut."""
+"""The platform recovers from a power failure without intervention."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""No workload waits for itself."""
+"""Workloads have no circular startup dependencies."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every object is healthy, whatever it is."""
+"""Objects of every kind are healthy."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The Git server shows a repository to its owner, and to nobody else."""
+"""Only its owner can access a private repository."""
 
 from __future__ import annotations
 

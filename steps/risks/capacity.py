@@ -1,4 +1,4 @@
-"""Nothing is running out."""
+"""No resource is nearly exhausted, and no credential expires soon."""
 
 from __future__ import annotations
 

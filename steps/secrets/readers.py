@@ -1,4 +1,4 @@
-"""A person who signs in reads the secrets that are meant for them."""
+"""Users can read only the secrets that their group permits."""
 
 from __future__ import annotations
 

@@ -173,18 +173,22 @@ SCENARIOS: Mapping[Check, Scenario] = {
     ),
     "grants": Scenario(
         "nothing-granted-to-all",
-        "RBAC grants no sensitive rights to anonymous users or to all pods",
+        "RBAC grants no sensitive permissions to anonymous users or to all pods",
         "binding",
         ("RoleBinding", "ClusterRoleBinding"),
         needs=("ClusterRole", "Role"),
         whole_cluster=True,
     ),
     "quotas": Scenario(
-        "quotas-left", "Quotas have room", "ResourceQuota", ("ResourceQuota",), may_be_empty=True
+        "quotas-left",
+        "No ResourceQuota is nearly exhausted",
+        "ResourceQuota",
+        ("ResourceQuota",),
+        may_be_empty=True,
     ),
     "addresses": Scenario(
         "addresses-left",
-        "There are pods and addresses left",
+        "Pod capacity and IP addresses are not nearly exhausted",
         "node",
         ("Node",),
         needs=("ConfigMap", "Pod", "Service"),
@@ -283,7 +287,7 @@ FURTHER: Mapping[Check, Scenario] = {
     ),
     "redundancy": Scenario(
         "storage-not-degraded",
-        "Replicated storage has all its copies",
+        "Replicated storage is not degraded",
         "volume of Longhorn or cluster of Ceph",
         optional=True,
         selects=is_replicated_storage,

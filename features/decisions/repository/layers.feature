@@ -25,7 +25,7 @@ Feature: Layers: Flux manages neither CoreDNS nor the CNI, and no layer depends 
 
   @id:decision-gates-count-nodes
   Scenario: Bootstrap gates expect the configured number of nodes
-    A gate for another number never passes.
+    A gate that expects a different node count never passes.
     Then the repository has no violation of gates-count-the-nodes
 
   @id:decision-gates-before-cni

@@ -1,6 +1,6 @@
 @decision
 Feature: The whole repository is readable, and waivers are current
-  When this fails, decisions are checked only in part, or a waiver hides a violation.
+  When this fails, the repository checks are incomplete, or a waiver hides a violation.
   Not covered: charts and bases outside the repository.
 
   @id:repository-readable

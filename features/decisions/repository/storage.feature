@@ -20,5 +20,5 @@ Feature: Storage: Proxmox CSI with ReadWriteOnce volumes only
 
   @id:decision-storage-classes-exist
   Scenario: Every referenced StorageClass exists
-    A claim for a missing class stays Pending.
+    A PVC with a missing StorageClass stays Pending.
     Then the repository has no violation of storage-classes-exist
