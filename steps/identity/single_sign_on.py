@@ -1,4 +1,4 @@
-"""Users sign in to every application at the identity provider, in a browser on the public internet."""
+"""Users sign in to every application with SSO, in a browser on the public internet."""
 
 from __future__ import annotations
 

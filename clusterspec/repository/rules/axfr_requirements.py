@@ -1,4 +1,4 @@
-"""PowerDNS meets the requirements of AXFR."""
+"""The PowerDNS manifests have the settings that AXFR requires."""
 
 from __future__ import annotations
 

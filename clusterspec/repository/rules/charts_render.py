@@ -1,4 +1,4 @@
-"""The charts of the repository can be rendered."""
+"""The repository's Helm charts can be rendered."""
 
 from __future__ import annotations
 

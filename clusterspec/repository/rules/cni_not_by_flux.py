@@ -1,4 +1,4 @@
-"""Terraform manages the CNI, not Flux."""
+"""Flux does not manage the CNI."""
 
 from __future__ import annotations
 

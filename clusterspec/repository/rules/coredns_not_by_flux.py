@@ -1,4 +1,4 @@
-"""Talos manages CoreDNS, not Flux."""
+"""Flux does not manage CoreDNS."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Addresses in documents exist in the configuration."""
+"""Documents contain no IP address from before a renumbering."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Generators do not rotate credentials in use."""
+"""Generated credentials are refreshed at most once a year."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""No PersistentVolumeClaim requests ReadWriteMany."""
+"""No PVC requests ReadWriteMany from a StorageClass that does not support it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What SOPS has encrypted is decrypted before it is applied."""
+"""Decryption is configured for every SOPS-encrypted manifest."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whatever a manifest names exists."""
+"""Every object that a manifest refers to exists."""
 
 from __future__ import annotations
 
