@@ -17,6 +17,7 @@ from clusterspec.probes.nameservers.transfer import (
     Record,
     RefusedTransfer,
     Stalled,
+    Transfer,
     Transferred,
 )
 from clusterspec.probes.nameservers.zone import Difference
@@ -226,6 +227,13 @@ def restart_powerdns(
     kill_pod: KillPod, powerdns_pod: Callable[[], powerdns.Pod], eventually: Wait, vps: Vantage, names: Names
 ) -> None:
     # The cache belongs to the pod's network namespace, and would hide the black hole for 10 minutes.
+    _replace_pod(kill_pod, powerdns_pod, eventually, names)
+    _wait_for_primary(eventually, vps, names)
+
+
+def _replace_pod(
+    kill_pod: KillPod, powerdns_pod: Callable[[], powerdns.Pod], eventually: Wait, names: Names
+) -> None:
     old_pod = powerdns_pod()
     kill_pod(old_pod.namespace, old_pod.name)
     with blaming(ZONE_NOT_SERVED, names.zone):
@@ -235,7 +243,6 @@ def restart_powerdns(
             expected="a new PowerDNS pod is Ready",
             timeouts="workload",
         )
-    _wait_for_primary(eventually, vps, names)
 
 
 def _wait_for_primary(eventually: Wait, client: Vantage, names: Names) -> None:
@@ -270,6 +277,10 @@ def check_black_hole(control_transfers: list[Axfr], names: Names, record: Record
         assert isinstance(to_workstation, Transferred), (
             f"The AXFR to the workstation failed: {to_workstation}"
         )
+    _require_stall(to_vps)
+
+
+def _require_stall(to_vps: Transfer) -> None:
     # Without a black hole the first transfer proved nothing, but the platform is not at fault.
     if not isinstance(to_vps, CutAfterOpening | Stalled):
         reason = f"the AXFR was expected to stall without probing, but its result was: {to_vps}"
