@@ -9,7 +9,8 @@ Feature: etcd and Vault are backed up every night
     Given the CronJob that takes snapshots of <store>
     Then it last succeeded within 25 hours and is not suspended
     And its next run is within 25 hours
-    And its node has a non-empty snapshot of the last 25 hours
+    When its volume is located on a node
+    Then its node has a non-empty snapshot of the last 25 hours
 
     Examples:
       | store |

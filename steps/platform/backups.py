@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from typing import NamedTuple
 
-from pytest_bdd import given, parsers, scenarios, then
+from pytest_bdd import given, parsers, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
@@ -79,31 +79,26 @@ def _recent(when: datetime, hours: int) -> bool:
     return datetime.now(UTC) - when <= timedelta(hours=hours)
 
 
-@then(parsers.parse("its node has a non-empty snapshot of the last {hours:d} hours"))
-def check_snapshot_file(
-    api: Api,
-    at_node: At,
-    record: Recorder,
-    unsupported: SayUnsupported,
-    job: Name,
-    cron_job: CronJob,
-    hours: int,
-) -> None:
+@when("its volume is located on a node")
+def require_local_volume(api: Api, unsupported: SayUnsupported, job: Name) -> None:
     if backups.folder(api, *job) is None:
         unsupported(f"{job.ref} succeeded, but {_NOT_ON_A_NODE}")
-    snapshot_is_there(api, at_node, record, job, cron_job, hours)
 
 
+@then(parsers.parse("its node has a non-empty snapshot of the last {hours:d} hours"))
 def snapshot_is_there(
     api: Api, at_node: At, record: Recorder, job: Name, cron_job: CronJob, hours: int
 ) -> None:
-    """Assert that the CronJob's volume has a recent, non-empty snapshot."""
+    snapshots = _list_snapshots(api, at_node, record, job)
+    with blaming(SNAPSHOT_OUTDATED, job.ref):
+        assert _has_recent(snapshots, hours), _outdated(cron_job, job, snapshots)
+
+
+def _list_snapshots(api: Api, at_node: At, record: Recorder, job: Name) -> Sequence[Snapshot]:
     folder = record(f"the folder of {job}", backups.folder(api, *job))
     if folder is None:
         raise CannotObserve(f"the snapshots of {job.ref}", "the nodes", _NOT_ON_A_NODE)
-    snapshots = record("the snapshots", backups.snapshots_on(at_node(folder.node), folder.path))
-    with blaming(SNAPSHOT_OUTDATED, job.ref):
-        assert _has_recent(snapshots, hours), _outdated(cron_job, job, snapshots)
+    return record("the snapshots", backups.snapshots_on(at_node(folder.node), folder.path))
 
 
 def _has_recent(snapshots: Sequence[Snapshot], hours: int) -> bool:

@@ -77,6 +77,6 @@ def test_snapshots_on_network_storage_are_unsupported_and_never_pass(monkeypatch
         raise Unsupported(reason)
 
     with pytest.raises(Unsupported, match="snapshots cannot be inspected"):
-        steps["check_snapshot_file"](None, str, None, raise_unsupported, job, None, 25)
+        steps["require_local_volume"](None, raise_unsupported, job)
     with pytest.raises(CannotObserve, match="snapshots cannot be inspected"):
         steps["snapshot_is_there"](None, str, lambda _what, value: value, job, None, 25)
