@@ -68,9 +68,9 @@ def test_changes_since_the_last_green_run_are_on_the_page(page: str) -> None:
         "kubernetes: v1.36.2 → v1.36.3",
         "dns.refresh: 20s → 10s",
         "Recovered since the previous run",
-        "No name has a private address",
+        "No DNS record in the zone has a private address",
         "Flapping",
-        "The VPS follows the primary",
+        "serial within the refresh interval",
     ):
         assert said in changes
 
