@@ -1,20 +1,20 @@
 @conformance
 @needs:acme @needs:conventions @needs:product=cert-manager
 Feature: The issuer can be switched between staging and production
-  A copy of the planned issuer is switched, with the same account key and solvers. The websites keep their certificates.
+  The scenarios switch a copy of the inventory's issuer, with the same account key and solvers. The websites keep their certificates.
 
-  When this fails, no certificate is issued after the next switch of the environment.
+  When this fails, no certificate is issued after the next change of ACME environment.
   Not covered: the certificates from before a switch, which stay until their Secrets are deleted.
 
   @id:switch-registers-account
-  Scenario: After a switch, the issuer has an account at the other environment
+  Scenario: A copy of the issuer registers an account after switching to the other ACME environment
     Given a Ready copy of the planned issuer
     When the copy is switched to the other environment
     Then it is Ready with an account of that environment
 
   @id:switch-issues-certificate
   @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
-  Scenario: After a switch, a new website has a certificate of the other environment
+  Scenario: A copy of the issuer issues a certificate after switching to the other ACME environment
     Given the other environment is staging, or has no rate limits
     And a Ready copy of the planned issuer
     When the copy is switched to the other environment

@@ -1,8 +1,8 @@
 @needs:cluster.domain @needs:conventions @needs:vantages.vps.address @needs:vips.dns
 Feature: The VPS serves the zone as a secondary
-  It transfers the zone (AXFR) after each refresh interval.
+  The VPS transfers the zone (AXFR) after each refresh interval.
 
-  When this fails, new names are not public and get no certificate; after expiry no name resolves.
+  When this fails, new hostnames are not public and get no certificate; once the zone expires, no hostname resolves.
   Not covered: IXFR, resolver caches.
 
   @id:axfr-complete @conformance
@@ -22,7 +22,7 @@ Feature: The VPS serves the zone as a secondary
 
   @id:secondary-within-refresh @conformance @readonly
   @needs:dns
-  Scenario: The VPS follows the primary
+  Scenario: The VPS has the primary's serial within the refresh interval
     Then within the refresh interval the VPS has the primary's serial
 
   @id:secondary-serves-every-record @conformance
@@ -33,7 +33,7 @@ Feature: The VPS serves the zone as a secondary
 
   @id:soa-timers @conformance @readonly
   @needs:dns
-  Scenario: The SOA has the planned timers
+  Scenario: The SOA timers match the inventory
     Then the primary and the VPS have the planned refresh and retry
     And the SOA's expire and minimum are within the planned limits
 
@@ -58,13 +58,13 @@ Feature: The VPS serves the zone as a secondary
 
   @id:new-name-public @conformance
   @needs:dns @needs:ingress
-  Scenario: A new name becomes public
+  Scenario: The VPS serves a new DNS record within the refresh interval
     When a new Ingress has its A record at the primary
     Then within the refresh interval the VPS serves it
 
   @id:axfr-grown-zone @conformance
   @needs:dns @needs:ingress @needs:probe @needs:services.powerdns
-  Scenario: AXFR of a grown zone reaches the VPS
+  Scenario: AXFR reaches the VPS after 100 hostnames are added
     When 100 new names have A records at the primary
     And the VPS requests an AXFR from the DNS VIP
     Then it receives exactly the records in PowerDNS
@@ -76,3 +76,17 @@ Feature: The VPS serves the zone as a secondary
     Given every workload of the platform has all its pods
     And a test zone with 10,000 records in PowerDNS
     Then an AXFR gives the VPS exactly these records
+
+  @id:axfr-without-icmp @disruptive @requires:processes
+  @needs:credentials.powerdns-api @needs:dns @needs:nodes @needs:probe @needs:services.powerdns
+  Scenario: With ICMP dropped, a large AXFR succeeds with TCP MTU probing and stalls without it
+    The link to the VPS has an MTU of 1280 bytes. The scenario changes a router's firewall, so it runs only in a lab.
+    Probing pauses the transfer for several seconds, so PowerDNS also needs a tcp-idle-timeout above its default of 5 s.
+
+    Given every workload of the platform has all its pods
+    And a test zone with 10,000 records in PowerDNS
+    And the path to the VPS drops ICMP fragmentation-needed and does not clamp the MSS
+    When PowerDNS is restarted to clear its cached path MTU
+    Then an AXFR gives the VPS exactly these records
+    When the AXFR is repeated with TCP MTU probing disabled
+    Then it stalls for the VPS, but completes for the operator's workstation

@@ -4,11 +4,11 @@ Feature: MetalLB assigns addresses to LoadBalancer Services
   Not covered: BGP, client source addresses.
 
   @id:pools-as-planned @conformance @readonly
-  Scenario: Address pools are as planned
+  Scenario: Address pools match the inventory
     Then MetalLB has exactly the planned pools and ranges
 
   @id:pool-assignment @conformance @readonly
-  Scenario Outline: <pool> assigns addresses <when>
+  Scenario Outline: <pool> is configured to assign addresses <when>
     Then <pool> assigns addresses <when>
 
     @each:pool

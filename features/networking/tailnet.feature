@@ -15,11 +15,11 @@ Feature: The tailnet carries the route to the VIPs
     Then the control server lists each machine as online
 
   @id:tailnet-route-approved @needs:credentials.headscale-api
-  Scenario: Every control-plane node can serve the route
+  Scenario: Every control-plane node advertises the route and has it approved
     Then the control-plane nodes, and no others, advertise the route and have it approved
 
   @id:tailnet-route-served @needs:credentials.headscale-api
-  Scenario: A working node serves the route
+  Scenario: The active subnet router is online and has a valid key
     Then the node that serves the route is online, and its key is valid
 
   @id:tailnet-route-accepted
@@ -28,7 +28,7 @@ Feature: The tailnet carries the route to the VIPs
 
   @id:tailnet-route-forwards
   @needs:vips.api @needs:vips.dns @needs:vips.ingress
-  Scenario: The router forwards the connections of the VPS
+  Scenario: The subnet router forwards connections from the VPS
     Given the VIPs that accept a connection from the operator's workstation
     Then each of them accepts a connection from the VPS
 
@@ -41,5 +41,5 @@ Feature: The tailnet carries the route to the VIPs
     Then the node keys and the API key are valid for the planned days
 
   @id:tailnet-certificate-valid
-  Scenario: The certificate of the control server does not expire soon
+  Scenario: The control server's certificate does not expire soon
     Then the VPS trusts the certificate of the control server, which is valid for the planned days

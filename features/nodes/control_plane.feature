@@ -24,8 +24,8 @@ Feature: The control plane is complete and rejects anonymous requests
 
   @id:anonymous-request-refused
   @needs:node.services @needs:nodes
-  Scenario Outline: An anonymous request to <endpoint> for <resource> is answered 401
-    Off the roadmap's platform, 403 is a refusal too: the server knows an anonymous user, who has no rights.
+  Scenario Outline: An anonymous request to <endpoint> for <resource> is rejected
+    Without `cluster.conventions`, 403 also counts: the server allows anonymous authentication but grants no permissions.
 
     When an anonymous client requests <resource> from <endpoint>
     Then every answer is "401 Unauthorized", but the operator gets "200 OK"
@@ -67,18 +67,18 @@ Feature: The control plane is complete and rejects anonymous requests
     Then only its own node is allowed; the others are answered "403 Forbidden"
 
   @id:no-rights-no-secrets
-  Scenario: A service account without rights cannot read Secrets
+  Scenario: A ServiceAccount without permissions cannot read Secrets
     When a service account without rights lists all Secrets
     Then the answer is "403 Forbidden", but the operator may list them
 
   @id:kubelet-read-only-port
   @needs:nodes @needs:reach=kubelets @needs:reach=node-proxy
-  Scenario: Kubelets have no anonymous port
+  Scenario: The kubelet's read-only port is closed on every node
     Then every kubelet refuses connections on port 10255, but answers the API server
 
   @id:bootstrap-tokens-expire
   @needs:control-planes=1
   Scenario: Every bootstrap token expires
-    The one token of Talos' machine configuration cannot expire, and does not count.
+    The token in the Talos machine configuration cannot expire, so it is ignored.
 
     Then every token that lets a node join has an expiration

@@ -1,12 +1,12 @@
 @conformance
 @needs:alerts
-Feature: Alerts arrive
-  When this fails, something breaks and nobody is told.
-  Not covered: whether a person reads the receiver; alerts that another program than Prometheus evaluates.
+Feature: Alerts are delivered
+  When this fails, something breaks and nobody is notified.
+  Not covered: whether anyone reads the notifications; alerts that Prometheus does not evaluate.
 
   @id:alert-arrives
   @needs:alerts.test_receiver @needs:metrics @needs:probe
-  Scenario: A failing pod becomes an alert that reaches the receiver and resolves there
+  Scenario: The receiver is notified when the alert for a failing pod fires and resolves
     Given alerts about the scenario's pods reach the test receiver and nobody else
     When a pod fails again and again
     Then its alert fires
@@ -22,7 +22,7 @@ Feature: Alerts arrive
 
   @id:alerts-routed
   @needs:metrics
-  Scenario: Every critical alert would reach somebody
+  Scenario: Every critical alert is routed to a receiver and is never muted
     Then an alert with the labels of each critical rule would be sent now, and at every hour of the week
 
   @id:warnings-sent
@@ -32,12 +32,12 @@ Feature: Alerts arrive
 
   @id:notifications-delivered
   @needs:metrics
-  Scenario: Receivers accept the notifications of real alerts
+  Scenario: Alertmanager's counters show no ongoing notification failures
     Then the last notifications by every integration were delivered
 
   @id:notifications-steady
   @needs:metrics
-  Scenario: Notifications neither stop nor flood
+  Scenario: The available history shows no stop or surge in notifications
     Then notifications that never paused for a week go on, and none are sent at five times their earlier rate
 
   @id:no-critical-alert
@@ -46,9 +46,9 @@ Feature: Alerts arrive
     Then there are critical alerting rules, and none of them fires
 
   @id:silences-narrow
-  Scenario: No silence is broad or endless
+  Scenario: No silence is too broad or too long
     Then every silence names an alert or an object, and ends in time
 
   @id:alertmanager-reloaded
-  Scenario: Alertmanager runs with its latest configuration
+  Scenario: The last configuration reload of every Alertmanager succeeded
     Then the last reload of every Alertmanager succeeded, and each knows the others

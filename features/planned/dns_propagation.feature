@@ -1,26 +1,26 @@
 @planned
 @needs:dns @needs:ingress @needs:internet @needs:node.resolvers @needs:vantages.vps.address
 Feature: New host names become public sooner
-  Each scenario measures one way, from the creation of an Ingress to the answer of a public resolver.
+  Each scenario measures one update method, from creating an Ingress to the response from a public resolver.
 
   When this fails, a new website is unreachable until the next SOA refresh.
-  Not covered: a resolver that was asked for the name before it existed; changed and removed names.
+  Not covered: negative caching in resolvers; changed and deleted records.
 
   @id:planned-vps-direct-updates
   @needs:dns.direct_zone
-  Scenario: external-dns writes to the VPS
+  Scenario: A new hostname in the zone that is updated at the VPS becomes public in time
     Given the public internet does not reach the API of the VPS' name server
     When an Ingress is created in the zone that is written at the VPS
     Then its name is public in time
 
   @id:planned-parent-answers
   @needs:dns.hosted_zone @needs:dns.parent_server
-  Scenario: external-dns writes to the provider of the parent zone
+  Scenario: A new hostname in the zone at the parent's DNS provider becomes public in time
     When an Ingress is created in the zone that is written at the provider
     Then its name is public in time
 
   @id:planned-short-refresh
   @needs:dns.short_refresh_zone
-  Scenario: The VPS asks for changes every few minutes
+  Scenario: A new hostname in a zone with a short SOA refresh becomes public in time
     When an Ingress is created in a zone that the VPS refreshes within 10 minutes
     Then its name is public in time

@@ -1,6 +1,6 @@
 @planned
 @needs:acme @needs:conventions @needs:probe @needs:registry @needs:workers=2
-Feature: The registry caches images of every public registry
+Feature: The registry caches images from every mirrored registry
   When this fails, bootstraps are slow, and public registries answer "429 Too Many Requests".
   Not covered: the cache's hit rate; registries that `registry.mirrored` does not name.
 
@@ -8,7 +8,7 @@ Feature: The registry caches images of every public registry
     Given several upstream registries, and of each an image that neither the cache nor a node has
 
   @id:planned-proxy-project
-  Scenario: An image of each upstream registry comes by the cache
+  Scenario: An image from each upstream registry is pulled through the cache
     When pods on the first worker use these images
     Then the pods run, and the cache has these images
 

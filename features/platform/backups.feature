@@ -2,14 +2,15 @@
 @needs:backups @needs:probe
 Feature: etcd and Vault are backed up every night
   When this fails, the loss of two control-plane nodes loses everything outside Git.
-  Not covered: off-site copies, snapshots on network storage.
+  Not covered: off-site copies. Snapshots on network storage cannot be inspected, so the result is then unsupported at best.
 
   @id:snapshot-age
-  Scenario Outline: <store> has a snapshot of the last day
+  Scenario Outline: <store> has a non-empty snapshot from the last 25 hours
     Given the CronJob that takes snapshots of <store>
     Then it last succeeded within 25 hours and is not suspended
     And its next run is within 25 hours
-    And its node has a non-empty snapshot of the last 25 hours
+    When its volume is located on a node
+    Then its node has a non-empty snapshot of the last 25 hours
 
     Examples:
       | store |

@@ -5,13 +5,13 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
 
   @id:storage-class-default @readonly
   @needs:storage
-  Scenario: The planned StorageClass is the only default
+  Scenario: The StorageClass in the inventory is the only default
     Then the planned StorageClass is the only default
     And on the roadmap's platform, its volumes have the reclaim policy Retain
 
   @id:claims-bound-and-rwo @readonly
   @needs:storage
-  Scenario: Every PersistentVolumeClaim is Bound
+  Scenario: Every PVC is Bound or waits for its first pod
     Then every PersistentVolumeClaim is Bound, or waits for its first pod
     And on the roadmap's platform, every PersistentVolume of the planned StorageClass is RWO
 

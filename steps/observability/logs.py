@@ -1,4 +1,4 @@
-"""The logs of pods are collected and kept."""
+"""Pod logs are collected and retained."""
 
 from __future__ import annotations
 
@@ -137,6 +137,9 @@ def lines_are_steady(
 
 @then(
     "the log store has the promised retention, a line of last night, and one as old as its retention or its own age"
+)
+@then(
+    "the log store has the required retention setting, and lines as far back as its age and that retention allow"
 )
 def lines_are_kept(settles: Settles, pipeline: Callable[[], Pipeline], inventory: Planned) -> None:
     table = inventory.logs

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from typing import NamedTuple
 
-from pytest_bdd import given, parsers, scenarios, then
+from pytest_bdd import given, parsers, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
@@ -15,13 +15,16 @@ from clusterspec.inventory.services import ASSUMED_BACKUPS
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import CronJob, Snapshot
 from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.steps.platform.rules import SNAPSHOT_JOB_OVERDUE, SNAPSHOT_OUTDATED
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.wiring import At
+from clusterspec.steps.wiring import At, SayUnsupported
 from clusterspec.text import age
 
 scenarios("platform/backups.feature")
+
+_NOT_ON_A_NODE = "its snapshots cannot be inspected: they are not on a node-local PersistentVolume"
 
 
 class Name(NamedTuple):
@@ -76,15 +79,26 @@ def _recent(when: datetime, hours: int) -> bool:
     return datetime.now(UTC) - when <= timedelta(hours=hours)
 
 
+@when("its volume is located on a node")
+def require_local_volume(api: Api, unsupported: SayUnsupported, job: Name) -> None:
+    if backups.folder(api, *job) is None:
+        unsupported(f"{job.ref} succeeded, but {_NOT_ON_A_NODE}")
+
+
 @then(parsers.parse("its node has a non-empty snapshot of the last {hours:d} hours"))
 def snapshot_is_there(
     api: Api, at_node: At, record: Recorder, job: Name, cron_job: CronJob, hours: int
 ) -> None:
-    # None: the snapshots are on network storage, which no node has as a folder.
-    folder = record(f"the folder of {job}", backups.folder(api, *job))
-    found = record("the snapshots", folder and backups.snapshots_on(at_node(folder.node), folder.path))
+    snapshots = _list_snapshots(api, at_node, record, job)
     with blaming(SNAPSHOT_OUTDATED, job.ref):
-        assert found is None or _has_recent(found, hours), _outdated(cron_job, job, found or ())
+        assert _has_recent(snapshots, hours), _outdated(cron_job, job, snapshots)
+
+
+def _list_snapshots(api: Api, at_node: At, record: Recorder, job: Name) -> Sequence[Snapshot]:
+    folder = record(f"the folder of {job}", backups.folder(api, *job))
+    if folder is None:
+        raise CannotObserve(f"the snapshots of {job.ref}", "the nodes", _NOT_ON_A_NODE)
+    return record("the snapshots", backups.snapshots_on(at_node(folder.node), folder.path))
 
 
 def _has_recent(snapshots: Sequence[Snapshot], hours: int) -> bool:

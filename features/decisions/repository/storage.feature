@@ -9,7 +9,7 @@ Feature: Storage: Proxmox CSI with ReadWriteOnce volumes only
     Then the repository has no violation of rwo-means-recreate
 
   @id:decision-no-shared-volumes
-  Scenario: No PersistentVolumeClaim requests ReadWriteMany
+  Scenario: No PVC requests ReadWriteMany from a StorageClass that does not support it
     Proxmox CSI supports ReadWriteOnce only.
     Then the repository has no violation of no-shared-volumes
 
@@ -20,5 +20,5 @@ Feature: Storage: Proxmox CSI with ReadWriteOnce volumes only
 
   @id:decision-storage-classes-exist
   Scenario: Every referenced StorageClass exists
-    A claim for a missing class stays Pending.
+    A PVC with a missing StorageClass stays Pending.
     Then the repository has no violation of storage-classes-exist
