@@ -116,7 +116,7 @@ def judge(run: Run, history: Sequence[Past] = ()) -> Judged:
     verdict = _overall(counts, structural)
     return Judged(
         verdict=verdict,
-        sentence=_sentence(counts, structural, 0 if run.kind == CHECK else run.left_out),
+        sentence=_sentence(counts, structural, 0 if run.kind == CHECK else run.left_out, len(known)),
         why_red=(*structural, *_counted_reds(counts)),
         run_reasons=tuple(structural),
         attention=tuple(notes),
@@ -298,16 +298,30 @@ def _counted_reds(counts: Mapping[Verdict, int]) -> list[str]:
     ]
 
 
-def _sentence(counts: Mapping[Verdict, int], structural: Sequence[str], left_out: int) -> str:
+def _sentence(
+    counts: Mapping[Verdict, int], structural: Sequence[str], left_out: int, known_failures: int
+) -> str:
     """The verdict in one sentence, such as "27 of 30 scenarios pass; 2 fail; 1 could not be observed.".
 
-    Planned and unsupported scenarios are not among the 30.
+    Scenarios that are neither green nor red are not among the 30. Their numbers follow, and rule out "All".
     """
     passed = counts[Verdict.PASS]
     expected = passed + sum(counts[verdict] for verdict in RED)
     if not expected:
         return structural[0] if structural else "No scenario was expected to pass."
-    if passed == expected:
+    neutral = [
+        f"{total:,} {singular if total == 1 else plural}"
+        for total, singular, plural in (
+            (known_failures, "is known to fail", "are known to fail"),
+            (counts[Verdict.UNSUPPORTED], "did not apply", "did not apply"),
+            (counts[Verdict.PLANNED], "is planned", "are planned"),
+            (left_out, "was left out", "were left out"),
+        )
+        if total
+    ]
+    if passed == expected and neutral:
+        said = f"{text.counted(passed, 'scenario')} {'passes' if passed == 1 else 'pass'}"
+    elif passed == expected:
         said = "The only scenario passes" if passed == 1 else f"All {passed:,} scenarios pass"
     else:
         said = f"{passed:,} of {text.counted(expected, 'scenario')} {'passes' if passed == 1 else 'pass'}"
@@ -317,9 +331,8 @@ def _sentence(counts: Mapping[Verdict, int], structural: Sequence[str], left_out
     parts += [f"{unknown:,} could not be observed"] if unknown else []
     parts += [f"{not_run:,} {'was' if not_run == 1 else 'were'} not run"] if not_run else []
     if structural and len(parts) == 1:
-        return f"{said}, but the run is red."
-    parts += [f"{left_out:,} {'was' if left_out == 1 else 'were'} left out"] if left_out else []
-    return f"{'; '.join(parts)}."
+        parts = [f"{said}, but the run is red"]
+    return f"{'; '.join((*parts, *neutral))}."
 
 
 def _failures(results: Sequence[Result], history: Sequence[Past]) -> tuple[Failure, ...]:

@@ -204,7 +204,7 @@ def test_every_reason_is_a_sentence(made: Run) -> None:
 
 def test_the_sentence_counts_what_was_promised() -> None:
     assert judge(run(*every_verdict())).sentence == (
-        "1 of 4 scenarios passes; 1 fails; 1 could not be observed; 1 was not run."
+        "1 of 4 scenarios passes; 1 fails; 1 could not be observed; 1 was not run; 1 did not apply; 2 are planned."
     )
     assert judge(run(HOLDS, OTHER, scenario("x", FAIL))).sentence == "2 of 3 scenarios pass; 1 fails."
     assert judge(run(HOLDS, OTHER)).sentence == "All 2 scenarios pass."
@@ -355,10 +355,20 @@ def test_differences_from_pins_that_are_not_red_are_notes(made: Run, note: str) 
     assert note in judge(made).attention
 
 
+@pytest.mark.parametrize(
+    ("problems", "start"),
+    [((), "2 scenarios pass"), (("A step is missing.",), "2 scenarios pass, but the run is red")],
+)
+def test_headline_counts_the_scenarios_that_were_not_checked(problems: tuple[str, ...], start: str) -> None:
+    unchecked = (scenario("x", Verdict.UNSUPPORTED), scenario("y", Verdict.PLANNED))
+    result = judge(run(HOLDS, OTHER, *unchecked, left_out=3, problems=problems))
+    assert result.sentence == f"{start}; 1 did not apply; 1 is planned; 3 were left out."
+
+
 def test_a_known_failure_is_counted_apart() -> None:
     made = run(HOLDS, scenario("x", FAIL, causes=("mtu",)), pins=pins(HOLDS, x=pin("known-failure", "mtu")))
     result = judge(made)
-    assert result.sentence == "The only scenario passes."
+    assert result.sentence == "1 scenario passes; 1 is known to fail."
     assert (result.counts[PASS], result.counts[FAIL]) == (1, 0)
     assert [each.scenario.name for each in result.known] == ["x"]
     assert result.failures == ()

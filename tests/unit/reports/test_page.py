@@ -126,7 +126,7 @@ def test_the_first_words_are_the_verdict_in_one_sentence(demo: tuple[str, Page])
     _, page = demo
     assert page.headings[0] == (
         "h1",
-        "Red:16 of 23 scenarios pass; 3 fail; 1 could not be observed; 3 were not run.",
+        "Red:16 of 23 scenarios pass; 3 fail; 1 could not be observed; 3 were not run; 1 did not apply; 3 are planned.",
     )
 
 
