@@ -57,6 +57,7 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
         run_reasons=roots.own_reasons(judged, found),
         roadmap_sections=roadmap.sections(goals),
         roadmap_counts=roadmap.counts(goals),
+        roadmap_bases=roadmap.count_holding(goals),
         pinned=pinned(run),
         mood="red" if judged.red else "attention" if judged.planned_passing else "green",
         chapters=shown,

@@ -319,6 +319,8 @@ class StandIn:
     name: str
     stands_for: str
     why: str = ""
+    kind: str = ""
+    """``build`` (of the same product), ``product`` (another one), ``imitation`` or ``canned``; "" if unknown."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -386,12 +388,24 @@ class Roles:
     either: tuple[tuple[str, ...], ...] = ()
     where_supported: tuple[str, ...] = ()
     conventions: tuple[str, ...] = ()
+    supporting: tuple[str, ...] = ()
 
     @property
     def scenarios(self) -> tuple[str, ...]:
         """All of them, each once."""
         offered = (each for alternative in self.either for each in alternative)
-        return tuple(dict.fromkeys((*self.required, *offered, *self.where_supported, *self.conventions)))
+        optional = (*self.where_supported, *self.conventions, *self.supporting)
+        return tuple(dict.fromkeys((*self.required, *offered, *optional)))
+
+
+@dataclass(frozen=True, slots=True)
+class Product:
+    """A product that a roadmap names, and how a run recognizes it. docs/roadmap.md explains each field."""
+
+    name: str
+    images: tuple[str, ...] = ()
+    scenarios: tuple[str, ...] = ()
+    alternatives: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -400,7 +414,7 @@ class RoadmapLine:
 
     ``scenarios`` are the ids of all that decide it, selected or not; ``planned`` those that are not built yet.
     Without ``roles``, all are required. ``parts`` are what it is about, in the words of `StandIn.stands_for`; None
-    if the roadmap does not say.
+    if the roadmap does not say. ``products``, if any, decide what it was tested against.
     """
 
     section: str
@@ -410,6 +424,7 @@ class RoadmapLine:
     note: str = ""
     roles: Roles | None = None
     parts: tuple[str, ...] | None = None
+    products: tuple[Product, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -419,6 +434,8 @@ class Roadmap:
     title: str
     lines: tuple[RoadmapLine, ...] = ()
     conventions: bool = True
+    beyond: tuple[str, ...] = ()
+    """The scenarios that go beyond the roadmap, and belong to no line."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,6 +1,7 @@
 """Judges each line of the roadmap by its scenarios: pure functions.
 
 A line holds only if it has a promise, and every scenario that counts was observed to pass. A red one always counts.
+A pass against a canned response proves nothing.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from typing import Any
 from clusterspec.reports.judge import Judged, Result
 from clusterspec.reports.model import RoadmapLine, Roles, Run, Verdict
 from clusterspec.reports.pins import RUN
+from clusterspec.reports.substitutes import Basis, Environment, Provenance, count_bases, trace_line
 
 
 class State(Enum):
@@ -73,6 +75,8 @@ class Line:
     written: RoadmapLine
     state: State
     parts: tuple[Part, ...]
+    provenance: Provenance | None = None
+    """None unless its scenarios passed or failed."""
 
     @property
     def summary(self) -> str:
@@ -111,7 +115,11 @@ def lines(run: Run, judged: Judged) -> tuple[Line, ...]:
         return ()
     found = {each.scenario.id: each for each in judged.results}
     pinned = promised(run)
-    return tuple(line(each, found, pinned, conventions=run.roadmap.conventions) for each in run.roadmap.lines)
+    environment = Environment.from_runs([run])
+    return tuple(
+        add_provenance(line(written, found, pinned, conventions=run.roadmap.conventions), environment)
+        for written in run.roadmap.lines
+    )
 
 
 def promised(run: Run) -> set[str]:
@@ -130,12 +138,35 @@ def line(
     # A run is red by these, so no line may look green beside them.
     wrong = {name for name, each in parts.items() if each.red or (name in pinned and _is_unsupported(each))}
     # Without a promise, all that is unsupported counts: silence makes no line hold.
-    counting = promises | added | wrong if promises else parts.keys()
+    passing = {name for name in roles.supporting if parts[name].state is State.HOLDS}
+    counting = (
+        promises | added | wrong | passing if promises else wrong | {*replace(roles, supporting=()).scenarios}
+    )
     ordered = sorted(
         (replace(each, counts=name in counting) for name, each in parts.items()),
         key=lambda each: (not each.counts, _rank(each)),
     )
-    return Line(written, ordered[0].state if ordered else State.NOT_COVERED, tuple(ordered))
+    return Line(written, ordered[0].state if counting else State.NOT_COVERED, tuple(ordered))
+
+
+def add_provenance(evaluated: Line, environment: Environment) -> Line:
+    """Add what the line was tested against. It is not covered if it passed against a canned response."""
+    if evaluated.state not in {State.HOLDS, State.FAILS}:
+        return evaluated
+    executed = [part.id for part in evaluated.parts if part.counts and part.result]
+    passed = {part.id for part in evaluated.parts if part.state is State.HOLDS}
+    provenance = trace_line(evaluated.written, environment, executed, passed)
+    is_unproven = evaluated.state is State.HOLDS and provenance.basis is Basis.CANNED
+    return replace(
+        evaluated, state=State.NOT_COVERED if is_unproven else evaluated.state, provenance=provenance
+    )
+
+
+def count_holding(evaluated: Iterable[Line]) -> dict[str, int]:
+    """Count the lines that hold, by what they were tested against."""
+    return count_bases(
+        item.provenance.basis for item in evaluated if item.state is State.HOLDS and item.provenance
+    )
 
 
 def sections(judged: Iterable[Line]) -> tuple[Section, ...]:
@@ -158,6 +189,8 @@ def document(run: Run, judged: Judged) -> dict[str, Any] | None:
     return {
         "title": run.roadmap.title,
         "counts": {state.value: number for state, number in counts(found).items()},
+        "tested_against": count_holding(found),
+        "beyond": list(run.roadmap.beyond),
         "lines": [
             {
                 "section": each.written.section,
@@ -166,6 +199,10 @@ def document(run: Run, judged: Judged) -> dict[str, Any] | None:
                 "state": each.state.value,
                 "summary": each.summary,
                 "scenarios": list(each.written.scenarios),
+                "tested_against": each.provenance.basis.value if each.provenance else None,
+                "stand_ins": [stand_in.name for stand_in in each.provenance.substitutes]
+                if each.provenance
+                else [],
             }
             for each in found
         ],

@@ -7,7 +7,7 @@ takes a green one away.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from itertools import groupby
 from pathlib import Path
@@ -18,12 +18,14 @@ from clusterspec.reports import pages, roadmap
 from clusterspec.reports.judge import Result, judge_scenario
 from clusterspec.reports.model import Roadmap, RoadmapLine, Run, StandIn, Verdict
 from clusterspec.reports.roadmap import Line, State
+from clusterspec.reports.substitutes import Basis, Environment, Provenance, count_bases, describe_counts
 
 PAGE = "roadmap.html"
 REAL, STAND_INS, RED = "holds with real parts", "holds with stand-ins", "red"
 LOOKS = {
     REAL: Verdict.PASS.value,
     STAND_INS: Verdict.PASS.value,
+    State.HOLDS.value: State.HOLDS.look,
     RED: Verdict.FAIL.value,
     State.PLANNED.value: State.PLANNED.look,
     State.NOT_COVERED.value: State.NOT_COVERED.look,
@@ -86,9 +88,12 @@ class Outcome:
         """One of `LOOKS`."""
         if self.line.red:
             return RED
-        if self.line.state is State.HOLDS:
-            return STAND_INS if self.stand_ins else REAL
-        return self.line.state.value
+        if self.line.state is not State.HOLDS:
+            return self.line.state.value
+        if self.stand_ins:
+            return STAND_INS
+        is_observed = self.line.provenance is not None and self.line.provenance.basis is Basis.NAMED
+        return REAL if is_observed or not self.line.written.products else State.HOLDS.value
 
     @property
     def commits(self) -> tuple[str, ...]:
@@ -109,6 +114,21 @@ class Row:
         found = {each.state for each in self.outcomes}
         return next((state for state in (RED, *LOOKS) if state in found), State.NOT_COVERED.value)
 
+    @property
+    def holds(self) -> bool:
+        """Whether it holds in one place, and is red in none."""
+        return LOOKS[self.state] == State.HOLDS.look
+
+    @property
+    def provenance(self) -> Provenance | None:
+        """The strongest provenance of any place; for a red line, of a place where it is red."""
+        lines = [outcome.line for outcome in self.outcomes if self.state != RED or outcome.line.red]
+        return min(
+            (line.provenance for line in lines if line.provenance),
+            key=lambda provenance: (list(Basis).index(provenance.basis), len(provenance.substitutes)),
+            default=None,
+        )
+
 
 @dataclass(frozen=True, slots=True)
 class Whole:
@@ -127,13 +147,14 @@ class Whole:
 
     @property
     def sentence(self) -> str:
-        """The count: "40 of 93 lines hold, 9 with real parts and 31 with stand-ins; 0 red, …"."""
-        found = counts(self.rows)
-        holding = found[REAL] + found[STAND_INS]
-        others = ", ".join(f"{found[state]} {state}" for state in LOOKS if state not in {REAL, STAND_INS})
+        """The count: "40 of 93 lines hold: 9 against the named product, …; 0 red, …"."""
+        totals, holding = counts(self.rows), sum(row.holds for row in self.rows)
+        others = ", ".join(
+            f"{totals[state]} {state}" for state, look in LOOKS.items() if look != State.HOLDS.look
+        )
         return (
-            f"{holding} of {text.counted(len(self.rows), 'line')} {'holds' if holding == 1 else 'hold'}, "
-            f"{found[REAL]} with real parts and {found[STAND_INS]} with stand-ins; {others}."
+            f"{holding} of {text.counted(len(self.rows), 'line')} {'holds' if holding == 1 else 'hold'}: "
+            f"{describe_counts(count_holding(self.rows))}; {others}."
         )
 
 
@@ -158,6 +179,11 @@ def counts(rows: Iterable[Row]) -> dict[str, int]:
     return dict.fromkeys(LOOKS, 0) | Counter(row.state for row in rows)
 
 
+def count_holding(rows: Iterable[Row]) -> dict[str, int]:
+    """Count the lines that hold, by what they were tested against."""
+    return count_bases(row.provenance.basis for row in rows if row.holds and row.provenance)
+
+
 def render(whole: Whole) -> str:
     """The page."""
     sections = [(title, list(rows)) for title, rows in groupby(whole.rows, lambda row: row.written.section)]
@@ -165,6 +191,7 @@ def render(whole: Whole) -> str:
         whole=whole,
         sections=sections,
         counts=counts,
+        count_holding=count_holding,
         looks=LOOKS,
         style=pages.style("shared", "style", "roadmap"),
     )
@@ -175,15 +202,18 @@ def document(whole: Whole) -> dict[str, Any]:
     return {
         "title": whole.title,
         "counts": counts(whole.rows),
+        "tested_against": count_holding(whole.rows),
         "lines": [
             {
                 "section": row.written.section,
                 "text": row.written.text,
                 "state": row.state,
+                "tested_against": row.provenance.basis.value if row.provenance else None,
                 "places": [
                     {
                         "place": each.place,
                         "state": each.state,
+                        "tested_against": each.line.provenance.basis.value if each.line.provenance else None,
                         "commits": list(each.commits),
                         "runs": [source.run.id for source in each.sources],
                         "stand_ins": [one.name for one in each.stand_ins],
@@ -213,13 +243,12 @@ def _outcome(newest: RoadmapLine, place: Place) -> Iterator[Outcome]:
     same = [each for each in own if each.written == newest]
     for line in (red or same or (own if len(own) == 1 else []))[:1]:
         sources = _newest_first(place.sources[each.id] for each in line.parts if each.counts and each.result)
-        yield Outcome(place.name, line, tuple(sources), _stand_ins(newest, sources))
-
-
-def _stand_ins(line: RoadmapLine, sources: Sequence[Source]) -> tuple[StandIn, ...]:
-    """Those for the parts of the line; all, if the roadmap does not name its parts."""
-    found = {each.name: each for source in sources for each in source.run.stand_ins}
-    return tuple(each for each in found.values() if line.parts is None or each.stands_for in line.parts)
+        written = replace(line.written, parts=newest.parts, products=newest.products)
+        environment = Environment.from_runs([source.run for source in sources])
+        traced = roadmap.add_provenance(replace(line, written=written), environment)
+        yield Outcome(
+            place.name, traced, tuple(sources), traced.provenance.substitutes if traced.provenance else ()
+        )
 
 
 def _newest_first(sources: Iterable[Source]) -> list[Source]:

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
-from functools import cache
 from pathlib import Path
 
-from clusterspec import text, userfiles
+from clusterspec import text
 from clusterspec.cli.output import Answer, Failure
 from clusterspec.provisioning.lab import stand_ins, variants
-from clusterspec.provisioning.lab.images.definitions import REGISTRY
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import ignoring, store, whole_roadmap
-from clusterspec.reports.model import CHECK, Run, StandIn
+from clusterspec.reports.model import CHECK, Run
 from clusterspec.reports.whole_roadmap import Source
 
 _PROOFS = "proof"
@@ -60,13 +57,12 @@ def _recorded(place: Path) -> list[Path]:
 
 def _source(run: Run, folder: Path) -> Source:
     if run.provider == "lab":
-        return Source(_place(run, _recorded_variants(run)), run, folder)
-    if not any(name.startswith(f"image {REGISTRY}/") for name in run.versions):
+        return Source(_place(run, _recorded_variants(run)), stand_ins.complete_run(run, None), folder)
+    detected = stand_ins.detect_attached_variants(run)
+    if detected is None:
         return Source(run.cluster, run, folder)
-    # A run that attaches to a lab takes it for any cluster, and records neither variants nor stand-ins.
-    chosen = _attached_variants(run, folder)
-    doubles = tuple(StandIn(name, *which) for name, which in sorted(stand_ins.of(chosen).items()))
-    return Source(_place(run, chosen), replace(run, stand_ins=run.stand_ins or doubles), folder)
+    chosen = detected or _find_proof_variants(folder)
+    return Source(_place(run, chosen), stand_ins.complete_run(run, chosen), folder)
 
 
 def _place(run: Run, chosen: Sequence[str]) -> str:
@@ -77,20 +73,7 @@ def _recorded_variants(run: Run) -> list[str]:
     return json.loads(run.settings.get("cluster.variants", "[]"))
 
 
-def _attached_variants(run: Run, folder: Path) -> list[str]:
-    """Another platform is known by its cluster's name, any other variant by the folder of its proof."""
-    if name := _other_platforms().get(run.cluster):
-        return [name]
+def _find_proof_variants(folder: Path) -> list[str]:
+    """Return the variant in whose folder of end-to-end tests a run is saved."""
     known = variants.names()
     return [each.name for each in folder.parents if each.parent.name == _PROOFS and each.name in known][:1]
-
-
-@cache
-def _other_platforms() -> dict[str, str]:
-    """The standalone variants, by the names of their clusters."""
-    every = (variant for name in variants.names() for variant in variants.load([name]))
-    return {
-        userfiles.toml(each.folder / "inventory.toml")["cluster"]["name"]: each.name
-        for each in every
-        if each.standalone
-    }

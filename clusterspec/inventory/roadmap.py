@@ -10,7 +10,7 @@ from typing import Any, cast
 from clusterspec import paths, userfiles
 from clusterspec.inventory.errors import shown
 from clusterspec.inventory.mistake import Mistake
-from clusterspec.reports.model import Roadmap, RoadmapLine, Roles
+from clusterspec.reports.model import Product, Roadmap, RoadmapLine, Roles
 from clusterspec.state.formats import KEY, Format, Unreadable
 
 FORMAT = Format("roadmap")
@@ -26,9 +26,13 @@ _LISTS = {
     "scenarios": f"{_WORDS}; [] if no scenario decides this line",
     "where_supported": _WORDS,
     "conventions": _WORDS,
+    "supporting": _WORDS,
     "parts": "a list of what stand-ins may replace",
+    "products": "a list of names from the table [products]",
 }
-_OF_A_LINE = ("text", "scenarios", "either", "where_supported", "conventions", "parts", "note")
+_OF_A_LINE = ("text", "either", *_LISTS, "note")
+_IMAGES = 'a list of image names without registry and tag, such as "gitea"'
+_PRODUCT_KEYS = {"images": _IMAGES, "scenarios": _WORDS, "alternatives": _IMAGES}
 
 
 class Invalid(ValueError):
@@ -64,20 +68,27 @@ def read(named: str | Path) -> Roadmap:
         ) from None
     if mistakes := list(_errors(document)):
         raise Invalid(file, mistakes)
+    products = {
+        name: Product(name, **{key: tuple(values) for key, values in table.items()})
+        for name, table in document.get("products", {}).items()
+    }
     lines = tuple(
-        _line(section["title"], line) for section in document["sections"] for line in section["lines"]
+        _line(section["title"], line, products)
+        for section in document["sections"]
+        for line in section["lines"]
     )
     if len(lines) > MOST_LINES:
         raise Invalid(file, [Mistake("", f"{len(lines)} lines", f"at most {MOST_LINES}")])
-    return Roadmap(document.get("title", "Roadmap"), lines)
+    return Roadmap(document.get("title", "Roadmap"), lines, beyond=tuple(document.get("beyond", ())))
 
 
-def _line(section: str, line: dict[str, Any]) -> RoadmapLine:
+def _line(section: str, line: dict[str, Any], products: dict[str, Product]) -> RoadmapLine:
     roles = Roles(
         required=tuple(line.get("scenarios", ())),
         either=tuple(map(tuple, line.get("either", ()))),
         where_supported=tuple(line.get("where_supported", ())),
         conventions=tuple(line.get("conventions", ())),
+        supporting=tuple(line.get("supporting", ())),
     )
     return RoadmapLine(
         section,
@@ -86,11 +97,14 @@ def _line(section: str, line: dict[str, Any]) -> RoadmapLine:
         note=line.get("note", ""),
         roles=None if roles == Roles(roles.required) else roles,
         parts=tuple(line["parts"]) if "parts" in line else None,
+        products=tuple(products[name] for name in line.get("products", ())),
     )
 
 
 def _errors(document: dict[str, Any]) -> Iterator[Mistake]:
-    yield from _keys("", document, (KEY, "title", "sections"))
+    yield from _keys("", document, (KEY, "title", "beyond", "products", "sections"))
+    yield from _words("beyond", document.get("beyond", []), _WORDS)
+    yield from _validate_products(document.get("products", {}))
     yield from _text("title", document.get("title", "Roadmap"))
     sections = _tables(document.get("sections"))
     if not sections:
@@ -106,6 +120,30 @@ def _errors(document: dict[str, Any]) -> Iterator[Mistake]:
             )
         for index, line in enumerate(lines):
             yield from _of_a_line(f"{place}.lines[{index}].", line)
+            yield from _find_undefined_products(
+                f"{place}.lines[{index}].products", line.get("products"), document.get("products", {})
+            )
+
+
+def _validate_products(products: object) -> Iterator[Mistake]:
+    if not isinstance(products, dict):
+        yield Mistake("products", _found(products), "a table with one table for each product")
+        return
+    for name, value in cast("dict[str, object]", products).items():
+        if not isinstance(value, dict):
+            yield Mistake(f"products.{name}", _found(value), f"a table with {', '.join(_PRODUCT_KEYS)}")
+            continue
+        table = cast("dict[str, Any]", value)
+        yield from _keys(f"products.{name}.", table, tuple(_PRODUCT_KEYS))
+        for key, allowed in _PRODUCT_KEYS.items():
+            yield from _words(f"products.{name}.{key}", table.get(key, []), allowed)
+
+
+def _find_undefined_products(key: str, names: object, products: object) -> Iterator[Mistake]:
+    if isinstance(names, list) and isinstance(products, dict):
+        for name in cast("list[object]", names):
+            if isinstance(name, str) and name not in products:
+                yield Mistake(key, _found(name), _LISTS["products"])
 
 
 def _of_a_line(place: str, line: dict[str, Any]) -> Iterator[Mistake]:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from functools import cache
 
 import pytest
 
@@ -39,6 +41,7 @@ def resolved(
     open_ones -= {each for word in built for each in _ids(word, named)}
     open_ones |= {each for word in planned for each in _ids(word, named)}
 
+    @cache
     def ids(words: tuple[str, ...]) -> tuple[str, ...]:
         return tuple(dict.fromkeys(each for word in words for each in _ids(word, named) or [word]))
 
@@ -48,13 +51,22 @@ def resolved(
             either=tuple(map(ids, one.roles.either)),
             where_supported=ids(one.roles.where_supported),
             conventions=ids(one.roles.conventions),
+            supporting=ids(one.roles.supporting),
         )
         every = roles.scenarios if roles else ids(one.scenarios)
         return replace(
-            one, scenarios=every, planned=tuple(each for each in every if each in open_ones), roles=roles
+            one,
+            scenarios=every,
+            planned=tuple(each for each in every if each in open_ones),
+            roles=roles,
+            products=tuple(replace(product, scenarios=ids(product.scenarios)) for product in one.products),
         )
 
-    return replace(written, lines=tuple(map(line, written.lines)))
+    lines = tuple(map(line, written.lines))
+    assigned = {name for resolved_line in lines for name in resolved_line.scenarios}
+    return replace(
+        written, lines=lines, beyond=tuple(name for name in ids(written.beyond) if name not in assigned)
+    )
 
 
 def unknown(config: pytest.Config) -> Iterator[tuple[RoadmapLine, str]]:
@@ -65,8 +77,10 @@ def unknown(config: pytest.Config) -> Iterator[tuple[RoadmapLine, str]]:
     if options.inventory(config).cluster.roadmap in {None, roadmap.SHIPPED}:
         return
     named = _named(config)
-    for line in _read(config).lines:
-        yield from ((line, word) for word in line.scenarios if not (_ids(word, named) or successors(word)))
+    written = _read(config)
+    for line in (*written.lines, RoadmapLine("", "beyond", written.beyond)):
+        words = (*line.scenarios, *(word for product in line.products for word in product.scenarios))
+        yield from ((line, word) for word in words if not (_ids(word, named) or successors(word)))
 
 
 def _read(config: pytest.Config) -> Roadmap:
@@ -84,4 +98,7 @@ def _named(config: pytest.Config) -> dict[Name, frozenset[str]]:
 
 
 def _ids(word: str, named: Mapping[Name, frozenset[str]]) -> list[str]:
-    return [str(name) for name in named if suites.selects(word, name)]
+    # Matching every word against every scenario would add a second to each run.
+    prefixes = tuple(re.split(r"[\[*]", pattern)[0].strip("/") for pattern in (word, *successors(word)))
+    candidates = (name for name in named if name.id in prefixes or name.feature.startswith(prefixes))
+    return [str(name) for name in candidates if suites.selects(word, name)]

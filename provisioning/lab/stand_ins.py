@@ -3,75 +3,196 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
 
+from clusterspec import userfiles
 from clusterspec.provisioning.lab import variants
+from clusterspec.provisioning.lab.images.definitions import REGISTRY
+from clusterspec.reports.model import Run, StandIn
+from clusterspec.reports.substitutes import BUILD, IMITATION, PRODUCT
 
-_OF_THE_DEFAULT_LAB = {
-    "Debian in namespaces, with s6": ("Talos", "a Talos node is a virtual machine of its own"),
-    "a plain link of MTU 1280": ("Tailscale", "it runs only in a variant"),
-    "flannel and kube-proxy": ("Cilium", "it is heavier, and runs only in a variant"),
-    "keepalived": ("Talos' virtual IP", "it is a part of Talos"),
-    "Pebble": ("Let's Encrypt", "a public authority signs no certificate for a lab"),
-    "a PowerDNS with the zones above the cluster's": ("the registry and Route 53", "they are public"),
-    "PowerDNS' recursor": ("public resolvers", "they do not use the lab's root zone"),
-    "PowerDNS of Debian 12": (
+SAMPLE_REPOSITORY = StandIn(
+    "the lab's own repository", "the platform's repository", "it describes the lab", IMITATION
+)
+_OF_THE_DEFAULT_LAB = (
+    StandIn(
+        "Debian in namespaces, with s6", "Talos", "a Talos node is a virtual machine of its own", PRODUCT
+    ),
+    StandIn("a plain link of MTU 1280", "Tailscale", "it runs only in a variant", IMITATION),
+    StandIn("flannel and kube-proxy", "Cilium", "it is heavier, and runs only in a variant", PRODUCT),
+    StandIn("keepalived", "Talos' virtual IP", "it is a part of Talos", PRODUCT),
+    StandIn("Pebble", "Let's Encrypt", "a public authority signs no certificate for a lab", PRODUCT),
+    StandIn(
+        "a PowerDNS with the zones above the cluster's",
+        "the registry and Route 53",
+        "they are public",
+        PRODUCT,
+    ),
+    StandIn("PowerDNS' recursor", "public resolvers", "they do not use the lab's root zone", PRODUCT),
+    StandIn(
+        "PowerDNS of Debian 12",
         "PowerDNS' own images",
         "the lab pulls no image from a public registry",
+        BUILD,
     ),
-    "Traefik": (
+    StandIn(
+        "Traefik",
         "ingress-nginx",
         "it is not available as a Go module; Traefik reads the same objects",
+        PRODUCT,
     ),
-    "folders of the nodes, by local-path-provisioner": (
+    StandIn(
+        "folders of the nodes, by local-path-provisioner",
         "Proxmox CSI",
         "there is no hypervisor with disks",
+        PRODUCT,
     ),
-    "a folder that all nodes share": ("a disk that moves between nodes", "there is no hypervisor"),
-    "a reconciler of HelmReleases over Helm": (
+    StandIn(
+        "a folder that all nodes share",
+        "a disk that moves between nodes",
+        "there is no hypervisor",
+        IMITATION,
+    ),
+    StandIn(
+        "a reconciler of HelmReleases over Helm",
         "Flux' helm-controller",
         "only its API types are available as a Go module",
+        IMITATION,
     ),
-    "a Terraform provider that calls the lab's units": (
+    StandIn(
+        "a Terraform provider that calls the lab's units",
         "the providers of Proxmox, Talos, Flux and authentik",
         "they are not available as Go modules",
+        IMITATION,
     ),
-    "OpenBao": ("Vault", "it is not available as a package; OpenBao has the same API"),
-    "Keycloak": (
+    StandIn("OpenBao", "Vault", "it is not available as a package; OpenBao has the same API", PRODUCT),
+    StandIn(
+        "Keycloak",
         "authentik",
         "it is not available as a package; Keycloak supports OpenID Connect too",
+        PRODUCT,
     ),
-    "VictoriaLogs and vlagent": (
+    StandIn(
+        "VictoriaLogs and vlagent",
         "Loki and Promtail",
         "they are not available as packages or modules",
+        PRODUCT,
     ),
-    "Prometheus with its configuration in ConfigMaps": (
+    StandIn(
+        "Prometheus with its configuration in ConfigMaps",
         "kube-prometheus-stack",
         "Grafana and kube-state-metrics are not available, and the operator runs only in a variant",
+        PRODUCT,
     ),
-    "a webhook that keeps its notifications": ("the receiver of alerts", "it pages a person"),
-    "an SFTP server on the machine of the Git server": (
+    StandIn(
+        "a webhook that keeps its notifications", "the receiver of alerts", "it pages a person", IMITATION
+    ),
+    StandIn(
+        "an SFTP server on the machine of the Git server",
         "a NAS or a storage box",
         "it is outside the cluster",
+        PRODUCT,
     ),
-    "a machine with Git and sshd": ("GitHub", "it is public"),
-    "docker-registry": (
+    StandIn("a machine with Git and sshd", "GitHub", "it is public", PRODUCT),
+    StandIn(
+        "docker-registry",
         "Harbor's cache and Docker Hub",
         "Harbor is not available as a package, and Docker Hub is public",
+        PRODUCT,
     ),
-    "a program that restarts workloads after a Secret changes": (
+    StandIn(
+        "a program that restarts workloads after a Secret changes",
         "Reloader",
         "its module is not available",
+        IMITATION,
     ),
-    "DNS updates (RFC 2136)": ("the PowerDNS webhook of cert-manager", "its module is not available"),
-}
+    StandIn(
+        "DNS updates (RFC 2136)",
+        "the PowerDNS webhook of cert-manager",
+        "its module is not available",
+        PRODUCT,
+    ),
+    StandIn(
+        "external-dns' packages under a main loop of this project",
+        "external-dns",
+        "its own main program links the clients of all DNS providers",
+        IMITATION,
+    ),
+    StandIn(
+        "cert-manager with a shorter wait for DNS caches",
+        "cert-manager",
+        "it would wait a minute for each certificate",
+        BUILD,
+    ),
+    StandIn("OpenBao's static seal", "Bank-Vaults", "its unsealer is not available as a Go module", PRODUCT),
+    StandIn("a file in layer 00", "libsecret", "the lab has no desktop keyring", IMITATION),
+)
 
 
 def of(chosen: Sequence[str]) -> dict[str, tuple[str, str]]:
     """The stand-ins of a lab with these variants: for each the product that it stands for, and the reason."""
-    found = {} if variants.standalone(chosen) else dict(_OF_THE_DEFAULT_LAB)
+    defaults = () if variants.standalone(chosen) else _OF_THE_DEFAULT_LAB
+    found = {stand_in.name: (stand_in.stands_for, stand_in.why) for stand_in in defaults}
     if subset := variants.find_subset(chosen):
         found = {name: found[name] for name in subset.stand_ins}
     for one in variants.load(chosen):
         found = {name: why for name, why in found.items() if name not in one.without_stand_ins}
         found |= one.stand_ins
     return found
+
+
+def complete_run(run: Run, attached_variants: Sequence[str] | None) -> Run:
+    """Add the kind of each stand-in. With variants, also add the stand-ins that an attached run lacks."""
+    entries = {} if attached_variants is None else of(attached_variants)
+    stand_ins = {name: StandIn(name, *entry) for name, entry in sorted(entries.items())}
+    stand_ins |= {stand_in.name: stand_in for stand_in in run.stand_ins}
+    classified = (
+        replace(stand_in, kind=stand_in.kind or _load_kinds().get(name, ""))
+        for name, stand_in in stand_ins.items()
+    )
+    return replace(run, stand_ins=tuple(classified))
+
+
+def detect_attached_variants(run: Run) -> list[str] | None:
+    """Return the variants of the lab that a run attached to as an existing cluster; None for any other run."""
+    if run.provider == "lab" or not _is_on_lab(run):
+        return None
+    candidates = [variant for variant in _load_variants() if not variant.is_item]
+    if named := [variant.name for variant in candidates if _read_cluster_name(variant) == run.cluster]:
+        return named[:1]
+    keys = {*run.versions, *run.settings}
+    return [variant.name for variant in candidates if keys.intersection(variant.recognized_by)]
+
+
+def is_sample_repository(root: Path) -> bool:
+    """Whether a repository is `platform/` or a copy of it: only its bootstrap script calls the lab's API."""
+    try:
+        return b"LAB_API" in (root / "bootstrap.sh").read_bytes()
+    except OSError:
+        return False
+
+
+def _is_on_lab(run: Run) -> bool:
+    if any(key.startswith("image ") for key in run.versions):
+        return f"image {REGISTRY}/coredns" in run.versions
+    # Listing the pods can time out on a busy host, which must not turn the stand-ins into real products.
+    return run.cluster == "lab" and f"{REGISTRY}/" in run.settings.get("cluster.preloaded_images", "")
+
+
+def _read_cluster_name(variant: variants.Variant) -> str | None:
+    inventory = userfiles.toml(variant.folder / "inventory.toml") if variant.standalone else variant.inventory
+    return inventory.get("cluster", {}).get("name")
+
+
+def _load_variants() -> list[variants.Variant]:
+    return [variant for name in variants.names() for variant in variants.load([name])]
+
+
+@cache
+def _load_kinds() -> dict[str, str]:
+    kinds = {stand_in.name: stand_in.kind for stand_in in _OF_THE_DEFAULT_LAB}
+    return kinds | {
+        name: kind for variant in _load_variants() for name, kind in variant.stand_in_kinds.items()
+    }

@@ -3,6 +3,8 @@
 The reports are in reports/out/proof/backlog.
 """
 
+from dataclasses import replace
+
 import pytest
 
 from clusterspec.inventory import load, roadmap
@@ -18,7 +20,7 @@ PROMISED = {
     word
     for line in roadmap.read(roadmap.SHIPPED).lines
     if any(word.startswith("planned-") for word in line.scenarios)
-    for word in line.scenarios
+    for word in (replace(line.roles, supporting=()).scenarios if line.roles else line.scenarios)
     if not any(selects(word, name) and "bootstrap" in one.tags for name, one in SCENARIOS.items())
 }
 """All that the planned lines need but a rebuild, so that the run's report counts them."""
@@ -52,6 +54,11 @@ def test_all_that_is_built_passes():
     assert {name for name, verdict in outcome.verdicts.items() if verdict == "pass"} >= BUILT
     passing = {name for name, one in outcome.scenarios.items() if one.get("planned_passes")}
     assert passing == set(), "an item has built these too"
+    lines = outcome.results["roadmap"]["lines"]
+    assert [line["state"] for line in lines if line["tested_against"] == "a canned response"] == [
+        "not covered"
+    ] * 10
+    assert outcome.results["roadmap"]["tested_against"]["an unidentified product"] == 0
 
 
 @pytest.mark.parametrize("faults", LAB.batches(TOGETHER), ids=lambda faults: faults[0].slug)

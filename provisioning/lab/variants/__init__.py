@@ -98,6 +98,10 @@ class Variant:
     built: Iterable[str] = ()
     """Planned scenarios that must pass with it. They are added to `cluster.built`."""
     subset: Subset | None = None
+    stand_in_kinds: Mapping[str, str] = field(default_factory=dict[str, str])
+    """The `StandIn.kind` of each stand-in: the third value of its entry in `[stand_ins]`."""
+    recognized_by: Iterable[str] = ()
+    """Inventory keys or "image NAME". A run that attaches to a lab and has one of them is on this variant."""
 
     @property
     def name(self) -> str:
@@ -165,7 +169,9 @@ def _read(folder: Path) -> Variant:
     try:
         data = tomllib.loads(file.read_text(encoding="utf-8"))
         data["edits"] = [Edit(**edit) for edit in data.get("edits", ())]
-        data["stand_ins"] = {one: (of, why) for one, (of, why) in data.get("stand_ins", {}).items()}
+        entries = data.get("stand_ins", {}).items()
+        data["stand_ins"] = {name: (product, reason) for name, (product, reason, *_) in entries}
+        data["stand_in_kinds"] = {name: kind[0] for name, (_, _, *kind) in entries if kind}
         data["subset"] = Subset(**data["subset"]) if "subset" in data else None
         return Variant(file.parent, **data)
     except (ValueError, TypeError) as error:

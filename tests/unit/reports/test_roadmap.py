@@ -106,6 +106,11 @@ def test_a_convention_is_needed_only_where_the_inventory_has_them(convention, wi
         (Roles(either=((PASSES, UNSUPPORTED), (PASSES, LEFT_OUT))), "not covered"),
         (Roles((UNSUPPORTED,), either=((PASSES,), (PLANNED,))), "not covered"),
         (Roles(where_supported=(PASSES, UNSUPPORTED)), "holds"),
+        (Roles((PASSES,), supporting=(UNSUPPORTED, LEFT_OUT, PLANNED)), "holds"),
+        (Roles((PASSES,), supporting=(FAILS,)), "fails"),
+        (Roles((PASSES,), supporting=(UNSEEN,)), "not covered"),
+        (Roles(supporting=(PASSES,)), "not covered"),
+        (Roles(supporting=(FAILS,)), "fails"),
         (Roles(where_supported=(PASSES, LEFT_OUT)), "not covered"),
         (Roles((UNSUPPORTED,), where_supported=(PASSES, UNSUPPORTED)), "not covered"),
     ],
@@ -209,7 +214,7 @@ def test_an_application_needs_both_its_health_and_its_login(named, failing):
     found = holding(
         named, lambda name, _: Verdict.FAIL if name.id == failing else Verdict.PASS, conventions=True
     )
-    assert not {text.split()[0] for text in found if " manages " in text or " fetches " in text} & ARR
+    assert not {text.split()[0] for text in found if " responds " in text} & ARR
 
 
 def test_a_login_without_its_application_makes_no_line_hold(named):
@@ -220,13 +225,16 @@ def test_a_login_without_its_application_makes_no_line_hold(named):
 
 
 def test_the_shipped_one_names_the_parts_that_stand_ins_replace():
-    """A line that forgot one would hold "with real parts"."""
+    """A line that forgot one would not show its substitute."""
     # A smaller lab records no roadmap.
     labs = [[], *([name] for name in variants.names() if not variants.find_subset([name]))]
     replaced = {part for chosen in labs for part, _ in stand_ins.of(chosen).values()}
-    parts = {part for line in roadmap.read(roadmap.SHIPPED).lines for part in line.parts or ()}
+    lines = roadmap.read(roadmap.SHIPPED).lines
+    parts = {part for line in lines for part in line.parts or ()}
+    products = {product.name for line in lines for product in line.products}
+    assert [line.text for line in lines if line.scenarios and not line.products] == []
     assert parts - replaced == set()
-    assert replaced - parts == OF_NO_LINE
+    assert replaced - parts - products == OF_NO_LINE
 
 
 def test_the_shipped_one_names_known_scenarios_and_every_planned_one(named):
@@ -235,6 +243,61 @@ def test_the_shipped_one_names_known_scenarios_and_every_planned_one(named):
     assert [line.text for line in lines if not line.scenarios and not line.note] == []
     assert used - set(map(str, named)) == set()
     assert {str(name) for name, tags in named.items() if is_planned(tags)} - used == set()
+
+
+def test_every_scenario_belongs_to_a_line_or_goes_beyond_the_roadmap(named):
+    shipped = resolved(roadmap.read(roadmap.SHIPPED), named)
+    assigned = {*shipped.beyond, *(name for line in shipped.lines for name in line.scenarios)}
+    assert assigned == set(map(str, named)), "add it to a line or to `beyond` in features/roadmap.toml"
+
+
+@pytest.mark.parametrize(
+    ("failing", "line"),
+    [
+        ("due-certificate-renewed", "cert-manager obtains and renews certificates"),
+        ("axfr-grown-zone", "The zone reaches the VPS by AXFR, despite the tailnet's MTU"),
+        ("switch-issues-certificate", "The ACME environment can be switched"),
+        ("gitea-restore", "A backup can be restored"),
+        ("powerdns-restore", "A backup can be restored"),
+        ("destroy-leaves-no-trace", "The sealing key outlives the cluster"),
+        ("commit-applied", "Flux applies the repository"),
+        ("no-notify-reaches-vps", "NOTIFY stays off"),
+        ("talos-version", "The nodes run Talos"),
+        ("tailnet-route-forwards", "The VPS reaches the VIPs through the tailnet"),
+    ],
+)
+def test_a_line_fails_with_a_scenario_that_proves_it(named, failing, line):
+    made = run(
+        scenario(failing, Verdict.FAIL, id=failing), roadmap=resolved(roadmap.read(roadmap.SHIPPED), named)
+    )
+    assert line in {item.written.text for item in lines_of(made, judge(made)) if item.state is State.FAILS}
+
+
+def test_items_that_the_lab_cannot_build_keep_their_lines():
+    subjects = "\n".join(
+        subject
+        for line in roadmap.read(roadmap.SHIPPED).lines
+        for subject in (line.text, *(product.name for product in line.products))
+    )
+    items = (
+        *(
+            "Bank-Vaults",
+            "libsecret",
+            "Harbor's Terraform provider",
+            "recovery are documented",
+            "different tools",
+        ),
+        *(
+            "run Talos",
+            "ephemeral token",
+            "PowerDNS webhook",
+            "Technitium",
+            "kagent",
+            "transcodes",
+            "ZFS and NFS",
+        ),
+    )
+    assert [item for item in items if item not in subjects] == []
 
 
 @pytest.mark.parametrize("daily", ["git-push-and-clone", "image-pushed-and-pulled", "firecrawl-scrapes"])
@@ -264,8 +327,24 @@ def test_an_owner_names_a_file(tmp_path, encoding):
         (f'{OWN}either = [["a"], []]', "none of them empty"),
         (OWN.replace("scenarios", "conventions"), "only beside a promise"),
         (f'{OWN}parts = "Vault"', "a list of what stand-ins"),
+        (f'{OWN}products = ["Vault"]', "names from the table [products]"),
+        (f'products.Vault.image = ["vault"]\n{OWN}', 'did you mean "images"'),
+        (f'products.Vault = "vault"\n{OWN}', "a table with images"),
+        (f'beyond = "risks"\n{OWN}', "a list of ids"),
     ],
-    ids=["key", "newer", "empty", "flat", "empty-alternative", "no-promise", "parts"],
+    ids=[
+        "key",
+        "newer",
+        "empty",
+        "flat",
+        "empty-alternative",
+        "no-promise",
+        "parts",
+        "undefined-product",
+        "product-key",
+        "product-type",
+        "beyond",
+    ],
 )
 def test_its_errors_are_those_of_the_inventory(tmp_path, text, said):
     with pytest.raises(InventoryErrors) as raised:

@@ -6,18 +6,20 @@ import pytest
 
 from clusterspec.cli import main
 from clusterspec.reports import codec
-from clusterspec.reports.model import Roadmap, RoadmapLine, StandIn, Verdict
+from clusterspec.reports.model import Product, Roadmap, RoadmapLine, StandIn, Verdict
 from tests.unit.reports.made import run, scenario
 
 PASS, FAIL = Verdict.PASS, Verdict.FAIL
 PLANS = Roadmap(
     "Plans",
     (
-        RoadmapLine("Now", "<b>Pods", ("reach", "survive"), parts=("Cilium",)),
+        RoadmapLine(
+            "Now", "<b>Pods", ("reach", "survive"), products=(Product("Cilium", images=("cilium",)),)
+        ),
         RoadmapLine("Now", "Names", ("resolve",)),
     ),
 )
-FLANNEL = StandIn("flannel", "Cilium")
+FLANNEL = StandIn("flannel", "Cilium", kind="product")
 PEBBLE = StandIn("Pebble", "Let's Encrypt")
 CILIUM = {"settings": {"cluster.variants": '["cilium"]'}, "stand_ins": (PEBBLE,)}
 
@@ -61,17 +63,35 @@ BOTH = {"reach": PASS, "survive": PASS}
 
 def test_a_line_says_where_it_held_on_which_commit_and_with_what(runs):
     runs.save(BOTH)
-    runs.save(BOTH, **CILIUM)
+    runs.save(BOTH, images=["image quay.io/cilium/cilium"], **CILIUM)
     assert runs.pods() == (
         "holds with real parts",
         {"lab": ("holds with stand-ins", ["c1"]), "variant cilium": ("holds with real parts", ["c2"])},
     )
     page = (runs.out / "roadmap.html").read_text()
     assert (
-        "1 of 2 lines holds, 1 with real parts and 0 with stand-ins; 0 red, 0 planned, 1 not covered." in page
+        "1 of 2 lines holds: 1 against the named product, 0 against another real product, 0 against an imitation; "
+        "0 red, 0 planned, 1 not covered." in page
     )
     assert "&lt;b&gt;Pods" in page
     assert "For Cilium: flannel" in page
+
+
+def test_a_variant_that_omits_a_substitute_does_not_count_as_the_named_product(runs):
+    runs.save(BOTH)
+    runs.save(BOTH, **CILIUM)
+    line = runs.lines()[0]
+    assert (line["state"], line["tested_against"]) == ("holds with stand-ins", "another real product")
+    assert line["places"][1]["tested_against"] == "an unidentified product"
+
+
+def test_an_attached_run_on_canned_responses_makes_no_line_hold(runs):
+    name = "planned-service[Jellyfin, media streaming]"
+    roadmap = Roadmap("Plans", (RoadmapLine("Now", "Jellyfin", (name,)),))
+    images = ["image clusterspec.lab/coredns", "image clusterspec.lab/jellyfin"]
+    runs.save({name: PASS}, images=images, roadmap=roadmap, provider="existing", stand_ins=())
+    (line,) = runs.lines()
+    assert (line["state"], line["tested_against"]) == ("not covered", "a canned response")
 
 
 def test_without_its_parts_every_stand_in_counts(runs):

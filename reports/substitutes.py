@@ -1,0 +1,140 @@
+"""Determines what a roadmap line was tested against: the product that it names, or a substitute.
+
+The absence of a substitute proves nothing. A product counts as tested only if the run observed it.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass
+from enum import Enum
+from fnmatch import fnmatchcase
+
+from clusterspec.reports.model import Product, RoadmapLine, Run, StandIn
+
+BUILD, PRODUCT, IMITATION, CANNED = KINDS = ("build", "product", "imitation", "canned")
+"""The values of `StandIn.kind`."""
+_IMAGE_PREFIX = "image "
+_CANNED_PREFIXES = ("a web server with one answer of ", "a program that writes the conditions of Terraform")
+"""Identify the canned responses in runs that were saved without `StandIn.kind`."""
+
+
+class Basis(Enum):
+    """What a line was tested against, strongest first."""
+
+    NAMED = "the named product"
+    OTHER = "another real product"
+    IMITATION = "an imitation"
+    UNIDENTIFIED = "an unidentified product"
+    CANNED = "a canned response"
+
+
+_BASIS_BY_KIND = {BUILD: Basis.NAMED, PRODUCT: Basis.OTHER, IMITATION: Basis.IMITATION, CANNED: Basis.CANNED}
+
+
+@dataclass(frozen=True, slots=True)
+class Environment:
+    """The substitutes that runs recorded, and the image repositories of the pods that they observed."""
+
+    stand_ins: tuple[StandIn, ...] = ()
+    images: tuple[str, ...] = ()
+
+    @classmethod
+    def from_runs(cls, runs: Sequence[Run]) -> Environment:
+        """Combine runs on one cluster."""
+        stand_ins = dict.fromkeys(stand_in for run in runs for stand_in in run.stand_ins)
+        keys = {key for run in runs for key in run.versions if key.startswith(_IMAGE_PREFIX)}
+        return cls(tuple(stand_ins), tuple(sorted(key.removeprefix(_IMAGE_PREFIX) for key in keys)))
+
+    def find_image(self, patterns: Collection[str]) -> str | None:
+        """Return an image repository whose last path segments match one of the patterns."""
+        for image in self.images:
+            if any(fnmatchcase(f"/{image}", f"*/{pattern}") for pattern in patterns):
+                return image
+        return None
+
+    def find_canned(self, scenario_id: str) -> list[StandIn]:
+        """Return the canned responses for the products in a scenario's example row."""
+        row = scenario_id.partition("[")[2].removesuffix("]").split(", ")
+        return [
+            stand_in
+            for stand_in in self.stand_ins
+            if stand_in.stands_for in row and classify(stand_in) is Basis.CANNED
+        ]
+
+
+@dataclass(frozen=True, slots=True)
+class Provenance:
+    """What a line was tested against. ``observed`` has entries such as "Gitea: image gitea/gitea"."""
+
+    basis: Basis
+    substitutes: tuple[StandIn, ...] = ()
+    observed: tuple[str, ...] = ()
+
+
+def classify(stand_in: StandIn) -> Basis:
+    """Return what a test against this substitute counts as."""
+    if not stand_in.kind and stand_in.name.startswith(_CANNED_PREFIXES):
+        return Basis.CANNED
+    return _BASIS_BY_KIND.get(stand_in.kind, Basis.UNIDENTIFIED)
+
+
+def find_weakest(bases: Iterable[Basis]) -> Basis:
+    """Return the basis that proves least."""
+    return max(bases, key=list(Basis).index, default=Basis.UNIDENTIFIED)
+
+
+def count_bases(bases: Iterable[Basis]) -> dict[str, int]:
+    """Count the lines that hold, by what they were tested against."""
+    totals = Counter(bases)
+    return {basis.value: totals[basis] for basis in Basis if basis is not Basis.CANNED}
+
+
+def describe_counts(totals: dict[str, int]) -> str:
+    """Return "3 against the named product, 2 against another real product, 0 against an imitation"."""
+    return ", ".join(
+        f"{total} against {label}"
+        for label, total in totals.items()
+        if total or label != Basis.UNIDENTIFIED.value
+    )
+
+
+def trace_line(
+    line: RoadmapLine, environment: Environment, executed: Collection[str], passed: Collection[str]
+) -> Provenance:
+    """Return the provenance of a line. executed: the ids of its scenarios that ran; passed: those that passed."""
+    products = [_trace_product(product, environment, passed) for product in line.products]
+    if line.parts is None and not products:
+        # Any substitute may be involved, but a canned response serves only the scenarios that name its product.
+        involved = [stand_in for stand_in in environment.stand_ins if classify(stand_in) is not Basis.CANNED]
+    else:
+        involved = [
+            stand_in for stand_in in environment.stand_ins if stand_in.stands_for in (line.parts or ())
+        ]
+    involved += [stand_in for name in executed for stand_in in environment.find_canned(name)]
+    bases = [product.basis for product in products]
+    deciding = {Basis.CANNED} if products else set(Basis) - {Basis.NAMED}
+    bases += deciding.intersection(map(classify, involved))
+    replacing = [stand_in for product in products for stand_in in product.substitutes]
+    return Provenance(
+        find_weakest(bases),
+        tuple(dict.fromkeys((*replacing, *involved))),
+        tuple(entry for product in products for entry in product.observed),
+    )
+
+
+def _trace_product(product: Product, environment: Environment, passed: Collection[str]) -> Provenance:
+    recorded = tuple(stand_in for stand_in in environment.stand_ins if stand_in.stands_for == product.name)
+    # A recorded substitute comes first, because its image may have the product's name.
+    if recorded and (basis := find_weakest(map(classify, recorded))) is not Basis.NAMED:
+        return Provenance(basis, recorded)
+    if image := environment.find_image(product.images):
+        return Provenance(Basis.NAMED, recorded, (f"{product.name}: image {image}",))
+    if scenario_id := next((name for name in product.scenarios if name in passed), None):
+        return Provenance(Basis.NAMED, recorded, (f"{product.name}: scenario {scenario_id}",))
+    if image := environment.find_image(product.alternatives):
+        return Provenance(
+            Basis.OTHER, (StandIn(image, product.name, "the cluster runs this image", PRODUCT),)
+        )
+    return Provenance(Basis.UNIDENTIFIED, recorded, (f"{product.name}: not observed",))

@@ -1,0 +1,127 @@
+"""A roadmap line states what it was tested against, from what the run observed."""
+
+import json
+
+import jsonschema
+import pytest
+
+from clusterspec.provisioning.lab import stand_ins, variants
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import codec, html, results
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Product, Roadmap, RoadmapLine, Run, StandIn, Verdict
+from clusterspec.reports.substitutes import BUILD, CANNED, IMITATION, KINDS, PRODUCT
+from tests.unit.reports.made import run, scenario
+
+VAULT = Product("Vault", images=("vault",), scenarios=("vault-version",), alternatives=("openbao",))
+JELLYFIN_STUB = StandIn("a web server with one answer of Jellyfin", "Jellyfin", kind=CANNED)
+JELLYFIN_SCENARIO = "planned-service[Jellyfin, media streaming]"
+LAB_IMAGE = "clusterspec.lab/coredns"
+
+
+def make_run(name="responds", verdict=Verdict.PASS, images=(), substitutes=(), **line_keys):
+    return run(
+        scenario(name, verdict, id=name),
+        roadmap=Roadmap("Plans", (RoadmapLine("Now", "A line", (name,), **line_keys),)),
+        versions={f"image {image}": "1" for image in images},
+        stand_ins=tuple(substitutes),
+    )
+
+
+def evaluate_line(recorded):
+    (line,) = results.results(recorded, judge(recorded))["roadmap"]["lines"]
+    return line["state"], line["tested_against"]
+
+
+@pytest.mark.parametrize(
+    ("image", "kind", "expected"),
+    [
+        ("hashicorp/vault", None, ("holds", "the named product")),
+        ("vault", BUILD, ("holds", "the named product")),
+        ("quay.io/openbao/openbao", None, ("holds", "another real product")),
+        ("vault", PRODUCT, ("holds", "another real product")),
+        ("vault", IMITATION, ("holds", "an imitation")),
+        ("vault", CANNED, ("not covered", "a canned response")),
+        ("vault", "", ("holds", "an unidentified product")),
+        ("busybox", BUILD, ("holds", "an unidentified product")),
+        ("vault/my-vault", None, ("holds", "an unidentified product")),
+    ],
+)
+def test_a_product_counts_only_if_observed(image, kind, expected):
+    substitutes = [] if kind is None else [StandIn("substitute", "Vault", kind=kind)]
+    assert evaluate_line(make_run(images=[image], substitutes=substitutes, products=(VAULT,))) == expected
+
+
+def test_only_a_passing_scenario_identifies_a_product():
+    assert evaluate_line(make_run("vault-version", products=(VAULT,))) == ("holds", "the named product")
+    assert evaluate_line(make_run("vault-version", Verdict.FAIL, products=(VAULT,))) == (
+        "fails",
+        "an unidentified product",
+    )
+
+
+def test_a_line_without_products_never_counts_as_the_named_product():
+    recorded = make_run(substitutes=[StandIn("Debian's Vault", "Vault", kind=BUILD)], parts=("Vault",))
+    assert evaluate_line(recorded) == ("holds", "an unidentified product")
+
+
+def test_the_weakest_product_decides():
+    recorded = make_run(images=["gitea", "openbao"], products=(Product("Gitea", ("gitea",)), VAULT))
+    assert evaluate_line(recorded) == ("holds", "another real product")
+
+
+@pytest.mark.parametrize(
+    ("name", "verdict", "parts", "state"),
+    [
+        (JELLYFIN_SCENARIO, Verdict.PASS, None, "not covered"),
+        (JELLYFIN_SCENARIO, Verdict.PASS, (), "not covered"),
+        (JELLYFIN_SCENARIO, Verdict.FAIL, None, "fails"),
+        ("film-plays", Verdict.PASS, ("Jellyfin",), "not covered"),
+        ("nodes-ready", Verdict.PASS, None, "holds"),
+    ],
+)
+def test_a_canned_response_voids_only_the_lines_that_rely_on_it(name, verdict, parts, state):
+    assert evaluate_line(make_run(name, verdict, substitutes=[JELLYFIN_STUB], parts=parts))[0] == state
+
+
+def test_a_run_saved_without_kinds_opens_and_its_canned_responses_do_not_count():
+    saved = codec.to_json(make_run(JELLYFIN_SCENARIO, substitutes=[JELLYFIN_STUB]))
+    del saved["stand_ins"][0]["kind"], saved["roadmap"]["beyond"], saved["roadmap"]["lines"][0]["products"]
+    assert evaluate_line(codec.from_json(Run, saved)) == ("not covered", "a canned response")
+
+
+def test_the_report_shows_the_substitute_beside_the_line(tmp_path):
+    keycloak = StandIn("<i>Keycloak", "authentik", kind=PRODUCT)
+    recorded = make_run(images=["vault"], substitutes=[keycloak], products=(VAULT,), parts=("authentik",))
+    page = html.render(recorded, judge(recorded), tmp_path, Redactor())
+    summary = page.partition(">A line<")[2].partition("</summary>")[0]
+    assert "Tested against <b>the named product</b>. For authentik: &lt;i&gt;Keycloak." in summary
+    jsonschema.validate(
+        results.results(recorded, judge(recorded)), json.loads(results.SCHEMA_FILE.read_text())
+    )
+
+
+@pytest.mark.parametrize("name", variants.names())
+def test_every_substitute_has_one_kind(name):
+    kinds = {stand_in.name: stand_in.kind for stand_in in stand_ins.complete_run(run(), [name]).stand_ins}
+    assert set(kinds.values()) <= set(KINDS)
+    assert all(variant.stand_in_kinds.items() <= kinds.items() for variant in variants.load([name]))
+
+
+@pytest.mark.parametrize(
+    ("cluster", "images", "keys", "expected"),
+    [
+        ("lab", [LAB_IMAGE], [], []),
+        ("lab", [LAB_IMAGE, "clusterspec.lab/cilium"], ["tailnet.control"], ["cilium", "tailnet"]),
+        ("lab", [], ["services.jellyfin.namespace"], ["backlog"]),
+        ("orchard", [LAB_IMAGE], [], ["gateway"]),
+        ("minimal-lab", [LAB_IMAGE], [], ["minimal"]),
+        ("lab", ["coredns/coredns", "clusterspec.lab/busybox"], ["services.jellyfin.namespace"], None),
+        ("home", [], ["tailnet.control"], None),
+    ],
+)
+def test_an_attached_run_recognizes_the_lab_and_its_variants(cluster, images, keys, expected):
+    settings = {"cluster.preloaded_images": '["clusterspec.lab/*"]', **dict.fromkeys(keys, "set")}
+    versions = {f"image {image}": "1" for image in images}
+    recorded = run(cluster=cluster, provider="existing", versions=versions, settings=settings)
+    assert stand_ins.detect_attached_variants(recorded) == expected
