@@ -1,0 +1,121 @@
+"""Counts the roadmap lines that hold if the lab and its variants give their expected results.
+
+Usage: python -m bench.roadmap
+
+Only the repository checks are run. The other results come from the lab's pins file and from what each variant adds,
+and the images from their definitions. ``clusterspec report fleet --roadmap`` counts saved runs by the same rules.
+"""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+
+from clusterspec import paths, suites
+from clusterspec.fixtures import pins
+from clusterspec.inventory import load, roadmap
+from clusterspec.provisioning.lab import stand_ins, variants
+from clusterspec.provisioning.lab.images import definitions
+from clusterspec.reports import store, whole_roadmap
+from clusterspec.reports.model import Run, Scenario, Step, Verdict
+from clusterspec.reports.pins import PLANNED, RUN
+from clusterspec.reports.substitutes import Basis
+from clusterspec.reports.whole_roadmap import Source, Whole
+from clusterspec.runner import scenarios
+from clusterspec.runner.roadmap import resolved
+
+ADDED_SCENARIOS: dict[str, tuple[str, ...]] = {
+    "cilium": ("networking/cilium", "networking/policies"),
+    "tailnet": ("networking/tailnet*",),
+    "backlog": (),
+}
+"""The scenarios that pass only on each variant, besides those in its `built` key."""
+_PUBLISHED = (Basis.NAMED, Basis.OTHER, Basis.IMITATION)
+
+
+def predict_runs() -> Iterator[Source]:
+    """Yield the expected run of ``make bootstrap``, then that of each variant's end-to-end test."""
+    names = scenarios.named(paths.FEATURES, lambda: load(paths.LAB_INVENTORY))
+    lab_pins = pins.parse(paths.LAB_INVENTORY.with_suffix(pins.SUFFIX).read_text(encoding="utf-8"))
+    shipped = resolved(roadmap.read(roadmap.SHIPPED), names)
+    for variant, added in {"": (), **ADDED_SCENARIOS}.items():
+        chosen = [variant] if variant else []
+        patterns = (*added, *(pattern for item in variants.load(chosen) for pattern in item.built))
+        # The tests of variants do not rebuild the lab, and run only their own disruptive scenarios.
+        skipped_profiles = {"decision", "bootstrap", "disruptive"} if variant else {"decision"}
+        expected = {
+            name: pin.expected for name, pin in lab_pins.items() if pin.profile not in skipped_profiles
+        }
+        expected |= {
+            str(name): RUN for name in names if any(suites.selects(pattern, name) for pattern in patterns)
+        }
+        images = definitions.load(variants=chosen)
+        place = f"variant `{variant}`" if variant else "default lab"
+        run = Run(
+            id=place,
+            cluster="lab",
+            target="lab",
+            started="",
+            versions={f"image {definitions.REGISTRY}/{image.name}": "" for image in images},
+            scenarios=tuple(_predict_scenario(name, result) for name, result in expected.items()),
+            roadmap=shipped,
+        )
+        yield Source(f"{place}, expected", stand_ins.complete_run(run, chosen), Path())
+
+
+def _predict_scenario(name: str, expected: str) -> Scenario:
+    verdict = {RUN: Verdict.PASS, PLANNED: Verdict.PLANNED}.get(expected, Verdict.UNSUPPORTED)
+    tags = (PLANNED,) if expected == PLANNED else ()
+    return Scenario(
+        name, "", name, verdict, reason="expected", tags=tags, steps=(Step("Then", name, verdict),)
+    )
+
+
+def check_repository() -> Source:
+    """Run the repository checks on the lab's repository."""
+    with tempfile.TemporaryDirectory() as folder:
+        options = ("-m", "decision", f"--repository={paths.PLATFORM}", f"--run-dir={folder}")
+        command = [sys.executable, "-m", "pytest", "steps/decisions", *options]
+        process = subprocess.run(
+            command, cwd=Path(__file__).parents[1], capture_output=True, text=True, check=False
+        )
+        if process.returncode:
+            sys.exit(f"The repository checks failed:\n{process.stdout}{process.stderr}")
+        (run_folder,) = store.folders(Path(folder))
+        return Source("repository checks on `platform/`, run", store.load(run_folder), Path())
+
+
+def merge_cumulatively() -> dict[str, Whole]:
+    """Return the roadmap after each source has been added to those before it."""
+    sources = [*predict_runs(), check_repository()]
+    return {
+        source.place: whole
+        for count, source in enumerate(sources, 1)
+        if (whole := whole_roadmap.merged(sources[:count]))
+    }
+
+
+def format_table(stages: dict[str, Whole]) -> str:
+    """Return the table for docs/figures.md."""
+    rows = [
+        f"| results | lines that hold | {' | '.join(basis.value for basis in _PUBLISHED)} |",
+        "|---|--:|--:|--:|--:|",
+    ]
+    for index, (place, whole) in enumerate(stages.items()):
+        totals = whole_roadmap.count_holding(whole.rows)
+        cells = " | ".join(str(totals[basis.value]) for basis in _PUBLISHED)
+        rows.append(f"| {'+ ' if index else ''}{place} | {sum(totals.values())} | {cells} |")
+    return "\n".join(rows)
+
+
+def main() -> None:
+    """Print the table and the total."""
+    stages = merge_cumulatively()
+    sys.stdout.write(f"{format_table(stages)}\n\n{list(stages.values())[-1].sentence}\n")
+
+
+if __name__ == "__main__":
+    main()
