@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 
 from clusterspec.inventory.parts import Paths
-from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import exposure
@@ -38,7 +38,7 @@ def answers_of(visits: Visits) -> list[str]:
 
 def is_answer(found: Visit | NetworkFailure) -> bool:
     """Return whether it is the answer of a website, and no error of a server."""
-    return isinstance(found, Visit) and (bool(found.asks) or found.served)
+    return isinstance(found, Visit) and (bool(found.asks or found.doubt) or found.served)
 
 
 def requested(host: str, planned: Paths, ingresses: Iterable[Ingress]) -> tuple[str, ...]:
@@ -57,17 +57,29 @@ def requested(host: str, planned: Paths, ingresses: Iterable[Ingress]) -> tuple[
 
 
 def unprotected(planned: Mapping[str, Paths], visits: Visits) -> list[Visit]:
-    """Return the answers without a login at paths that need one. planned: by host."""
-    return [visit for host, paths in planned.items() for visit in _unprotected(paths, visits[host])]
+    """Return the answers without a login at paths that need one. planned: by host.
+
+    Raises CannotObserve if there are none, but a response at such a path is not clearly a login.
+    """
+    unproven = [visit for host, paths in planned.items() for visit in _unprotected(paths, visits[host])]
+    served = [visit for visit in unproven if visit.served]
+    if unproven and not served:
+        raise CannotObserve(
+            "whether a login is required", "an anonymous client", "; ".join(map(str, unproven))
+        )
+    return served
 
 
 def _unprotected(planned: Paths, visits: Mapping[str, Visit | NetworkFailure]) -> Iterator[Visit]:
-    """Yield those of one website.
+    """Yield the responses of one website that are open or unclear.
 
     An application that answers an unknown path by itself has its own login, and only its planned paths are compared.
     """
-    served = {path: answer for path, answer in visits.items() if isinstance(answer, Visit) and answer.served}
-    for path, answer in served.items():
+    responses = {path: answer for path, answer in visits.items() if isinstance(answer, Visit)}
+    served = {path for path, answer in responses.items() if answer.served}
+    for path, answer in responses.items():
+        if not (answer.served or answer.doubt):
+            continue
         by_itself = _unknown(planned.above(path)) in served
         if planned.need_login(path) and (path in planned.planned or not by_itself):
             yield answer

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import html
-from dataclasses import dataclass
+import re
+from dataclasses import dataclass, field
 from email.message import Message
 from http import HTTPStatus
 from pathlib import Path
 from typing import TYPE_CHECKING
-from urllib.parse import parse_qs, urlsplit
+from urllib.parse import urlsplit
 
 from requests.cookies import RequestsCookieJar
 
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
-from clusterspec.probes.web import exposure, http
+from clusterspec.probes.web import barriers, http
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.redirects import Hop, last_hop
 
@@ -21,8 +22,11 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 MOST_REDIRECTS = 10
-_SIGN_IN = ({"client_id", "response_type"}, {"SAMLRequest"})
-"""The parameters of a request to an identity provider: OAuth 2.0 and OpenID Connect, SAML."""
+_WORD_CHARACTER = r"[0-9A-Za-z\u00c0-\u052f]"
+"""Latin, Greek and Cyrillic: Chinese and Japanese have no spaces between words."""
+_WORD_START = rf"(?:(?<!{_WORD_CHARACTER})|(?<=\\[nt]))(?<!\b(?i:not)[ _-])"
+_WORD_END = rf'(?!{_WORD_CHARACTER}|"\s*:\s*false\b)'
+_COMMENT = re.compile(r"<!--(?:(?!<!--).)*?-->", re.DOTALL)
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,17 +34,19 @@ class Page:
     """The last answer, and its URL.
 
     redirects: all locations on the way, also one that was not followed. repeats: they were seen to go round.
+    requested_url: the URL of the first request.
     """
 
     url: str
     response: Response
     redirects: tuple[str, ...] = ()
     repeats: bool = False
+    requested_url: str = field(default="", repr=False, compare=False)
 
     @classmethod
     def at(cls, hop: Hop[Response]) -> Page:
         """Return the page of a visitor who has come so far."""
-        return cls(hop.url, hop.answer, hop.locations)
+        return cls(hop.url, hop.answer, hop.locations, requested_url=hop.first_url)
 
     @property
     def served(self) -> bool:
@@ -58,29 +64,51 @@ class Page:
         return self.loops or self.response.status >= HTTPStatus.INTERNAL_SERVER_ERROR
 
     def has(self, text: str) -> bool:
-        """Whether the body has a text, as it is or as a browser shows its entities."""
+        """Whether the body has a text as whole words, literally or after decoding HTML entities.
+
+        "healthy" does not match "unhealthy", "not healthy", `"healthy": false` or an HTML comment.
+        """
         header = Message()
         header["content-type"] = self.response.headers.get("content-type", "")
         try:
             body = self.response.body.decode(header.get_content_charset() or "utf-8", "replace")
         except LookupError:
             body = self.response.text
-        return text in body or text in html.unescape(body)
+        if "<!--" not in text:
+            body = _COMMENT.sub("", body)
+        start = _WORD_START if re.match(_WORD_CHARACTER, text) else ""
+        end = _WORD_END if re.match(_WORD_CHARACTER, text[-1:]) else ""
+        pattern = re.compile(f"{start}{re.escape(text)}{end}")
+        return bool(pattern.search(body) or pattern.search(html.unescape(body)))
+
+    @property
+    def barrier(self) -> barriers.Barrier:
+        """The evidence of an authentication barrier."""
+        first_url = self.requested_url or ("" if self.redirects else self.url)
+        return barriers.detect_barrier(first_url, self.redirects, self.response)
+
+    @property
+    def interception(self) -> barriers.Barrier:
+        """The barrier that responded instead of the requested page. A request for the login page itself has none."""
+        is_requested_page = not self.redirects or barriers.is_same_page(self.requested_url, self.url)
+        return (
+            barriers.NO_BARRIER
+            if is_requested_page and barriers.is_login_endpoint(self.url)
+            else self.barrier
+        )
 
     @property
     def asks(self) -> str:
-        """How it asks for a login; "" if it does not."""
-        for each in self.redirects:
-            if any(wanted <= parse_qs(urlsplit(each).query).keys() for wanted in _SIGN_IN):
-                return f"a sign-in at {urlsplit(each).hostname}"
-        return exposure.asks(self.url, self.response)
+        """How it asks for a login or denies access; "" if it does not, or if that is unclear."""
+        return self.barrier.evidence
 
     def __str__(self) -> str:
         if self.loops:
             return f"HTTP {self.response.status} in a loop of redirects, to {self.url.partition('?')[0]}"
         # A query may have a state or a code in it.
         way = "".join(f" → {each.partition('?')[0]}" for each in self.redirects)
-        return f"{self.response}{f', after{way}' if way else ''}{f' ({self.asks})' if self.asks else ''}"
+        barrier = self.barrier.description
+        return f"{self.response}{f', after{way}' if way else ''}{f' ({barrier})' if barrier else ''}"
 
 
 def visit(

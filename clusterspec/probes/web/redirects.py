@@ -32,6 +32,7 @@ class Hop(Generic[A]):
         target: where the answer leads; "" if it is no redirect.
         locations: of all redirects so far, with the target.
         is_endless: the target would have been followed, but for the limit.
+        first_url: the URL of the first request.
 
     """
 
@@ -40,6 +41,7 @@ class Hop(Generic[A]):
     target: str = field(default="", repr=False)
     locations: tuple[str, ...] = field(default=(), repr=False)
     is_endless: bool = False
+    first_url: str = field(default="", repr=False)
 
 
 def location(url: str, answer: _Answer) -> str:
@@ -61,6 +63,7 @@ def last_hop(
     requests: the most that are sent. target: like `location`, for a caller that knows further kinds of redirect.
     """
     locations: tuple[str, ...] = ()
+    first_url = url
     while True:
         answer = ask(url)
         if isinstance(answer, NetworkFailure):
@@ -71,9 +74,9 @@ def last_hop(
         except ValueError:
             return NO_URL
         if not found:
-            return Hop(url, answer, "", locations)
+            return Hop(url, answer, "", locations, first_url=first_url)
         locations = (*locations, found)
-        hop = Hop(url, answer, found, locations)
+        hop = Hop(url, answer, found, locations, first_url=first_url)
         if not may_follow(hop):
             return hop
         if len(locations) >= requests:

@@ -7,8 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.probes.outcomes import Malformed, Refused
+from clusterspec.inventory.parts import Paths
+from clusterspec.probes.outcomes import CannotObserve, Malformed, Refused
 from clusterspec.probes.web.exposure import Visit, visit
+from clusterspec.steps.vocabulary.logins import unprotected
 from tests.ports import free_port
 from tests.unit.probes.sites import Answer, Said, Sites, openings
 
@@ -53,6 +55,11 @@ def answers(**pages: Said) -> Answer:
             {"root": Said("", 303, "/session/new"), "session__new": Said("<input name=p type='password'>")},
             Visit(APP, "/", 200, "a login page"),
         ),
+        ({"root": Said("<input type=password><button>Create</button>")}, Visit(APP, "/", 200)),
+        (
+            {"root": Said("", 302, "https://www.example.org/")},
+            Visit(APP, "/", 302, doubt="a redirect to www.example.org, which may not be a login"),
+        ),
         ({"root": Said("hello")}, Visit(APP, "/", 200)),
         ({"root": Said("", 302, "/blog"), "blog": Said("hello")}, Visit(APP, "/", 200)),
         ({"root": Said("", 302, "/gone")}, Visit(APP, "/", 404)),
@@ -64,7 +71,16 @@ def test_an_anonymous_client_is_asked_for_a_login_or_served(
 ) -> None:
     found = visit(serve(answers(**pages)), APP, "/")
     assert found == expected
-    assert expected.served is (not expected.asks and expected.status != 503)
+    assert expected.served is (not expected.asks and not expected.doubt and expected.status != 503)
+
+
+def test_an_unclear_login_is_unknown_unless_another_path_is_open() -> None:
+    unclear, served = Visit(APP, "/", 200, doubt="a password form"), Visit(APP, "/admin", 200)
+    planned = {APP: Paths({"/": True, "/admin": True})}
+    with pytest.raises(CannotObserve, match="a password form"):
+        unprotected(planned, {APP: {"/": unclear}})
+    assert unprotected(planned, {APP: {"/": unclear, "/admin": served}}) == [served]
+    assert unprotected({APP: Paths({"/": False})}, {APP: {"/": unclear}}) == []
 
 
 def test_no_cookie_is_sent_after_a_redirect(serve: Serve) -> None:
