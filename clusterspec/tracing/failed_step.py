@@ -24,6 +24,7 @@ from clusterspec.probes.describe import describe
 from clusterspec.probes.oidc.relying_party import Refusal
 from clusterspec.probes.oidc.signin import Denied
 from clusterspec.probes.outcomes import NetworkFailure, TlsFailed, Untrusted
+from clusterspec.probes.web.http import Response
 from clusterspec.reports.model import Observation, Scenario, Step
 
 Asked = Literal["page", "certificate", "name"]
@@ -80,6 +81,12 @@ class Failure:
     def saw_server_error(self) -> bool:
         """Whether the step has observed an HTTP status of 5xx."""
         return "HTTP 5" in self.words
+
+    @property
+    def got_only_responses(self) -> bool:
+        """Whether every request of the step got an HTTP response, so that TLS did not fail it."""
+        responses = list(facts.facts(self.facts, Response))
+        return bool(responses) and not list(facts.facts(self.facts, NetworkFailure))
 
     @property
     def party(self) -> str:

@@ -95,6 +95,9 @@ def _repeat(url: str, failure: Failure, network: Network) -> Trace:
         trace = network.trace(url)
     except CannotObserve:
         trace = Trace(())
+    if trace.symptom == "tls" and failure.got_only_responses and not failure.signs_in:
+        # The step used its own CA or client certificate, so the repeated request is not comparable.
+        return Trace((), works=True)
     if failure.asked == "certificate" and trace.symptom not in {"tls", "dns"} and not trace.cause:
         return replace(trace, symptom="tls", works=True)
     # A refusal may be meant, so it is a failure only if the step has failed by it: "wiki.example.org: HTTP 403".

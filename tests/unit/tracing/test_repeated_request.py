@@ -1,0 +1,28 @@
+"""A repeated request must not contradict what the failed step observed."""
+
+import pytest
+
+from clusterspec.diagnosis import facts
+from clusterspec.findings.path import Link
+from clusterspec.findings.ref import Ref
+from clusterspec.probes.outcomes import Untrusted
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.web.pages import Page
+from clusterspec.reports.model import Scenario, Step, Verdict
+from clusterspec.tracing import websites
+from clusterspec.tracing.failed_step import Failure
+from clusterspec.tracing.hops import Trace
+
+URL = "https://photos.example.org/"
+
+
+@pytest.mark.parametrize(
+    ("observed", "has_cause"),
+    [(Response(200), False), (Page(URL, Response(200)), False), (Untrusted("unknown CA"), True)],
+)
+def test_tls_is_blamed_only_if_the_step_got_no_response(observed, has_cause):
+    step = Step(keyword="Then", text=f'"{URL}" answers', verdict=Verdict.FAIL, fact=facts.encode(observed))
+    scenario = Scenario(id="photos", node="", feature="", name="", verdict=Verdict.FAIL, steps=(step,))
+    untrusted = Trace((Link(Ref.read("Controller"), "affected", "certificate not trusted"),), symptom="tls")
+    network = websites.Network(lambda _url: untrusted, None)
+    assert bool(websites.causes(URL, Failure(scenario, step, observed, {}), None, network)) is has_cause
