@@ -37,7 +37,17 @@ def _workload(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Wo
 
 
 def _available(found: Workload | str, pods: int = 1) -> bool:
-    return isinstance(found, Workload) and found.complete and found.ready >= max(pods, 1)
+    return isinstance(found, Workload) and found.complete and not found.surge and found.ready >= max(pods, 1)
+
+
+def _are_all_available(workloads: tuple[Workload, ...]) -> bool:
+    """A DaemonSet that selects no node needs no pod."""
+    required = [
+        workload
+        for workload in workloads
+        if workload.kind != "DaemonSet" or workload.desired or not workload.complete
+    ]
+    return bool(required) and all(map(_available, required))
 
 
 def _resource(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Resource | str]:
@@ -86,9 +96,9 @@ def every_workload_is_available(
     """Then every workload in the namespace "wiki" is available."""
     with blaming(WORKLOAD_INCOMPLETE, Ref("Namespace", "", sentence.text(namespace))):
         eventually(
-            lambda: kubernetes.workloads(api, sentence.text(namespace)),
-            lambda found: any(map(_available, found)) and all(workload.complete for workload in found),
-            expected=f"{sentence.text(namespace)} has a workload with pods, and each has all its pods",
+            lambda: kubernetes.workloads(api, sentence.expand_nonempty(namespace)),
+            _are_all_available,
+            expected=f"{sentence.text(namespace)} has workloads, and each has all its pods: at least 1",
             timeouts=sentence.timeouts(within, "workload"),
         )
 

@@ -63,10 +63,42 @@ def _redirects(page: Page | NetworkFailure, location: str) -> bool:
     }
 
 
-def _asks(page: Page | NetworkFailure, provider: str) -> bool:
-    if not isinstance(page, Page) or not page.asks:
-        return False
+def _has_content(page: Page | NetworkFailure, text: str = "") -> bool:
+    return isinstance(page, Page) and page.served and page.has(text) and not page.interception.evidence
+
+
+def _fetch_content(vantage: Vantage, url: str, roots: Path | None, text: str) -> Page | NetworkFailure:
+    """Raises CannotObserve if the page would pass, but may be a login page."""
+    page = pages.visit(vantage, url, roots)
+    if isinstance(page, Page) and _has_content(page, text) and page.interception.doubt:
+        raise CannotObserve(f"whether the application serves {url}", vantage.name, str(page))
+    return page
+
+
+def _fetch_status(
+    vantage: Vantage, url: str, roots: Path | None, status: int
+) -> Response | Page | NetworkFailure:
+    """Return a `Page` if the expected 2xx status comes from a login page. Raises CannotObserve if it may."""
+    response = http.get(vantage, url, verify=roots)
+    if not isinstance(response, Response) or response.status != status:
+        return response
+    page = Page(url, response)
+    if page.interception.doubt:
+        raise CannotObserve(f"whether the application serves {url}", vantage.name, str(page))
+    return page if page.served and page.interception.evidence else response
+
+
+def _ends_at(page: Page, provider: str) -> bool:
     return not provider or provider.lower() == urlsplit((page.url, *page.redirects)[-1]).hostname
+
+
+def _fetch_login(vantage: Vantage, url: str, roots: Path | None, provider: str) -> Page | NetworkFailure:
+    """Raises CannotObserve if the response neither proves nor disproves a login."""
+    page = pages.visit(vantage, url, roots, abroad=True)
+    if isinstance(page, Page) and _ends_at(page, provider) and page.barrier.kind in {"denied", "unclear"}:
+        hint = "" if page.barrier.doubt else "; it offers no login, so use `answers with the status 403`"
+        raise CannotObserve(f"whether {url} requires a login", vantage.name, f"{page}{hint}")
+    return page
 
 
 def _addresses(
@@ -82,11 +114,11 @@ def _resolves(found: tuple[str, ...] | NetworkFailure, wanted: str) -> bool:
     if not isinstance(found, tuple):
         return False
     named = set(map(ip_address, wanted.replace(",", " ").split()))
+    if not named:
+        # DNS blockers return 0.0.0.0 or :: for a blocked name.
+        return any(not ip_address(address).is_unspecified for address in found)
     versions = {address.version for address in named}
-    return (
-        bool(found)
-        and {address for address in map(ip_address, found) if address.version in versions} == named
-    )
+    return {address for address in map(ip_address, found) if address.version in versions} == named
 
 
 def _lasts(shown: Handshake | NetworkFailure, days: int) -> bool:
@@ -112,12 +144,13 @@ def url_answers(
 
     Then "https://wiki.{cluster.domain}/" answers with "Welcome" from the public internet.
     """
-    vantage, url, text = sentence.vantage(place), sentence.url(url), sentence.text(text or "")
+    vantage, url, text = sentence.vantage(place), sentence.url(url), sentence.expand_nonempty(text)
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
         eventually(
-            lambda: pages.visit(vantage, url, trusted_roots),
-            lambda page: isinstance(page, Page) and page.served and page.has(text),
-            expected=f"{url} answers with a status 2xx{f' and “{text}”' if text else ''}",
+            lambda: _fetch_content(vantage, url, trusted_roots, text),
+            lambda page: _has_content(page, text),
+            expected=f"{url} answers with a status 2xx{f' and “{text}”' if text else ''}, "
+            "not a login page (for that, use `requires a login`)",
             timeouts=sentence.timeouts(within, _USUAL),
             vantage=vantage.name,
         )
@@ -137,7 +170,7 @@ def url_has_status(
     vantage, url = sentence.vantage(place), sentence.url(url)
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
         eventually(
-            lambda: http.get(vantage, url, verify=trusted_roots),
+            lambda: _fetch_status(vantage, url, trusted_roots, int(status)),
             lambda answer: isinstance(answer, Response) and answer.status == int(status),
             expected=f"{url} answers with the status {status}",
             timeouts=sentence.timeouts(within, _USUAL),
@@ -181,11 +214,11 @@ def url_requires_login(
 
     Then "https://wiki.example.org/admin" requires a login at "sso.example.org".
     """
-    vantage, url, provider = sentence.vantage(place), sentence.url(url), sentence.text(provider or "")
+    vantage, url, provider = sentence.vantage(place), sentence.url(url), sentence.expand_nonempty(provider)
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
         eventually(
-            lambda: pages.visit(vantage, url, trusted_roots, abroad=True),
-            lambda page: _asks(page, provider),
+            lambda: _fetch_login(vantage, url, trusted_roots, provider),
+            lambda page: isinstance(page, Page) and page.barrier.kind == "login" and _ends_at(page, provider),
             expected=f"{url} asks for a login{f' at {provider}' if provider else ''}",
             timeouts=sentence.timeouts(within, _USUAL),
             vantage=vantage.name,
@@ -207,7 +240,7 @@ def name_resolves(
 
     Then the name "wiki.example.org" resolves to "{vips.ingress}" at the name server "{vips.dns}".
     """
-    vantage, wanted = sentence.vantage(place), sentence.text(addresses or "")
+    vantage, wanted = sentence.vantage(place), sentence.expand_nonempty(addresses)
     with blaming(UNEXPECTED_DNS_ANSWER, Ref("Host", "", sentence.text(name))):
         eventually(
             lambda: _addresses(vantage, sentence, name, server),

@@ -15,6 +15,7 @@ from clusterspec.drills.comparison.result import Comparison, Scope
 from clusterspec.drills.drill import Drill
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.sentences import Sentence, quoted
 
@@ -94,7 +95,7 @@ def file_has(drill: Drill, sentence: Sentence, path: str, text: str | None) -> N
 
     Then the file "/data/secret_key" of the copy is not empty.
     """
-    no_findings(questions.file(drill, sentence.text(path), sentence.text(text or "")))
+    no_findings(questions.file(drill, sentence.text(path), sentence.expand_nonempty(text)))
 
 
 @then(
@@ -123,7 +124,7 @@ def page_has(drill: Drill, sentence: Sentence, path: str, port: str | None, text
 
     Then the page "/status" on port 9000 of the copy has "ok".
     """
-    no_findings(questions.page(drill, sentence.text(path), sentence.text(text), int(port or 0)))
+    no_findings(questions.page(drill, sentence.text(path), sentence.expand_nonempty(text), int(port or 0)))
 
 
 @then(parsers.re(r"the restored backup is at most (?P<number>\d+) (?P<unit>hour|day)s? old"))
@@ -139,7 +140,13 @@ def _scope(sentence: Sentence, excepted: str | None, strict: str | None = None) 
 
 def _recorded(drill: Drill, record: Recorder, comparison: Comparison) -> Sequence[Finding]:
     record(f"the {comparison.noun} of the copy", str(comparison))
-    return comparison.findings(drill)
+    findings = comparison.findings(drill)
+    # A new Git server has no repository yet; its files and rows show whether it was restored.
+    is_unused_git_server = comparison.noun == "repositories" and not comparison.notes
+    if not (comparison.same or comparison.later or comparison.losses or is_unused_git_server):
+        reason = f"no {comparison.noun} were compared ({comparison})"
+        raise CannotObserve(f"the restored {comparison.noun}", "the restore test", reason)
+    return findings
 
 
 def _authorization(

@@ -56,6 +56,16 @@ class Sentence:
         """
         return _KEY.sub(lambda found: self._value(found[1]), written)
 
+    def expand_nonempty(self, written: str | None) -> str:
+        """Return an argument as `text`; "" if the step omits it.
+
+        Raises ValueError if it is blank, because a blank expected value would match anything.
+        """
+        text = self.text(written or "")
+        if written and not text.strip():
+            raise ValueError(f'the argument "{written}" is empty; the step needs a value')
+        return text
+
     def _value(self, key: str) -> str:
         values, table = flattened(as_written(self.inventory)), key.rpartition(".")[0]
         if key in values:
@@ -125,4 +135,7 @@ def trusted_roots(inventory: Planned) -> Path | None:
 def certificate_authority(request: pytest.FixtureRequest, sentence: Sentence, file: str) -> Path:
     """Given the certificate authority in "ca.pem"."""
     root = next(filter(suites.is_own, request.path.parents), request.config.rootpath)
-    return (root / Path(sentence.text(file)).expanduser()).resolve(strict=True)
+    ca_file = (root / Path(sentence.expand_nonempty(file)).expanduser()).resolve(strict=True)
+    if ca_file.is_file() and b"CERTIFICATE-----" not in ca_file.read_bytes():
+        raise ValueError(f"{ca_file} contains no PEM certificate")
+    return ca_file

@@ -26,6 +26,9 @@ SENTENCES = {
     'the Deployment "wiki" is available': 'unknown: write "NAMESPACE/wiki"',
     'every workload in the namespace "wiki" is available': "fail: wiki/half",
     'every workload in the namespace "empty" is available': "fail",
+    'every workload in the namespace "running" is available': "pass",
+    'every workload in the namespace "stopped" is available': "fail: stopped/web",
+    'the Deployment "wiki/stuck" is available': "fail: 1 not yet replaced",
     'the Certificate.wiki.example.org "wiki/wiki-tls" has the condition "Ready"': "pass",
     'the Certificate "wiki/stale" is Ready': "fail: of an older specification",
     'the Certificate "wiki/failed" is Ready': "fail: Ready=False (Why)",
@@ -56,6 +59,19 @@ SENTENCES = {
     f'"{URL}/admin" requires a login at "localhost"': "fail: a sign-in at 127.0.0.1",
     f'"{URL}/away" requires a login': "fail: HTTP 200",
     f'"{URL}/broken" requires a login': "fail: HTTP 503",
+    f'"{URL}/open-admin" requires a login': "fail: Administration",
+    f'"{URL}/open-admin" answers': "pass",
+    f'"{URL}/healthz" requires a login': "pass",
+    f'"{URL}/healthz" answers': "fail: (a login page)",
+    f'"{URL}/recipes/" answers with "Welcome"': "fail: a sign-in at localhost",
+    f'"{URL}/in-place" answers with the status 200': "fail: (a login page)",
+    f'"{URL}/login" answers with "Sign in"': "pass",
+    f'"{URL}/enter" answers': "unknown: a password form",
+    f'"{URL}/enter" requires a login': "unknown: a password form",
+    f'"{URL}/forbidden" requires a login': "unknown: it offers no login",
+    f'"{URL}/status" answers with "healthy"': "fail: unhealthy",
+    f'"{URL}/status" answers with " "': "unknown: is empty",
+    f'the name "blocked.test" resolves {SERVER}': "fail: ::",
     'the host "wiki.example.org" works for a visitor': "fail: no Ingress and no route publishes",
     'the name "localhost" resolves to "127.0.0.1"': "pass",
     f'the name "wiki.test" resolves to "127.0.0.8, 127.0.0.7" {SERVER}': "pass",
@@ -66,6 +82,11 @@ SENTENCES = {
     f'the certificate of "{URL}" is valid for 90 more days': "fail",
 }
 """A sentence, its verdict, and what the reason or the observation must say."""
+CA_STEPS = {
+    'the certificate authority in "namesake.pem"': "fail: certificate",
+    'the certificate authority in "inventory.toml"': "unknown: contains no PEM certificate",
+}
+"""Likewise, for a step that precedes a request."""
 
 
 @dataclass
@@ -161,10 +182,13 @@ def test_the_manuals_example_is_green_and_then_red_in_one_history_with_the_platf
     assert any(each["reproduce"].endswith("inventory.toml' wiki-certificate") for each in red["roots"])
 
 
-def test_every_shared_step_holds_and_fails_where_it_should(user):
+def test_every_shared_step_holds_and_fails_where_it_should(user, tmp_path):
+    user.write("namesake.pem", application.Wiki(tmp_path, {}).authority.decode())
+    cases = {f"Then {text}": verdict for text, verdict in SENTENCES.items()}
+    cases |= {f'Given {text}\n    Then "{URL}/" answers': verdict for text, verdict in CA_STEPS.items()}
     scenarios = "".join(
-        f"  @id:case-{number}\n  Scenario: Case {number}\n    Then {sentence} within 0 seconds\n"
-        for number, sentence in enumerate(SENTENCES)
+        f"  @id:case-{number}\n  Scenario: Case {number}\n    {steps} within 0 seconds\n"
+        for number, steps in enumerate(cases)
     )
     background = '  Background:\n    Given the certificate authority in "ca.pem"\n'
     user.write("features/cases.feature", f"@conformance\nFeature: Cases\n{background}{scenarios}")
@@ -173,13 +197,32 @@ def test_every_shared_step_holds_and_fails_where_it_should(user):
     finally:
         (user.folder / "features/cases.feature").unlink()
     found = {each["id"]: each for each in answer.get("scenarios", ())}
-    assert len(found) == len(SENTENCES), answer["said"]
+    assert len(found) == len(cases), answer["said"]
     wrong = {}
-    for number, (sentence, expected) in enumerate(SENTENCES.items()):
+    for number, (sentence, expected) in enumerate(cases.items()):
         one, (verdict, _, said) = found[f"case-{number}"], expected.partition(": ")
         if one["verdict"] != verdict or said not in f"{one['reason']} {one['observed']}":
             wrong[sentence] = (one["verdict"], one["reason"], one["observed"])
     assert not wrong, "\n".join(map(str, wrong.items()))
+
+
+def test_tracing_trusts_the_ca_of_the_scenario(user):
+    scenarios = "".join(
+        f'  @id:{page}\n  Scenario: {page}\n    Given the certificate authority in "ca.pem"\n'
+        f'    Then "{URL}/{page}" answers with "Photos" within 0 seconds\n'
+        for page in ("home", "broken")
+    )
+    user.write("features/traced.feature", f"@conformance\nFeature: Traced\n{scenarios}")
+    try:
+        answer = user.asks("run", "features/traced.feature")
+    finally:
+        (user.folder / "features/traced.feature").unlink()
+    assert verdicts(answer) == {"home": "fail", "broken": "fail"}
+    causes = json.dumps(answer["roots"])
+    assert "trusted" not in causes
+    assert "HTTP 200" in causes
+    # Only a repeated request that completes the TLS handshake yields this finding.
+    assert "no object behind it shows why" in json.dumps(answer)
 
 
 def test_the_baseline_has_both_suites_and_pytest_itself_misses_a_scenario_of_it(user):

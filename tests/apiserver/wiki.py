@@ -18,9 +18,15 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from clusterspec.probes.waiting import Timeouts, eventually
 
-DEPLOYMENTS = "/apis/apps/v1/namespaces/wiki/deployments"
+DEPLOYMENTS = "/apis/apps/v1/namespaces/{}/deployments"
 CERTIFICATES = "/apis/wiki.example.org/v1/namespaces/wiki/certificates"
 FORM = "<form><input type=password></form>"
+LOGIN_FORM = "<h1>Welcome</h1><form><input name=user><input type=password><button>Sign in</button></form>"
+OPEN_ADMIN = (
+    "<h1>Administration</h1><button>Delete all</button><form><h2>Add a user</h2><input name=name>"
+    "<input type=password autocomplete=new-password><button>Create</button></form>"
+)
+AUTHORIZE = "/id/authorize?client_id=recipes&response_type=code"
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -89,7 +95,9 @@ def _answer_names(listening):
         while (received := listening.recvfrom(512))[0]:
             query = dns.message.from_wire(received[0])
             reply, question = dns.message.make_response(query), query.question[0]
-            if str(question.name) != "wiki.test.":
+            if str(question.name) == "blocked.test." and question.rdtype == dns.rdatatype.AAAA:
+                reply.answer.append(dns.rrset.from_text(question.name, 60, "IN", "AAAA", "::"))
+            elif str(question.name) != "wiki.test.":
                 reply.set_rcode(dns.rcode.NXDOMAIN)
             elif question.rdtype == dns.rdatatype.A:
                 reply.answer.append(
@@ -127,27 +135,35 @@ def served(folder):
             "/enter": (200, {}, FORM),
             "/away": (302, {"Location": f"{other}/home"}, ""),
             "/broken": (503, {}, f"Welcome {FORM}"),
+            "/open-admin": (200, {}, OPEN_ADMIN),
+            "/healthz": (302, {"Location": "/login"}, ""),
+            "/login": (200, {}, LOGIN_FORM),
+            "/in-place": (200, {}, LOGIN_FORM),
+            "/recipes/": (302, {"Location": AUTHORIZE}, ""),
+            AUTHORIZE: (200, {}, f"<h1>Welcome</h1>{FORM}"),
+            "/forbidden": (403, {}, "Forbidden"),
+            "/status": (200, {}, '{"status": "unhealthy"}'),
             "/loop": (302, {"Location": "/loop"}, ""),
         }
         yield wiki
 
 
-def deploy(server, name, *, replicas, ready):
+def deploy(server, name, *, replicas, ready, namespace="wiki", surge=0):
     labels = {"app": name}
     template = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "it", "image": "it:1"}]}}
     spec = {"replicas": replicas, "selector": {"matchLabels": labels}, "template": template}
-    server.request("POST", DEPLOYMENTS, {"metadata": {"name": name}, "spec": spec})
-    set_ready(server, name, replicas, ready)
+    server.request("POST", DEPLOYMENTS.format(namespace), {"metadata": {"name": name}, "spec": spec})
+    set_ready(server, name, replicas, ready, namespace=namespace, surge=surge)
 
 
-def set_ready(server, name, replicas, ready):
+def set_ready(server, name, replicas, ready, *, namespace="wiki", surge=0):
     counts = {
-        "replicas": replicas,
+        "replicas": replicas + surge,
         "updatedReplicas": replicas,
         "readyReplicas": ready,
         "availableReplicas": ready,
     }
-    server.set_status(f"{DEPLOYMENTS}/{name}", {"observedGeneration": 1, **counts})
+    server.set_status(f"{DEPLOYMENTS.format(namespace)}/{name}", {"observedGeneration": 1, **counts})
 
 
 def _define(server, kind, group):
@@ -177,6 +193,11 @@ def install(server):
     server.request("POST", "/api/v1/namespaces", {"metadata": {"name": "wiki"}})
     for name, replicas, ready in (("wiki", 2, 2), ("half", 2, 1), ("idle", 0, 0)):
         deploy(server, name, replicas=replicas, ready=ready)
+    deploy(server, "stuck", replicas=1, ready=1, surge=1)
+    for namespace, replicas in (("running", 1), ("stopped", 0)):
+        server.request("POST", "/api/v1/namespaces", {"metadata": {"name": namespace}})
+        deploy(server, "database", replicas=1, ready=1, namespace=namespace)
+        deploy(server, "web", replicas=replicas, ready=replicas, namespace=namespace)
     for kind, group in (("Certificate", "wiki"), ("Page", "wiki"), ("Page", "other")):
         _define(server, kind, f"{group}.example.org")
     for name, status, generation in (("wiki-tls", "True", 1), ("stale", "True", 0), ("failed", "False", 1)):

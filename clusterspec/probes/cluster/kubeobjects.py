@@ -96,6 +96,7 @@ class Workload:
     """A Deployment, DaemonSet or StatefulSet, counted in pods.
 
     current: the counts are those of the latest specification (observedGeneration).
+    surge: pods beyond the desired number. In a stuck rollout, the ready pods may all be old ones.
     """
 
     kind: str
@@ -105,6 +106,7 @@ class Workload:
     ready: int
     updated: int
     current: bool = True
+    surge: int = 0
 
     @property
     def complete(self) -> bool:
@@ -114,6 +116,7 @@ class Workload:
     def __str__(self) -> str:
         old = "" if self.current else ", of an older specification"
         updated = "" if self.updated == self.desired else f", {self.updated} up to date"
+        updated += f", {self.surge} not yet replaced or removed" if self.surge else ""
         return f"{self.kind} {self.namespace}/{self.name}: {self.ready} of {self.desired} ready{updated}{old}"
 
 
@@ -270,7 +273,10 @@ def _pod(item: JsonObject) -> Pod:
 
 def _workload(kind: str, item: JsonObject) -> Workload:
     status = RolloutStatus(kind, item)
-    return Workload(kind, *place(item), status.desired, status.ready, status.updated, status.is_observed)
+    surge = max(status.existing - status.desired, 0)
+    return Workload(
+        kind, *place(item), status.desired, status.ready, status.updated, status.is_observed, surge
+    )
 
 
 def _service(item: JsonObject) -> Service:
