@@ -115,7 +115,7 @@ def _resolves(found: tuple[str, ...] | NetworkFailure, wanted: str) -> bool:
         return False
     named = set(map(ip_address, wanted.replace(",", " ").split()))
     if not named:
-        # DNS blockers return 0.0.0.0 or :: for a blocked name.
+        # DNS blockers return the unspecified address for a blocked name.
         return any(not ip_address(address).is_unspecified for address in found)
     versions = {address.version for address in named}
     return {address for address in map(ip_address, found) if address.version in versions} == named

@@ -135,7 +135,10 @@ def trusted_roots(inventory: Planned) -> Path | None:
 def certificate_authority(request: pytest.FixtureRequest, sentence: Sentence, file: str) -> Path:
     """Given the certificate authority in "ca.pem"."""
     root = next(filter(suites.is_own, request.path.parents), request.config.rootpath)
-    ca_file = (root / Path(sentence.expand_nonempty(file)).expanduser()).resolve(strict=True)
+    return _validate_ca_file((root / Path(sentence.expand_nonempty(file)).expanduser()).resolve(strict=True))
+
+
+def _validate_ca_file(ca_file: Path) -> Path:
     if ca_file.is_file() and b"CERTIFICATE-----" not in ca_file.read_bytes():
         raise ValueError(f"{ca_file} contains no PEM certificate")
     return ca_file
