@@ -54,10 +54,17 @@ def access(inventory: Inventory, *, server: str = "") -> Kubeconfig:
     """Return the way to the inventory's cluster, as the files have it now. See `kubeconfig.find`.
 
     Raises:
-        Refusal: it is a lab's, and the inventory's workstation is not in that lab.
+        Refusal: it is a lab's, and the inventory's workstation is not in that lab; or the current context,
+            used by default, does not match `cluster.name`.
 
     """
     found = find(_kubeconfigs(inventory), inventory.cluster.context, server=server)
+    name = inventory.cluster.name
+    if not (inventory.names_cluster or name in {UNNAMED, found.cluster_name, found.context}):
+        raise Refusal(
+            f"the inventory describes the cluster {name}, but the current context is {found.context}",
+            "set cluster.context in the inventory",
+        )
     try:
         labs.Guard(found).admit(vantages.opened("workstation", inventory.vantages["workstation"]))
     except labs.OutsideTheLab as outside:
@@ -85,7 +92,7 @@ def kubeconfig(inventory: Inventory) -> Path:
 
     """
     found = _kubeconfigs(inventory)
-    if found[1:] or inventory.cluster.context:
+    if found[1:] or inventory.cluster.context or inventory.cluster.kubeconfig is None:
         return access(inventory).path
     learn(found[0])
     return found[0]
@@ -114,7 +121,7 @@ def _with_name(inventory: Inventory) -> Inventory:
 def _kubeconfigs(inventory: Inventory) -> tuple[Path, ...]:
     name = inventory.cluster.kubeconfig
     if name is None:
-        if inventory.cluster.context:
+        if inventory.cluster.context or inventory.cluster.provider != "lab":
             return files()
         raise Problem(
             "the inventory names no kubeconfig", "set cluster.kubeconfig to a name from [credentials]"

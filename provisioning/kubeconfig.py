@@ -66,7 +66,7 @@ def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tupl
     if not given:
         raise Problem(
             f"there is no kubeconfig: ${VARIABLE} is not set, and {named[0]} does not exist",
-            "name one by --kubeconfig=FILE",
+            f"set ${VARIABLE} to the path of your kubeconfig",
         )
     raise Problem(
         f"{source} names the kubeconfig {os.pathsep.join(map(str, named))}, which is not a file",

@@ -11,6 +11,8 @@ from clusterspec.reports.model import Pin, Run, Verdict
 
 RUN, PLANNED, UNSUPPORTED, KNOWN_FAILURE = "run", "planned", "unsupported", "known-failure"
 """The verdicts that a pin can expect."""
+NOT_RUN_YET = "not run yet"
+"""The reason of an `unsupported` pin whose scenario has no saved result. The scenario runs, but is not required."""
 _SMOKE = "-m smoke"
 _WEBSITES = "networking/websites.feature"
 
@@ -46,7 +48,20 @@ def compare(run: Run, results: Sequence[Result]) -> tuple[list[str], list[str]]:
             if not is_excused(run, each):
                 reasons += [text.sentence(line) for line in _regressions(each, pin)]
             notes += [text.sentence(line) for line in _notes(each, pin)]
-    return reasons, notes
+    return reasons, [*notes, *_advise_pinning(run, results)]
+
+
+def _advise_pinning(run: Run, results: Sequence[Result]) -> Iterable[str]:
+    """Yield each piece of advice once, however many scenarios it applies to."""
+    pairs = [(result, run.pins[result.scenario.id]) for result in results if result.scenario.id in run.pins]
+    ran = {Verdict.PASS, Verdict.FAIL}
+    if count := sum(pin.why == NOT_RUN_YET and result.verdict in ran for result, pin in pairs):
+        yield f"To also require {text.counted(count, 'more scenario')} of this run, run `clusterspec report pin`."
+    if any(
+        pin.expected == RUN and result.verdict is Verdict.UNSUPPORTED and not is_excused(run, result)
+        for result, pin in pairs
+    ):
+        yield "If the unsupported scenarios do not apply to this cluster, run `clusterspec report pin --from-run`."
 
 
 def to_renew(run: Run) -> str:
@@ -76,7 +91,7 @@ def is_excused(run: Run, found: Result) -> bool:
     return (
         found.verdict is Verdict.UNSUPPORTED
         and pin is not None
-        and pin.expected == RUN
+        and (pin.expected == RUN or pin.why == NOT_RUN_YET)
         and f"{run.selection} ".startswith(f"{_SMOKE} ")
         and ("health" in scenario.tags or scenario.feature_file.endswith(_WEBSITES))
     )
@@ -108,7 +123,8 @@ def _regressions(found: Result, pin: Pin) -> Iterable[str]:
 def _notes(found: Result, pin: Pin) -> Iterable[str]:
     """More than was pinned, and known failures."""
     name = found.scenario.id
-    if pin.expected == UNSUPPORTED and found.verdict not in {Verdict.UNSUPPORTED, Verdict.NOT_RUN}:
+    is_ruled_out = pin.expected == UNSUPPORTED and pin.why != NOT_RUN_YET
+    if is_ruled_out and found.verdict not in {Verdict.UNSUPPORTED, Verdict.NOT_RUN}:
         yield f"{name} runs, but is pinned as unsupported: run `clusterspec report pin --from-run`"
     if pin.expected == PLANNED and found.verdict is not Verdict.PLANNED and not found.scenario.broken:
         yield f"{name} is no longer planned, but pinned as planned: run `clusterspec report pin`"

@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING
 from clusterspec import changes, paths, text
 from clusterspec.changes import Fingerprint, runs
 from clusterspec.cli import check_result
-from clusterspec.cli.output import Failure
 from clusterspec.cli.owner import Owner
 from clusterspec.discovery.scope import as_far_as_visible, visible
 from clusterspec.health import Ref, Snapshot
@@ -24,6 +23,7 @@ from clusterspec.jsonobjects import part
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 from clusterspec.probes.vantage import LocalVantage
+from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.provisioning.secret import heard_by
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import store
@@ -185,28 +185,17 @@ class Check:
 
 
 @contextlib.contextmanager
-def prepared(given: argparse.Namespace) -> Generator[tuple[Redactor, Path | None]]:
-    """Yield a redactor that learns all credentials of this process, and the authorities that websites may have."""
+def prepared(
+    given: argparse.Namespace, ca_file: Path | None = None
+) -> Generator[tuple[Redactor, Path | None]]:
+    """Yield a redactor that learns all credentials of this process, and the CA bundle. ca_file: the inventory's."""
     redactor = Redactor()
-    with heard_by(redactor.know), _authorities(getattr(given, "ca_file", None)) as roots:
-        yield redactor, roots
-
-
-@contextlib.contextmanager
-def _authorities(named: Path | None) -> Generator[Path | None]:
-    """Let every probe trust --ca-file beside this machine's authorities; yield a file with both, or None without it."""
-    if named is None:
-        yield None
-        return
-    from clusterspec.probes.pki import authorities, bundles
-
-    with contextlib.ExitStack() as held:
-        try:
-            roots = held.enter_context(bundles.beside_the_system(named))
-        except (OSError, ValueError) as error:
-            raise Failure(f"--ca-file {named}: {getattr(error, 'strerror', None) or error}") from None
-        held.enter_context(authorities.trusting(roots))
-        yield roots
+    with (
+        heard_by(redactor.know),
+        trust_ca(ca_file) as inventory_bundle,
+        trust_ca(getattr(given, "ca_file", None), "--ca-file") as combined_bundle,
+    ):
+        yield redactor, combined_bundle or inventory_bundle
 
 
 def _command_line(given: argparse.Namespace) -> str:

@@ -48,14 +48,17 @@ def _drift(given: argparse.Namespace) -> Answer:
     from clusterspec.cli import cluster
     from clusterspec.probes.settings.holdings import HOLDINGS, losses
     from clusterspec.probes.settings.recorded import differences
+    from clusterspec.provisioning.private_ca import trust_ca
     from clusterspec.provisioning.provider import Options, provider_for
     from clusterspec.resources import baseline
     from clusterspec.runner.options import find_own_tools
 
     find_own_tools()
-    provider = provider_for(cluster.described(given, given.inventory), Options())
+    inventory = cluster.described(given, given.inventory)
+    provider = provider_for(inventory, Options())
     file = baseline.file_of(Path(getattr(provider, "attached_inventory", given.inventory)))
-    accepted, now = baseline.read(file), baseline.present(provider.attach())
+    with trust_ca(inventory.cluster.ca_file):
+        accepted, now = baseline.read(file), baseline.present(provider.attach())
     found = [
         finding
         for source, settings in now.settings.items()

@@ -49,12 +49,14 @@ def revert(given: argparse.Namespace) -> Answer:
     """Revert what the journal of the cluster has."""
     from clusterspec.cli import cluster
     from clusterspec.faults.injection import CannotInject, journal_of, revert_leftovers
+    from clusterspec.provisioning.private_ca import trust_ca
     from clusterspec.provisioning.provider import Options, provider_for
 
     inventory = cluster.described(given, parsing.inventory_file(given) or paths.LAB_INVENTORY)
     target = provider_for(inventory, Options()).attach()
     try:
-        reverted = revert_leftovers(target, journal_of(target), progress=_tell)
+        with trust_ca(inventory.cluster.ca_file):
+            reverted = revert_leftovers(target, journal_of(target), progress=_tell)
     except CannotInject as problem:
         raise Failure(str(problem), Status.RED) from problem
     word = getattr(given, "done", "reverted")

@@ -3,24 +3,28 @@
 from __future__ import annotations
 
 import argparse
+import re
 import shlex
 import sys
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from clusterspec import paths, suites
+from clusterspec import paths, suites, userfiles
 from clusterspec.cli import parsing
 from clusterspec.cli.output import Answer, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.discovery.draft import Draft
+    from clusterspec.inventory import Inventory
 
 TEMPLATES = paths.PACKAGE / "cli" / "templates"
+_GITIGNORE = ".gitignore"
 FILES = {
     "conftest.py": "conftest.py.txt",
     "features/example.feature": "example.feature.txt",
     "steps/example.py": "example.py.txt",
-    ".gitignore": "gitignore.txt",
+    _GITIGNORE: "gitignore.txt",
 }
 """What a suite begins with, and the template of each file."""
 
@@ -33,7 +37,8 @@ def add(commands: parsing.Commands) -> None:
         "write an inventory from the running cluster, and a place for your own scenarios",
         _init,
         *("--kubeconfig", "--context"),
-        more="It changes nothing in the cluster, reads no value of a Secret, and overwrites no file.",
+        more="It changes nothing in the cluster, reads no value of a Secret, and overwrites no file.\n"
+        "An existing small inventory is completed; its values and comments are kept.",
     )
     parser.add_argument(
         "folder", nargs="?", type=parsing.path, default=Path(), metavar="FOLDER", help="where to write (.)"
@@ -106,7 +111,10 @@ def _best_addition(made: Draft, file: Path) -> list[str]:
     from clusterspec.inventory.load import checked
     from clusterspec.preflight import additions
 
-    if made.missing or (found := additions.best(checked(tomllib.loads(made.text), file))) is None:
+    if (
+        made.missing
+        or (found := additions.best(checked(tomllib.loads(made.text), file, destroyed=True))) is None
+    ):
         return []
     reason, number = found
     return [f"one addition would unlock the most, up to {text.counted(number, 'scenario')}: {reason}"]
@@ -120,20 +128,89 @@ def _init(given: argparse.Namespace) -> Answer:
         print("\n".join([*remarks(made), *_best_addition(made, file)]), file=sys.stderr)
         return Answer(made.text, {"inventory": made.text, "missing": made.missing}, _status(made))
     contents = _suite(folder)
-    made = None if _exists(file) else drafted(given, file)
+    existing, errors = _load_existing(file)
+    made, conflicts = _complete(given, existing, file) if existing else (None, [])
+    updated = [file] if made else []
+    made = made if _exists(file) else drafted(given, file)
     contents = {file: made.text if made else "", **contents}
     written = [place for place, text in contents.items() if _create(place, text)]
-    kept = [place for place in contents if place not in written]
-    lines = [f"{'wrote' if place in written else 'kept '}  {place}" for place in contents]
+    if existing and _ignore_credentials(existing, folder) and folder / _GITIGNORE not in written:
+        updated.append(folder / _GITIGNORE)
+    kept = [place for place in contents if place not in {*written, *updated}]
+    verbs = dict.fromkeys(written, "wrote") | dict.fromkeys(updated, "completed")
+    lines = [f"{verbs.get(place, 'kept ')}  {place}" for place in contents]
+    lines += [f"not added, because it conflicts with your settings: {key}" for key in conflicts]
     lines += [*remarks(made), *_best_addition(made, file)] if made else []
     named = [] if file == Path(suites.INVENTORY) else [f"--inventory={file}"]
     named += [] if suites.beside(file) == folder.absolute() else [f"--suite={folder}"]
     if not suites.is_own(folder):
         lines.append(f'to do: add pytest_plugins = ["{suites.PLUGIN}"] to {folder / "conftest.py"}')
-    lines.append(f"next: {shlex.join(['clusterspec', 'run', *named, '--profile', 'readonly'])}")
-    data = {"written": written, "kept": kept, "missing": made.missing if made else ()}
+    if errors:
+        lines.append(f"{errors}\nto do: fix {file} and run this command again")
+    else:
+        lines.append(f"next: {shlex.join(['clusterspec', 'run', *named, '--profile', 'readonly'])}")
+    data: dict[str, object] = {"written": written, "completed": updated, "kept": kept}
+    data |= {"missing": made.missing if made else (), "inventory_errors": errors}
     data["unsupported"] = made.unsupported if made else ()
     return Answer("\n".join(lines), data, _status(made))
+
+
+def _load_existing(file: Path) -> tuple[Inventory | None, str]:
+    """Return the inventory if the file exists and is valid, and otherwise its errors, if any."""
+    from clusterspec.inventory import InventoryErrors, load
+
+    try:
+        # The user may not have created the credential files yet.
+        return load(file, destroyed=True) if _exists(file) else None, ""
+    except InventoryErrors as errors:
+        return None, str(errors)
+
+
+def _complete(given: argparse.Namespace, existing: Inventory, file: Path) -> tuple[Draft | None, list[str]]:
+    """Complete a small inventory in place. Return the result, if it changed, and the conflicting keys."""
+    import tomllib
+
+    from clusterspec.discovery import completion
+    from clusterspec.provisioning.credentials import access, directed
+    from clusterspec.provisioning.private_ca import trust_ca
+
+    if not completion.is_incomplete(existing):
+        return None, []
+    cluster = existing.cluster
+    source = access(directed(existing, given.kubeconfig, given.context))
+    other_file = given.kubeconfig and cluster.kubeconfig
+    if cluster.context not in {None, source.context} or (
+        other_file and access(directed(existing, context=source.context)).destination != source.destination
+    ):
+        raise Failure(f"{file} names another cluster than --kubeconfig or --context", Status.REFUSED)
+    with trust_ca(cluster.ca_file):
+        draft = drafted(
+            argparse.Namespace(**vars(given) | {"kubeconfig": source.path, "context": None}), file
+        )
+    if cluster.identity not in {None, tomllib.loads(draft.text)["cluster"].get("identity")}:
+        raise Failure(
+            f"the context {source.context} does not match cluster.identity in {file}", Status.REFUSED
+        )
+    original = userfiles.text(file)
+    completed, conflicts = completion.complete_inventory(original, draft.text, file)
+    if tomllib.loads(completed) == tomllib.loads(original):
+        return None, conflicts
+    completion.rewrite_file(file, completed)
+    return replace(draft, text=completed), conflicts
+
+
+def _ignore_credentials(inventory: Inventory, folder: Path) -> bool:
+    """Append the credential files in this folder to its .gitignore. Return whether any was missing."""
+    root, gitignore = folder.resolve(), folder / _GITIGNORE
+    files = {credential.file.resolve() for credential in inventory.credentials.values() if credential.file}
+    names = sorted(file.relative_to(root).as_posix() for file in files if file.is_relative_to(root))
+    content = gitignore.read_bytes() if names else b""
+    patterns = (re.sub(r"[][*?\\]", r"\\\g<0>", name).encode() for name in names)
+    listed = {line.lstrip(b"!/") for line in content.splitlines()}
+    if missing := b"".join(b"/%s\n" % pattern for pattern in patterns if pattern not in listed):
+        with gitignore.open("ab") as opened:
+            opened.write(missing if content.endswith(b"\n") else b"\n" + missing)
+    return bool(missing)
 
 
 def _status(made: Draft | None) -> Status:

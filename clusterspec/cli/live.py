@@ -21,7 +21,7 @@ from clusterspec.provisioning import kubeconfig
 
 def answer(given: argparse.Namespace, owner: Owner) -> Answer:
     """Judge the objects of the cluster of the kubeconfig, and write the report."""
-    with checking.prepared(given) as (redactor, roots):
+    with checking.prepared(given, owner.ca_file) as (redactor, roots):
         access = kubeconfig.find(given.kubeconfig, given.context)
         with _progress(f"checking {access.cluster_name}"):
             check = checking.Check(given, owner, access, redactor, roots)
@@ -73,7 +73,7 @@ def with_network(given: argparse.Namespace, owner: Owner) -> Answer:
 
     access = kubeconfig.find(given.kubeconfig, given.context)
     with (
-        checking.prepared(given) as (redactor, roots),
+        checking.prepared(given, owner.ca_file) as (redactor, roots),
         tempfile.TemporaryDirectory(prefix="clusterspec-check-") as folder,
         _progress(f"checking {access.cluster_name}"),
     ):

@@ -29,17 +29,11 @@ def add(commands: parsing.Commands) -> None:
     about = "run the specification without a person, and report the outcome"
     parser, below = parsing.group(commands, "nightly", about)
     parser.implied = lambda words: "run" if not words or re.match("--(?!help$)", words[0]) else None
-    _add_run(
-        parsing.command(
-            below,
-            "run",
-            "run a night now (the default)",
-            _night,
-            "--context",
-            "--run-dir",
-            "--confirm-target",
-        )
+    run_parser = parsing.command(
+        below, "run", "run a night now (the default)", _night, "--context", "--run-dir", "--confirm-target"
     )
+    _add_run(run_parser)
+    parser.default_command = run_parser
     shared = ("--inventory", "--context", "--confirm-target")
     _add_install(
         parsing.command(
@@ -159,6 +153,7 @@ def _night(given: argparse.Namespace) -> Answer:
     from clusterspec.nightly import command, own_pins
     from clusterspec.nightly.order import Order, with_fixed_context
     from clusterspec.provisioning.credentials import refuse_outside_its_lab
+    from clusterspec.provisioning.private_ca import trust_ca
     from clusterspec.provisioning.provider import Options, provider_for
     from clusterspec.reports import ignoring
 
@@ -170,7 +165,8 @@ def _night(given: argparse.Namespace) -> Answer:
     except ValueError as wrong:
         raise Failure(str(wrong)) from None
     command.prepare()
-    inventory = with_fixed_context(load(file), given.context)
+    described = load(file)
+    inventory = with_fixed_context(described, given.context)
     refuse_outside_its_lab(inventory)
     provider = provider_for(inventory, Options())
     order = Order(
@@ -182,16 +178,18 @@ def _night(given: argparse.Namespace) -> Answer:
         provider=provider,
         confirmed=given.confirm_target,
         shard=shard,
+        implicit_context=not (given.context or described.names_cluster),
         suite=_suite(given, file),
     )
-    if not given.test_channels:
-        ignoring.make(order.out)
-    if given.gate:
-        from clusterspec.verify import gate
+    with trust_ca(inventory.cluster.ca_file):
+        if not given.test_channels:
+            ignoring.make(order.out)
+        if given.gate:
+            from clusterspec.verify import gate
 
-        result = gate.run(own_pins.used(order, making=False), given.gate)
-    else:
-        result = command.run(order, test=given.test_channels, first=given.first_heartbeat)
+            result = gate.run(own_pins.used(order, making=False), given.gate)
+        else:
+            result = command.run(order, test=given.test_channels, first=given.first_heartbeat)
     return Answer(data=result.data, status=result.status)
 
 
@@ -254,6 +252,15 @@ def _plan(given: argparse.Namespace) -> Plan:
         context=None if inventory.cluster == described.cluster else inventory.cluster.context,
     )
     plan.check()
+    applies_cronjob = given.scheduler == "kubernetes" and not given.write_to
+    schedules_writes = given.scheduler == "systemd" and given.profile != "readonly"
+    if (applies_cronjob or schedules_writes) and not (given.context or described.names_cluster):
+        raise Failure(
+            f"{'installing a CronJob' if applies_cronjob else f'the profile {given.profile}'} can change "
+            f"the cluster, but {file} does not say which cluster\n"
+            f"  to do: add --context={inventory.cluster.context}, or run `clusterspec init`",
+            Status.REFUSED,
+        )
     return plan
 
 

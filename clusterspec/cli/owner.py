@@ -27,6 +27,7 @@ class Owner:
 
     accepted: tuple[Accepted, ...] = ()
     expectations: Expectations = Expectations()  # noqa: RUF009 - it is frozen
+    ca_file: Path | None = None
 
 
 def of(given: argparse.Namespace, inventory: Path = Path(INVENTORY)) -> Owner:
@@ -47,7 +48,7 @@ def of(given: argparse.Namespace, inventory: Path = Path(INVENTORY)) -> Owner:
         descriptions.load(expectations.operator_files)
     except ValueError as error:
         raise Failure(str(error)) from None
-    return Owner(from_file.accepted, expectations)
+    return replace(from_file, expectations=expectations)
 
 
 def known_reasons(options: Iterable[str]) -> frozenset[str]:
@@ -70,7 +71,7 @@ def _of_file(named: Path | None, inventory_file: Path) -> Owner:
     from clusterspec.inventory.load import for_check
 
     inventory = for_check(file)
-    owner = Owner(inventory.accepted, expectations_of(inventory.cluster))
+    owner = Owner(inventory.accepted, expectations_of(inventory.cluster), inventory.cluster.ca_file)
     if named and owner == Owner():
         raise Failure(
             f"{named} has no table [[accepted]], and none of these keys of [cluster]: {', '.join(KEYS)}"

@@ -67,6 +67,7 @@ class Parser(argparse.ArgumentParser):
     Attributes:
         subcommands: the parsers below this one, by name and alias.
         implied: for the remaining words, the subcommand that is meant if they name none.
+        default_command: the subcommand whose options ``--help`` also shows.
         passes: whether words after ``--`` are kept, as ``passed``, for another program.
         passed_for: says so after an unknown option.
 
@@ -79,9 +80,15 @@ class Parser(argparse.ArgumentParser):
         super().__init__(**settings)
         self.subcommands: Mapping[str, Parser] = {}
         self.implied: Callable[[Sequence[str]], str | None] = lambda _: None
+        self.default_command: Parser | None = None
         self.passes = False
         self.passed_for = "options of pytest follow after --"
         self._as_json = False
+
+    def format_help(self) -> str:
+        """Return the help, followed by the default subcommand's help."""
+        own_help = super().format_help()
+        return f"{own_help}\n{self.default_command.format_help()}" if self.default_command else own_help
 
     def read(self, arguments: Sequence[str]) -> argparse.Namespace:
         """Parse a command line, in which shared options may also stand before the subcommand. Raises SystemExit."""

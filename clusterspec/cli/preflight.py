@@ -11,6 +11,7 @@ from clusterspec.cli.output import Answer, Status
 from clusterspec.preflight import checks, table
 from clusterspec.preflight.specification import Collecting
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
+from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.provisioning.provider import Options, provider_for
 from clusterspec.reports.console import Style
 from clusterspec.runner.options import find_own_tools
@@ -27,7 +28,8 @@ def tried(given: argparse.Namespace) -> Answer:
     began = time.monotonic()
     suite = getattr(given, "suite", None)
     collecting = Collecting(inventory, given.inventory, *([f"--suite={suite.absolute()}"] if suite else []))
-    results = checks.run(inventory)
+    with trust_ca(inventory.cluster.ca_file):
+        results = checks.run(inventory)
     specification = collecting.result()
     results = table.needed(results, specification)
     works = [one.check.name for one in results if not one.wrong]

@@ -39,6 +39,7 @@ def add(commands: parsing.Commands) -> None:
         "run", nargs="?", type=parsing.path, metavar="RUN", help="its id or folder (the newest)"
     )
     add_judging(judging)
+    parser.default_command = judging
 
     comparing = parsing.command(below, "compare", "show what changed between two runs", _compare, "--run-dir")
     comparing.add_argument(
@@ -86,7 +87,7 @@ def _add_pin(below: parsing.Commands) -> None:
         "write the baseline beside the inventory: the expected verdict of every scenario",
         _pin,
         *("--inventory", "--run-dir"),
-        more="From then on, a scenario that is missing or newly unsupported makes a run red.",
+        more="From then on, a run fails if a scenario that has run before is missing or unsupported.",
     )
     run.add_suite(parser)
     parser.add_argument("--from-run", action="store_true", help="add what the newest run found unsupported")

@@ -86,5 +86,10 @@ def _verify(given: argparse.Namespace) -> Answer:
     if given.all_scenarios and given.inventory is None and given.network != check.ALL:
         raise Failure("--all-scenarios needs --network, or an inventory")
     from clusterspec.cli import verifying
+    from clusterspec.inventory.load import describes_cluster
 
+    # A file that only tunes the checks is read for that purpose, and must not start a run of scenarios.
+    needs_inventory = named or needing or (given.all_scenarios and given.network != check.ALL)
+    if given.inventory and not (needs_inventory or describes_cluster(given.inventory)):
+        given.inventory, given.inventory_is_implied = None, False
     return verifying.answer(given)

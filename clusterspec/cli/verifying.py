@@ -94,7 +94,8 @@ def answer(given: argparse.Namespace) -> Answer:
     """Verify, print, and tell."""
     order = _Order.of(given)
     stated, inventory = owner.of(given, given.inventory or Path(INVENTORY)), order.inventory
-    with checking.prepared(given) as (redactor, roots), garbage.rarely_collected():
+    ca_file = (inventory and inventory.cluster.ca_file) or stated.ca_file
+    with checking.prepared(given, ca_file) as (redactor, roots), garbage.rarely_collected():
         access = (
             credentials.access(inventory) if inventory else kubeconfig.find(given.kubeconfig, given.context)
         )
@@ -107,7 +108,8 @@ def answer(given: argparse.Namespace) -> Answer:
         name = inventory.cluster.name if inventory else access.cluster_name
         notes = [*order.set_status(name, "pending", "waiting for the cluster to settle")]
         try:
-            check = Check(given, stated, access, redactor, roots or (inventory and inventory.public_roots))
+            acme_roots = inventory.public_roots if inventory and not given.ca_file else None
+            check = Check(given, stated, access, redactor, acme_roots or roots)
             found, page = _verified(order, check)
         except BaseException as error:
             # The text of an error may name addresses of the cluster, and a repository may be public.

@@ -213,7 +213,7 @@ def written(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Dra
     chosen |= {fact.key: fact for fact in _unseen(chosen)}
     refused = dict[str, str]()
     while True:
-        text = f"{Document(chosen, refused).text()}\n{_rest()}"
+        text = f"{Document(chosen, refused).text()}\n{_rest(chosen)}"
         wrong = _errors(text, path)
         # Whole tables go only when no single key is to blame.
         blamed = {key: why for key, why in wrong.items() if key in chosen} or {
@@ -275,7 +275,9 @@ def _unseen(chosen: Mapping[str, Fact]) -> Iterator[Fact]:
             yield Fact("registry.unseen", found, "the example's; not in the registry yet?", guess=True)
 
 
-def _rest() -> str:
+def _rest(chosen: Mapping[str, Fact]) -> str:
     """The part of the example that no cluster knows: what the suite may do, and its nights."""
     text = EXAMPLE.read_text(encoding="utf-8")
-    return text[text.index("# What else the suite may do") : text.index("\n# The layers of the checkout")]
+    rest = text[text.index("# What else the suite may do") : text.index("\n# The layers of the checkout")]
+    # Only a DNS zone needs the long deadline. Without the table, users can append their own [nightly].
+    return rest if any(_within(key, "dns") for key in chosen) else rest[: rest.index("\n[nightly]") + 1]

@@ -204,9 +204,11 @@ def _resolvers(
         yield Mistake("node.resolvers", "nothing", allowed)
 
 
-def _existing(cluster: Cluster) -> Iterator[Mistake]:
+def _existing(cluster: Cluster, credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
     has_way = cluster.kubeconfig is not None or cluster.context is not None
-    if cluster.provider == "existing" and not has_way and cluster.name != UNNAMED:
+    # The default kubeconfig must not silently replace one that the user forgot to refer to.
+    is_forgotten = "kubeconfig" in credentials and cluster.name != UNNAMED
+    if cluster.provider == "existing" and not has_way and is_forgotten:
         yield Mistake(
             "cluster.kubeconfig", "nothing", 'a name from [credentials], which the provider "existing" needs'
         )
@@ -309,7 +311,7 @@ def _paths(services: Mapping[str, Service]) -> Iterator[Mistake]:
 
 
 CHECKS = (
-    Check(_existing, ("cluster",)),
+    Check(_existing, ("cluster", "credentials")),
     Check(_resolvers, ("cluster", "node", "vantages")),
     Check(_kubeconfig, ("cluster", "credentials"), whole=("credentials",)),
     Check(_control_plane, ("cluster", "nodes", "node"), whole=("nodes",)),

@@ -17,6 +17,8 @@ def _rebuild(cluster: Cluster, rebuild: Rebuild | None) -> Iterator[Mistake]:
         yield Mistake("rebuild", "a table", "nothing: the lab is built by the suite")
     elif cluster.identity is None:
         yield Mistake("cluster.identity", "nothing", "the UID of the one cluster that [rebuild] destroys")
+    elif cluster.kubeconfig is None and cluster.context is None:
+        yield Mistake("cluster.context", "nothing", "a context: [rebuild] never uses the default kubeconfig")
     if rebuild.destroy is not None:
         # Nothing could enforce these, and the owner would rely on them.
         for key in (key for key in ("layers", "protected", "machines") if getattr(rebuild, key)):

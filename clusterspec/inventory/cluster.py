@@ -47,7 +47,8 @@ class Cluster(Table):
     """The cluster as a whole."""
 
     name: kinds.Label
-    """the cluster's name, which `--confirm-target` must repeat before anything is disrupted"""
+    """the cluster's name, which `--confirm-target` must repeat before anything is disrupted. Only the lab and
+    `[rebuild]` require it; default: the name in the kubeconfig"""
     provider: Literal["lab", "existing"] = "existing"
     """`"lab"` builds the lab, `"existing"` attaches to a running cluster"""
     domain: kinds.Domain | None = None
@@ -66,7 +67,8 @@ class Cluster(Table):
     """UID of the namespace `kube-system`; it pins the file to one cluster. Without it disruptive scenarios are
     refused. Not allowed in the lab, which gets a new UID with each build"""
     kubeconfig: kinds.Text | None = None
-    """the name under `[credentials]` of the kubeconfig; `existing` needs it or `context`, the lab generates its own"""
+    """the name under `[credentials]` of the kubeconfig; default: the one that kubectl uses. Without it, `context` or
+    `identity`, only read-only scenarios run. The lab generates its own"""
     days_left: kinds.Count = 21
     """the minimum remaining validity, in days, of the certificates of the API, the kubelets, etcd and webhooks, and of
     tokens and keys; nothing may be full within this time either"""
@@ -101,6 +103,8 @@ class Cluster(Table):
     [survive the loss](../docs/risks.md#what-if-a-zone-is-lost) of any one value of each"""
     built: tuple[kinds.Text, ...] = ()
     """the reverse of `planned`: scenarios tagged `@planned` that must pass on this cluster. They keep their profile"""
+    ca_file: kinds.File | None = None
+    """the PEM certificates of a private CA, which every command trusts in addition to the system's CAs"""
 
 
 @dataclass(frozen=True, slots=True)

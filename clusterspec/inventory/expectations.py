@@ -5,7 +5,7 @@ from __future__ import annotations
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.inventory.cluster import Cluster
 
-KEYS = ("optional_nodes", "idle_workloads", "operators", "disabled_rules", "promised_backups")
+KEYS = ("optional_nodes", "idle_workloads", "operators", "disabled_rules", "promised_backups", "ca_file")
 """Those that `clusterspec check` takes from a file."""
 
 

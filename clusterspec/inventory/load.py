@@ -17,7 +17,7 @@ from clusterspec.inventory.grammar import keys
 from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.mistake import Mistake
 from clusterspec.inventory.model import Inventory
-from clusterspec.inventory.nightly import CHANNELS, UNNAMED
+from clusterspec.inventory.nightly import UNNAMED
 from clusterspec.inventory.read import MOST, UNKNOWN_KEY, read, slips
 from clusterspec.state.formats import KEY, Format
 from clusterspec.text import clean, listed
@@ -66,12 +66,19 @@ def checked(document: dict[str, object], path: Path, *, destroyed: bool = False)
 
 
 def _with_name(document: dict[str, object]) -> dict[str, object]:
-    """A night needs only its channels: like a check, it takes the cluster of the kubeconfig."""
-    stated = document.get("cluster", {})
-    reports = not _table(document, "nightly").keys().isdisjoint(CHANNELS)
-    if not reports or not isinstance(stated, dict) or "provider" in stated:
+    """Default the cluster's name, except for a cluster that is built or destroyed under that name."""
+    cluster = document.get("cluster", {})
+    is_built = "rebuild" in document or _table(document, "cluster").get("provider") == "lab"
+    if is_built or not isinstance(cluster, dict):
         return document
-    return {**document, "cluster": {"name": UNNAMED, **stated}}
+    return {**document, "cluster": {"name": UNNAMED, **cluster}}
+
+
+def describes_cluster(path: Path) -> bool:
+    """Return whether a file has more than settings for checks and nightly runs. Raises as `load`."""
+    document = _toml(path)
+    sections = keys(Inventory).keys() - {KEY, "cluster", "accepted", "nightly", "credentials"}
+    return bool(sections & document.keys() or _table(document, "cluster").keys() - _OF_A_CHECK.keys())
 
 
 def _refuse_newer(document: dict[str, object], path: Path) -> None:
@@ -115,8 +122,7 @@ def for_check(path: Path, *, note: Callable[[str], object] = _tell) -> Inventory
         note(f"{path}: no inventory has {listed([each.key for each in foreign])}, so that is ignored")
     _name_extra(document, path, note)
     keys_of_check = {key: stated[key] for key in expectations.KEYS if key in stated}
-    least = {"name": "any", "context": "any", **keys_of_check}
-    return checked({"cluster": least, "accepted": document.get("accepted", [])}, path)
+    return checked({"cluster": keys_of_check, "accepted": document.get("accepted", [])}, path)
 
 
 def _resembles_nothing(mistake: Mistake, document: dict[str, object]) -> bool:

@@ -187,6 +187,12 @@ class Inventory(Table):
         return has_conventions(self.cluster, self.node)
 
     @property
+    def names_cluster(self) -> bool:
+        """Whether the user chose the cluster. If not, the current context is used, and only for reading."""
+        cluster = self.cluster
+        return cluster.provider == "lab" or bool(cluster.kubeconfig or cluster.context or cluster.identity)
+
+    @property
     def controlplanes(self) -> ControlPlane:
         """The control-plane nodes, in the file's order. A missing one raises LeftOut."""
         return ControlPlane(node for node in self.nodes if node.role == CONTROLPLANE)

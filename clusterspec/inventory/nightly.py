@@ -16,7 +16,7 @@ Slug = Annotated[str, Field(strict=True, pattern=r"^[\w.-]+/[\w.-]+$", descripti
 CHANNELS = ("heartbeat", "notifications", "issues", "metrics")
 """The keys by which somebody hears of a night."""
 UNNAMED = "unnamed"
-"""The name of the cluster in a file that only says where nights report, until a kubeconfig gives it one."""
+"""The name of the cluster in a file without `cluster.name`, until a kubeconfig gives it one."""
 LONGEST_WINDOW = timedelta(days=14)
 
 

@@ -72,6 +72,7 @@ def rows(table: type[Any]) -> str:
         written = TIMEOUTS if (table, name) == (Inventory, FIELD) else name
         mark = "●" if key.default is REQUIRED else f"`{default}`" if (default := _default(key)) else ""
         mark = "`1`" if name == "schema" else mark
+        mark = "" if (table.__name__, name) in {("Inventory", "cluster"), ("Cluster", "name")} else mark
         allowed = "" if is_table(key.hint) or is_named(key.hint) else describe(key.hint)
         lines.append(f"| `{written}` | {mark} | {allowed} | {said[name]} |")
     return "\n".join(lines)
@@ -118,7 +119,8 @@ def schema() -> dict[str, Any]:
             part["properties"][name].pop("title", None)
             part["properties"][name]["description"] = about
     made["properties"][TIMEOUTS] = made["properties"][FIELD]
-    made["required"].remove("schema")
+    # The loader supplies the defaults of `schema` and `cluster.name`.
+    del made["required"], made["$defs"]["Cluster"]["required"]
     return {"$schema": _Schema.schema_dialect, **made}
 
 

@@ -18,6 +18,7 @@ from clusterspec.nightly.order import Order, with_fixed_context
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
+from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.provisioning.provider import Options, Provider, provider_for
 from clusterspec.reports import ignoring
 from clusterspec.verify import gate
@@ -35,7 +36,8 @@ def main(
     given = _arguments(root, arguments)
     command.prepare()
     try:
-        inventory = with_fixed_context(load(given.inventory))
+        described = load(given.inventory)
+        inventory = with_fixed_context(described)
         refuse_outside_its_lab(inventory)
         provider = provide(inventory, Options())
     except Problem as problem:
@@ -50,12 +52,14 @@ def main(
         provider=provider,
         confirmed=given.confirm_target,
         shard=given.shard,
+        implicit_context=not described.names_cluster,
     )
     if not given.test_channels:
         ignoring.make(order.out)
-    if given.gate:
-        return gate.run(own_pins.used(order, making=False), given.gate).status
-    return command.run(order, test=given.test_channels, first=given.first_heartbeat).status
+    with trust_ca(inventory.cluster.ca_file):
+        if given.gate:
+            return gate.run(own_pins.used(order, making=False), given.gate).status
+        return command.run(order, test=given.test_channels, first=given.first_heartbeat).status
 
 
 def _arguments(root: Path, arguments: list[str] | None) -> argparse.Namespace:

@@ -7,6 +7,7 @@ import threading
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future, wait
 from io import BytesIO
+from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import urljoin, urlsplit
 
@@ -15,7 +16,7 @@ import urllib3
 from urllib3.util import Retry
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.probes.pki.authorities import trusted
+from clusterspec.probes.pki.authorities import extend_bundle, trusted
 from clusterspec.probes.waiting import SYSTEM
 
 T = TypeVar("T")
@@ -111,14 +112,14 @@ def retried(attempt: Callable[[], T]) -> T:
 def authorities() -> str:
     """The file with the trusted certificates: that of a variable of requests or curl, else what all clients trust."""
     named = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
-    return named or str(trusted())
+    return str(extend_bundle(Path(named)) if named else trusted())
 
 
 def unanswered(error: Exception) -> NotDelivered:
     """The failure for an error of requests or urllib3, whose own text has the address."""
     if "CERTIFICATE_VERIFY_FAILED" in str(error):
         return NotDelivered(
-            "its certificate is not trusted: add its authority to the system, or name it in REQUESTS_CA_BUNDLE"
+            "its certificate is not trusted: set cluster.ca_file or REQUESTS_CA_BUNDLE to its CA certificate"
         )
     return Busy(f"no answer ({type(error).__name__})")
 

@@ -89,7 +89,7 @@ def specification(
     shelf, selected = Shelf.now(order.out), PROFILES[order.tier] if selection is None else selection
     number = order.inventory.nightly.workers
     workers = [f"--numprocesses={number}"] if number > 1 else []
-    arguments = [*order.arguments(order.out), *workers, *selected, *how]
+    arguments = ["-q", "--no-header", *order.arguments(order.out), *workers, *selected, *how]
     ended = session.run(arguments, order.folder, within)
     return judged(ended, shelf, " ".join(selected), needs_pins=order.own_pins is None)
 

@@ -14,7 +14,6 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.preflight import checks
 from clusterspec.preflight.specification import Collecting
-from clusterspec.provisioning import kubeconfig
 from clusterspec.provisioning.consent import OPTION, require_consent
 from clusterspec.provisioning.credentials import access, directed, secret
 from clusterspec.provisioning.existing import WrongCluster
@@ -54,6 +53,7 @@ class Order:
     confirmed: the name of the cluster that may be disrupted. shard: this process, if several share the night.
     suite: the user's own scenarios, if they are not beside the inventory.
     own_pins: the file of the pins that nights make, if the inventory has none.
+    implicit_context: the user did not choose the context, so only read-only scenarios run.
     """
 
     inventory: Inventory
@@ -66,6 +66,7 @@ class Order:
     shard: Shard | None = None
     suite: Path | None = None
     own_pins: Path | None = None
+    implicit_context: bool = False
 
     @property
     def folder(self) -> Path:
@@ -97,6 +98,7 @@ class Order:
             f"--inventory={self.file}",
             f"--run-dir={out}",
             *([f"--context={context}"] if (context := self.inventory.cluster.context) else []),
+            *(["--implicit-context"] if self.implicit_context else []),
             *([f"--suite={self.suite}"] if self.suite else []),
             *([f"--pin-file={self.own_pins}"] if self.own_pins else []),
             *([f"{OPTION}={self.confirmed}"] if self.confirmed else []),
@@ -162,7 +164,7 @@ def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inve
     if context or cluster.context or cluster.provider == "lab":
         return directed(inventory, context=context)
     if cluster.kubeconfig is None:
-        context = kubeconfig.find().context
+        context = access(inventory).context
     elif not cluster.identity:
         with contextlib.suppress(Problem):  # the night reports it
             context = access(inventory).context

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import contextlib
 import ctypes
 import dataclasses
 import os
@@ -27,6 +28,7 @@ from clusterspec.provisioning import credentials
 from clusterspec.provisioning.consent import PLAN_OPTION, Consent
 from clusterspec.provisioning.lab.artifacts import tools as lab_tools
 from clusterspec.provisioning.lab.variants import composition
+from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.reports import ignoring, store
 from clusterspec.runner import layout
 
@@ -313,15 +315,30 @@ def inventory(config: pytest.Config) -> Inventory:
             provider = "lab" if chosen.provider == "lab" else "existing"
             cluster = dataclasses.replace(read.cluster, provider=provider)
             read = dataclasses.replace(read, cluster=cluster)
+        _trust_inventory_ca(config, read)
         config.stash[INVENTORY] = _directed(config, read)
     return config.stash[INVENTORY]
+
+
+def _trust_inventory_ca(config: pytest.Config, loaded: Inventory) -> None:
+    stack = contextlib.ExitStack()
+    config.add_cleanup(stack.close)
+    try:
+        stack.enter_context(trust_ca(loaded.cluster.ca_file))
+    except Problem as problem:
+        raise pytest.UsageError(str(problem)) from None
+
+
+def may_write(config: pytest.Config) -> bool:
+    """Return whether the run may change the cluster: the user must have chosen which cluster it is."""
+    return inventory(config).names_cluster and not config.getoption("implicit_context", default=False)
 
 
 def _directed(config: pytest.Config, read: Inventory) -> Inventory:
     """The inventory with the kubeconfig and the context of the command line, which must exist."""
     file, context = config.getoption("kubeconfig"), config.getoption("context")
     if not (file or context):
-        return read
+        return credentials.directed(read)
     if read.cluster.provider == "lab":
         raise pytest.UsageError(
             "--kubeconfig and --context need the inventory of your cluster: this is the lab's"

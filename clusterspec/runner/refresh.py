@@ -40,4 +40,4 @@ def announce(config: pytest.Config, selected: Sequence[Selected]) -> None:
     if dns is not None and waiting:
         number, them = counted(waiting, "scenario"), "it" if waiting == 1 else "them"
         wait = f"{duration(dns.refresh)} or more for a refresh of the zone"
-        say(config, f"{number} may wait {wait}; --without-refresh omits {them}")
+        say(config, f"{number} may wait {wait}; `clusterspec run --without-refresh` omits {them}")

@@ -68,7 +68,9 @@ def _of_handshake(
             SERVED_CERTIFICATE_INVALID, subject, f"the certificate of {host.name} at {endpoint}: {why}"
         )
         if is_current:
-            advice = "Serve the whole chain of a public authority; if yours is private, name it by --ca-file."
+            advice = (
+                "Serve the full certificate chain. For a private CA, set cluster.ca_file in inventory.toml."
+            )
             cause = replace(cause, remediation=advice)
         found = [] if is_alone else requests.in_the_objects(snapshot, failure)
         affects = () if is_alone else (host.name,)

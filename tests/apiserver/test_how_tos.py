@@ -84,7 +84,8 @@ def test_verify(user):
     user.follow("docs/verify.md")
 
 
-def test_websites(user, tmp_path):
+def serve_wiki(user, tmp_path, stack, certificate_name):
+    """Serve the wiki's Ingress on loopback, and return the certificate file of its private CA."""
     backend = {"service": {"name": "wiki", "port": {"number": 8080}}}
     rule = {"host": WIKI, "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}
     application(user.cluster, "wiki", "wiki", READY).create(
@@ -93,11 +94,15 @@ def test_websites(user, tmp_path):
         {"loadBalancer": {"ingress": [{"ip": "127.0.0.1"}]}},
         "/apis/networking.k8s.io/v1",
     )
+    world = World(Authority.made(tmp_path, "own"), stack)
+    world.proxy(always(200, b"Welcome"), "127.0.0.1", names=(certificate_name,))
+    user.program = (*user.program[:2], world.workstation.ports["127.0.0.1", 443])
+    return world.authority.file
+
+
+def test_websites(user, tmp_path):
     with ExitStack() as stack:
-        world = World(Authority.made(tmp_path, "own"), stack)
-        world.proxy(always(200, b"Welcome"), "127.0.0.1", names=("www.example.org",))
-        user.program = (*user.program[:2], world.workstation.ports["127.0.0.1", 443])
-        user.environment["SSL_CERT_FILE"] = str(world.authority.file)
+        user.environment["SSL_CERT_FILE"] = str(serve_wiki(user, tmp_path, stack, "www.example.org"))
         user.follow("docs/websites.md", red={"clusterspec check --network=websites"})
 
 

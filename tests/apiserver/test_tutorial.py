@@ -66,8 +66,13 @@ def kubelet(server):
 
 @pytest.fixture
 def cluster(empty_apiserver):
-    """One node, on loopback."""
-    server = empty_apiserver
+    with loopback_node(empty_apiserver) as server:
+        yield server
+
+
+@contextmanager
+def loopback_node(server):
+    """Give the cluster one node, on loopback."""
     with kubelet(server) as port:
         status = {
             "addresses": [{"type": "InternalIP", "address": "127.0.0.1"}],

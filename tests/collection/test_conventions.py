@@ -36,7 +36,8 @@ def test_a_pinned_convention_runs_unless_the_inventory_refuses_it(suite: Suite, 
     if pinned:
         suite.pin(f"{KETTLE}: run")
     assert suite.run("--pin").ret == 0
-    assert suite.pins[0].startswith(f"{KETTLE}: {'run' if runs else 'unsupported it is a convention'}")
+    supported = "run" if pinned else "unsupported not run yet"
+    assert suite.pins[0].startswith(f"{KETTLE}: {supported if runs else 'unsupported it is a convention'}")
 
 
 def test_what_a_run_found_absent_is_pinned_so_unless_it_was_promised(suite: Suite) -> None:
@@ -51,3 +52,24 @@ def test_what_a_run_found_absent_is_pinned_so_unless_it_was_promised(suite: Suit
     assert suite.run().ret == 1
     assert suite.run("--pin").ret == 0
     assert suite.pins == [f"{KETTLE}: run", f"{POT}: run"]
+
+
+def test_only_scenarios_that_were_seen_to_run_are_required(suite: Suite) -> None:
+    suite.write("inventories/lab.toml", INVENTORY.replace("[cluster]", "[cluster]\nconventions = false"))
+    suite.add("water/kettle", steps=DRY)
+    suite.add("water/pot")
+    assert suite.run("steps/water/pot.py").ret == 0
+    assert suite.run("--pin").ret == 0
+    assert suite.pins == [f"{KETTLE}: unsupported not run yet", f"{POT}: run"]
+    assert suite.run().ret == 0
+    assert suite.run("steps/water/pot.py").ret == 0
+    assert suite.run("--pin").ret == 0
+    assert suite.pins == [f"{KETTLE}: unsupported as seen in a run: there is no water", f"{POT}: run"]
+
+
+def test_a_scenario_that_has_become_supported_is_required_after_pinning_from_the_run(suite: Suite) -> None:
+    suite.add("water/kettle")
+    suite.pin(f"{KETTLE}: unsupported as seen in a run: there is no water")
+    assert suite.run().ret == 0
+    assert suite.run("--pin-from-run").ret == 0
+    assert suite.pins == [f"{KETTLE}: run"]

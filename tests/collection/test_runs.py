@@ -210,7 +210,7 @@ def test_waits_for_a_refresh_are_announced_and_left_out_by_one_option(suite: Sui
     steps = f"{fixture}{STEPS}".replace("def hot(kettle)", "def hot(kettle, within_refresh)")
     suite.add("water/pot", profile("conformance", "It is warm"), steps)
     result = suite.run("--no-report")
-    said = "1 scenario may wait 10.0 s or more for a refresh of the zone; --without-refresh omits it"
+    said = "1 scenario may wait 10.0 s or more for a refresh of the zone; `clusterspec run --without-refresh` omits it"
     assert said in result.stdout.str()
     result = suite.run("--without-refresh")
     assert said not in result.stdout.str()

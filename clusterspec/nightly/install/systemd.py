@@ -154,6 +154,7 @@ class Service:
     def _below(self, folders: Sequence[str]) -> bool:
         """Whether something that a night reads is in one of these folders."""
         named = [each.file for each in self.plan.inventory.credentials.values() if each.file]
+        named += filter(None, [self.plan.inventory.cluster.ca_file])
         passed = [Path(each) for value in self._passed_on().values() for each in value.split(os.pathsep)]
         read = (self.plan.file, self.python, self.folder, self.plan.suite or self.plan.file, *named, *passed)
         return any(

@@ -48,6 +48,13 @@ def trusting(file: Path) -> Generator[None]:
         os.environ.update({} if before is None else {_OF_THIS_RUN: before})
 
 
+def extend_bundle(bundle: Path) -> Path:
+    """Return a PEM file with the CAs of a bundle and the private CAs that `trusting` has added."""
+    if _OF_THIS_RUN not in os.environ or not bundle.is_file():
+        return bundle
+    return memory.kept("authorities", b"".join(certificates(bundle).values()) + added())
+
+
 def added(roots: Path | None = None) -> bytes:
     """Return in PEM what a program with built-in public authorities must be given: `roots`, or the private ones."""
     public = {} if roots else certificates(Path(certifi.where()))

@@ -1,0 +1,111 @@
+"""Complete a small inventory from a draft. The user's values always take precedence."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import tomllib
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from clusterspec import userfiles
+from clusterspec.discovery.toml_edits import KeyPath, add_key, add_table, parse_statements, value_at
+from clusterspec.inventory import Inventory, InventoryErrors
+from clusterspec.inventory.load import checked
+from clusterspec.inventory.nightly import UNNAMED
+from clusterspec.state import atomic
+
+_ENCODINGS = ("utf-8", "utf-16-le", "utf-16-be", "utf-32-le", "utf-32-be")
+_BOM = "\ufeff"
+_SUPERSEDED_BY: dict[KeyPath, KeyPath] = {
+    ("cluster", "conventions"): ("node", "services"),
+    ("cluster", "kubeconfig"): ("credentials", "kubeconfig"),
+    ("credentials", "kubeconfig"): ("cluster", "kubeconfig"),
+    ("nightly", "deadline"): ("nightly",),  # an installed timer depends on the current deadline
+}
+"""Drafted keys that would change the meaning of another key, if the user has set that one."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Addition:
+    insert: Callable[[str, KeyPath, str], str]
+    path: KeyPath
+    source: str
+
+
+def is_incomplete(inventory: Inventory) -> bool:
+    """Return whether the inventory lacks the basic facts that every draft has."""
+    cluster = inventory.cluster
+    return cluster.name == UNNAMED or not (inventory.names_cluster and (cluster.identity or inventory.nodes))
+
+
+def complete_inventory(text: str, draft: str, file: Path) -> tuple[str, list[str]]:
+    """Return a valid inventory's text with the draft's additions, and the drafted keys that conflict with it."""
+    text = text.removesuffix("\n") + "\n"
+    document = tomllib.loads(text)
+    superseded = {path for path, own in _SUPERSEDED_BY.items() if value_at(document, own) is not None}
+    pending = [addition for addition in _find_additions(document, draft) if addition.path not in superseded]
+    if completed := _apply_if_valid(text, pending, file):
+        return completed, []
+    # An addition can depend on a later one, so repeat until none fits.
+    while True:
+        rejected: list[_Addition] = []
+        for addition in pending:
+            if completed := _apply_if_valid(text, [addition], file):
+                text = completed
+            else:
+                rejected.append(addition)
+        if rejected == pending:
+            return text, list(dict.fromkeys(".".join(addition.path) for addition in rejected))
+        pending = rejected
+
+
+def _find_additions(document: dict[str, Any], draft: str) -> Iterator[_Addition]:
+    """Each paragraph of a draft has at most one table."""
+    for paragraph in re.findall(r"(?:.+\n)+", re.sub(r"(?m)^schema = .*\n", "", f"{draft}\n")):
+        statements = list(parse_statements(paragraph))
+        table = statements[0].table if statements else ()
+        existing = value_at(document, table)
+        if not table or existing is None:
+            yield _Addition(add_table, table, paragraph)
+        # A credential has exactly one source, and a list of tables is one value.
+        elif isinstance(existing, dict) and table[:-1] != ("credentials",):
+            start = statements[0].end
+            for statement in statements[1:]:
+                path = (*table, statement.key[0])
+                if value_at(document, path) is None:
+                    yield _Addition(add_key, path, paragraph[start : statement.end])
+                start = statement.end
+
+
+def _apply_if_valid(text: str, additions: Iterable[_Addition], file: Path) -> str:
+    try:
+        for addition in additions:
+            text = addition.insert(text, addition.path, addition.source)
+        checked(tomllib.loads(text), file, destroyed=True)
+    except (tomllib.TOMLDecodeError, InventoryErrors):
+        return ""
+    return text
+
+
+def rewrite_file(file: Path, text: str) -> None:
+    """Replace a file atomically. Keep its encoding, line endings, mode and owner, and any symlink to it."""
+    file = file.resolve()
+    with file.open("r+b") as opened:  # fails for a write-protected file, which a rename would replace
+        content, status = opened.read(), file.stat()
+    previous = userfiles.decoded(content)
+    encoding = next(
+        name
+        for name in _ENCODINGS
+        if re.sub(r"\r\n?", "\n", content.decode(name, "replace")).lstrip(_BOM) == previous.lstrip(_BOM)
+    )
+    raw = content.decode(encoding)
+    newline = match[0] if (match := re.search(r"\r\n?|\n", raw)) else "\n"
+    mark = _BOM if raw.startswith(_BOM) else ""
+    atomic.write(file, (mark + text.replace("\n", newline)).encode(encoding), private=True)
+    with contextlib.suppress(PermissionError):
+        os.chown(file, status.st_uid, status.st_gid)
+    file.chmod(status.st_mode)

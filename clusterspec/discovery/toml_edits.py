@@ -1,0 +1,95 @@
+"""Add keys and tables to TOML text. Text is only inserted, so the user's comments and layout are kept."""
+
+from __future__ import annotations
+
+import re
+import tomllib
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import Any, cast
+
+from clusterspec.discovery.document import inline
+
+KeyPath = tuple[str, ...]
+_KEY = re.compile(r"""(?:"(?:[^"\\]|\\.)*"|'[^']*'|[^="'])+=\s*""")
+_CAN_END_VALUE = re.compile(r"""[\]}]|"{3}|'{3}""")
+
+
+@dataclass(frozen=True, slots=True)
+class Statement:
+    """A table header, whose `key` is empty, or an assignment. `start` and `end` are offsets in the text."""
+
+    table: KeyPath
+    key: KeyPath
+    start: int
+    end: int
+
+    @property
+    def path(self) -> KeyPath:
+        """The path from the document's root."""
+        return (*self.table, *self.key)
+
+
+def parse_statements(text: str) -> Iterator[Statement]:
+    """Yield the statements of valid TOML text that ends with a line feed."""
+    table: KeyPath = ()
+    start = 0
+    for line in re.finditer(r".*\n", text):
+        if line.start() > start and not _CAN_END_VALUE.search(line[0]):
+            continue
+        source = text[start : line.end()]
+        try:
+            parsed = tomllib.loads(source)
+        except tomllib.TOMLDecodeError:
+            continue  # the value continues on the next line
+        if source.lstrip().startswith("["):
+            table = _only_path(parsed)
+            yield Statement(table, (), start, line.end())
+        elif parsed and (key := _KEY.match(source)):
+            yield Statement(table, _only_path(tomllib.loads(f"{key[0]}0")), start, line.end())
+        start = line.end()
+
+
+def _only_path(value: object) -> KeyPath:
+    if not (isinstance(value, dict) and value):
+        return ()
+    ((name, inner),) = cast("dict[str, object]", value).items()
+    return (name, *_only_path(inner))
+
+
+def value_at(document: dict[str, Any], path: KeyPath) -> Any:
+    """Return the value at a path, or None."""
+    value: Any = document
+    for name in path:
+        value = cast("dict[str, Any]", value).get(name) if isinstance(value, dict) else None
+    return value
+
+
+def add_table(text: str, path: KeyPath, source: str) -> str:
+    """Add a table that the text lacks. source: its header, keys and comments."""
+    value = value_at(tomllib.loads(source), path)
+    return _extend_inline_table(text, list(parse_statements(text)), path, value) or f"{text}\n{source}"
+
+
+def add_key(text: str, path: KeyPath, source: str) -> str:
+    """Add a key to a table that the text has. source: any comment lines, then a one-line assignment."""
+    statements, table = list(parse_statements(text)), path[:-1]
+    if extended := _extend_inline_table(text, statements, path, tomllib.loads(source)[path[-1]]):
+        return extended
+    for sibling in reversed(statements):
+        if sibling.path[: len(table)] == table and len(sibling.table) <= len(table):
+            *comments, assignment = source.rstrip("\n").split("\n")
+            dotted = ".".join((*table[len(sibling.table) :], assignment))
+            return text[: sibling.end] + "\n".join((*comments, dotted, text[sibling.end :]))
+    return f"{text}\n[{'.'.join(table)}]\n{source}"  # so far only its subtables have headers
+
+
+def _extend_inline_table(text: str, statements: Sequence[Statement], path: KeyPath, value: object) -> str:
+    """Insert the value into the inline table that encloses its path. Return "" if there is none."""
+    for statement in statements:
+        depth = len(statement.path)
+        if statement.key and path[:depth] == statement.path and (key := _KEY.match(text, statement.start)):
+            before, after = text[: key.end() + 1], text[key.end() + 1 :]
+            comma = "" if after.lstrip().startswith("}") else ","
+            return f"{before} {'.'.join(path[depth:])} = {inline(value)}{comma}{after}"
+    return ""

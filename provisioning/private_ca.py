@@ -1,0 +1,26 @@
+"""Trust a private CA, in addition to the system's CAs, in this process and its child processes."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Generator
+from pathlib import Path
+
+from clusterspec.inventory.problem import Problem
+
+
+@contextlib.contextmanager
+def trust_ca(ca_file: Path | None, setting: str = "cluster.ca_file") -> Generator[Path | None]:
+    """Yield the combined CA bundle, or None without a file. setting: where the user set it. Raises Problem."""
+    if ca_file is None:
+        yield None
+        return
+    from clusterspec.probes.pki import authorities, bundles  # noqa: PLC0415 - slow to import, and rarely needed
+
+    with contextlib.ExitStack() as stack:
+        try:
+            bundle = stack.enter_context(bundles.beside_the_system(ca_file))
+        except (OSError, ValueError) as error:
+            raise Problem(f"{setting} {ca_file}: {getattr(error, 'strerror', None) or error}", "") from None
+        stack.enter_context(authorities.trusting(bundle))
+        yield bundle
