@@ -59,7 +59,7 @@ def add_sources(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--ssh", default="", metavar="USER@HOST", help="the VPS in front of the cluster")
 
 
-def drafted(given: argparse.Namespace, file: Path) -> Draft:
+def drafted(given: argparse.Namespace, file: Path, kubeconfig_path: Path | None = None) -> Draft:
     """Draft the inventory that is to be this file. Raises ``Problem`` and ``CannotObserve``."""
     from clusterspec.discovery.draft import Sources, draft
     from clusterspec.inventory import VantageSpec
@@ -77,7 +77,7 @@ def drafted(given: argparse.Namespace, file: Path) -> Draft:
     user, _, host = (ssh or "").rpartition("@")
     vps = vantages.opened("vps", VantageSpec(kind="ssh", host=host, user=user or None)) if host else None
     sources = Sources(
-        kubeconfig=kubeconfig.find(given.kubeconfig, given.context).path,
+        kubeconfig=kubeconfig_path or kubeconfig.find(given.kubeconfig, given.context).path,
         workstation=LocalVantage(vantages.SPOKEN["workstation"]),
         path=file,
         repository=repository,
@@ -184,9 +184,7 @@ def _complete(given: argparse.Namespace, existing: Inventory, file: Path) -> tup
     ):
         raise Failure(f"{file} names another cluster than --kubeconfig or --context", Status.REFUSED)
     with trust_ca(cluster.ca_file):
-        draft = drafted(
-            argparse.Namespace(**vars(given) | {"kubeconfig": source.path, "context": None}), file
-        )
+        draft = drafted(given, file, source.path)
     if cluster.identity not in {None, tomllib.loads(draft.text)["cluster"].get("identity")}:
         raise Failure(
             f"the context {source.context} does not match cluster.identity in {file}", Status.REFUSED

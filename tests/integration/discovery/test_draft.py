@@ -92,7 +92,7 @@ def test_what_is_wrong_or_incomplete_becomes_a_comment(tmp_path: Path) -> None:
     assert "# Not complete: add acme.environment." in made.text
     assert '# issuer = "public"  # the cluster' in made.text
     assert "interface =" not in made.text  # it is the default
-    assert [each.partition(":")[0] for each in made.missing] == ["cluster.name"]
+    assert made.missing == ()
 
 
 @pytest.mark.parametrize(
