@@ -160,7 +160,7 @@ def _night(given: argparse.Namespace) -> Answer:
     try:
         index = command.shard(given.shard) if given.shard else None
         file, shard, out = command.chosen(
-            given.inventory or [_default_inventory()], index, given.run_dir or paths.runs()
+            given.inventory or [_default_inventory()], index, given.run_dir or paths.runs(Path.cwd())
         )
     except ValueError as wrong:
         raise Failure(str(wrong)) from None

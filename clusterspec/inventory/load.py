@@ -114,6 +114,12 @@ def for_check(path: Path, *, note: Callable[[str], object] = _tell) -> Inventory
     _refuse_newer(document, path)
     stated = _table(document, "cluster")
     found = slips(spellings.as_fields(document)[0], Origin(path.absolute().parent, destroyed=True))
+    # These tables accept a string under any name.
+    found += [
+        Mistake(f"{table}.ca_file", f'{UNKNOWN_KEY} (did you mean "cluster.ca_file"?)', "a timeout")
+        for table in (spellings.TIMEOUTS, spellings.FIELD)
+        if "ca_file" in _table(document, table)
+    ]
     # A file that is no whole inventory may serve another program too, as Ansible's inventory.toml does.
     foreign = [each for each in found if "name" not in stated and _resembles_nothing(each, document)]
     if wrong := [each for each in found if each not in foreign or len(found) > MOST]:

@@ -18,6 +18,7 @@ from tests.architecture.code import ROOT
 
 PROMISE = 'data = "media/*"\nmax_age = "26h"\n'
 OF_A_CHECK = {
+    "ca_file": '"ca.pem"',
     "optional_nodes": '["laptop-*"]',
     "idle_workloads": '["games/minecraft"]',
     "operators": '["operators.toml"]',
