@@ -134,6 +134,8 @@ class Naming:
             blinded = issue.underlies and scenario.verdict is model.Verdict.UNKNOWN
             connected = breadth < CHAPTER or blinded or issue.slug == self.root(scenario)
             confirmed = connected and issue.confirms(evidence)
+            if scenario.broken and not confirmed:
+                continue  # an exception in the step's own code is no reason to suspect the cluster
             for found in issue.findings(evidence, settings):
                 by_subject.setdefault(found.object, found if confirmed else issue.as_suspect(found, settings))
         return list(by_subject.values())

@@ -9,6 +9,7 @@ from typing import TypeVar, cast
 
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.scenario import Name
+from clusterspec.findings import catalogue
 from clusterspec.findings.finding import Finding as ObjectFinding
 from clusterspec.findings.ref import Ref
 from clusterspec.reports.model import Violation
@@ -107,13 +108,15 @@ def either(*matches: Callable[[Evidence], bool]) -> Callable[[Evidence], bool]:
 
 @dataclass(frozen=True, slots=True)
 class KnownIssue:
-    """One known cause.
+    """A detector for one known cause. `findings.slugs` assigns it the rule under which it is reported.
 
+    cause: what a match establishes. If `observation` is set, it is only the likely explanation, and is labelled so.
+    observation: what a match establishes, if `cause` goes beyond that.
     remediation: what to do. It is given only for a confirmed cause, because it may restore, delete or open something.
     inspection: what to do while it is only a suspect: a step that only looks. It may have keys of the inventory in
         braces, `{name}` for the name of the object, and `{describe}` for the command that describes it.
     confirms: tells whether a match is proven; otherwise it is a suspect. That a port cannot be reached proves nothing.
-    describes: returns what was observed, where that says more than `cause`.
+    describes: returns the observation with its actual and expected values, or "" to use the fixed text.
     matches: tells from typed facts whether this is the cause; false when they were not observed.
     about: the scenarios that it can explain beside those that its faults turn red, as patterns of `Name.matches`.
     closes: returns the public hosts that clients cannot use because of it.
@@ -149,23 +152,31 @@ class KnownIssue:
     host: str = ""
     is_structural: bool = False
     breaks_tls: bool = False
+    observation: str = ""
 
     def __post_init__(self) -> None:
         if self.finds is not nothing:
             found = either(self.matches, lambda evidence: bool(list(self.finds(evidence))))
             object.__setattr__(self, "matches", found)
 
+    def format_message(self, observed: str = "") -> str:
+        """Return the observation, followed by the likely cause if there is one."""
+        if self.observation:
+            return f"{observed or self.observation} Likely cause: {self.cause}"
+        return observed or self.cause
+
     def findings(self, evidence: Evidence, settings: Mapping[str, str]) -> tuple[ObjectFinding, ...]:
         """Return it for each of its objects. settings: the keys of the inventory with their values."""
         pattern = filled(self.object, settings)
         found = {_named(pattern, value): value for value in self.finds(evidence)} or {pattern.strip(" *"): ""}
-        message = self.describes(evidence) if self.describes else self.cause
+        message = self.format_message(self.describes(evidence) if self.describes else "")
         return tuple(
             ObjectFinding(
                 Ref.read(name),
                 self.slug,
                 message,
                 self.remediation,
+                rule=catalogue.rule_of_slug(self.slug),
                 slug=self.slug,
                 hosts=self._hosts(value, settings),
                 symptom="tls" if self.breaks_tls else "",

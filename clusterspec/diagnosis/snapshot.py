@@ -43,6 +43,18 @@ _AT_ONCE = 24
 _LATE = "it took more than"
 _LISTED_WHOLE = ("daemonsets", "deployments", "ingresses", "nodes", "pods", "statefulsets")
 """Some chapter needs all objects of these kinds, so the others get theirs from that list."""
+_PLACE_BY_FIELD = {
+    ("control_plane", "vip"): "api-vip",
+    ("control_plane", "servers"): "api-servers",
+    ("control_plane", "anonymous"): "api-servers",
+    ("control_plane", "members"): "etcd",
+    ("nodes", "kubelets"): "kubelets",
+    ("nodes", "clocks"): "node-proxy",
+    ("public_path", "api"): "api-vip",
+    ("public_path", "ports"): "websites",
+    ("public_path", "unknown_sni"): "ingress-vip",
+}
+"""The entry of ``out_of_reach.places`` that each field connects to. Such connections fail on a healthy cluster too."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -182,7 +194,7 @@ def _snapshots(
         with contextlib.suppress(queue.Empty):
             while True:
                 place, collector = asked.get_nowait()
-                found[place] = tried(partial(collector, context))
+                found[place] = tried(partial(_collect_field, place, collector, context))
 
     # Daemon threads, because one that hangs must not keep the process alive.
     workers = [threading.Thread(target=work, name="snapshot", daemon=True) for _ in range(_AT_ONCE)]
@@ -197,6 +209,13 @@ def _snapshots(
         chapter: kind(**{name: now[chapter, name] for name in collectors})
         for chapter, (kind, collectors) in wanted.items()
     }
+
+
+def _collect_field(key: tuple[str, str], collector: Collector, context: Context) -> object:
+    place = _PLACE_BY_FIELD.get(key)
+    if place and place in context.inventory.out_of_reach.places:
+        return Unavailable(f"out_of_reach.places lists {place}")
+    return collector(context)
 
 
 def ran_out_of_time(snapshot: Any) -> bool:

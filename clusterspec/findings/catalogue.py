@@ -15,13 +15,14 @@ from functools import cache
 from pathlib import Path
 
 from clusterspec import paths
+from clusterspec.findings import slugs
 from clusterspec.findings.rule import Rule
 
 OF_OBJECTS = ("findings", "health")
 """The packages whose rules a snapshot decides, without a request or a step."""
 PACKAGES = (
     *OF_OBJECTS,
-    *("diagnosis", "tracing", "websites", "changes"),
+    *("diagnosis", "tracing", "websites", "changes", "reports"),
     *("probes", "applications", "resources", "drills", "steps", "fixtures"),
 )
 """All that may declare rules, in the order of the manual."""
@@ -96,6 +97,25 @@ def rule_of(reason: str) -> Rule | None:
             return declaration.rule()
     naming = (declaration.rule() for declaration in _naming(reason, OF_OBJECTS))
     return next((rule for rule in naming if reason in rule.own_reasons), None)
+
+
+def rule_of_slug(slug: str) -> Rule | None:
+    """Return the rule of a known issue; None for a repository check or an unknown slug."""
+    return rule_of(slugs.RULE_NAMES[slug]) if slug in slugs.RULE_NAMES else None
+
+
+def list_names(reason: str, rule: Rule | None = None, slug: str = "") -> set[str]:
+    """Return every name by which ``--disable`` and ``[[accepted]]`` can refer to a finding."""
+    rule_name = rule.reason if rule else slugs.format_reason(reason)
+    former = rule.former_reasons if rule else former_reasons(rule_name)
+    return {reason, slug, rule_name, slugs.ALIASES.get(rule_name, ""), *former} - {""}
+
+
+def list_repository_checks() -> list[str]:
+    """Return the names of the repository checks, each of which is named after its module."""
+    return sorted(
+        file.stem.replace("_", "-") for file in (paths.PACKAGE / "repository/rules").glob("[a-z]*.py")
+    )
 
 
 def former_reasons(reason: str) -> tuple[str, ...]:

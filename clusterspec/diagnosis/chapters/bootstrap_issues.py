@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters import gitops
 from clusterspec.diagnosis.chapters.bootstrap import Observations
 from clusterspec.diagnosis.known_issue import (
@@ -28,8 +29,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="dependson-cycle",
         symptom='Many Kustomizations stay at "dependency not ready".',
-        cause="It is part of a cycle of dependencies, in which nothing can start first.",
-        remediation="Remove one dependency of the cycle, or split a Kustomization into an early and a late part.",
+        cause="The object is part of a dependency cycle, so nothing in the cycle can start first.",
+        remediation=issue_rules.KUSTOMIZATION_CYCLE.remediation,
         matches=contradicted_in("cycle"),
         finds=_circle,
         is_structural=True,
@@ -39,8 +40,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="timeout-race",
         symptom="A unit or Kustomization fails at its timeout, and its pods are ready soon after.",
-        cause="The timeout is shorter than the normal start takes.",
-        remediation="Wait longer, and fail early only on a definite error.",
+        observation="The Kustomization's health check failed, but all its workloads are ready now.",
+        cause="The timeout is shorter than a normal startup.",
+        remediation=issue_rules.HEALTH_CHECK_TIMEOUT_TOO_SHORT.remediation,
         matches=contradicted,
         finds=within(gitops.Observations, gitops.hasty),
         about=("units-converge-without-help", "decision-timeouts-nest"),

@@ -57,7 +57,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="dns01-record-late",
         symptom="A DNS-01 challenge stays pending: the VPS does not have its TXT record.",
-        cause="The VPS does not retrieve the zone, or too rarely.",
+        observation="The VPS serves an older version of the zone than the primary name server.",
+        cause="Zone transfers fail or are too infrequent, so DNS-01 records arrive late.",
         remediation="Find out why zone transfers to the VPS fail.",
         inspection="Compare the answers to `dig SOA {cluster.domain}` of {vips.dns} and of {vantages.vps.address}.",
         matches=on(dns.Observations, lambda snapshot: snapshot.frozen),
@@ -67,8 +68,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="expired-certificate",
         symptom="From one day to the next, browsers reject the website.",
-        cause="It has expired: it has no Certificate, cert-manager is down, or its challenges keep failing.",
-        remediation="Start cert-manager; read the status of its Challenges.",
+        observation="The website presents an expired certificate.",
+        cause="The website has no Certificate resource, cert-manager is down, or ACME challenges keep failing.",
+        remediation="Check that cert-manager is running, and read the status of its Challenges.",
         finds=within(Observations, _expired),
         object="Certificate of *",
         host="*",
@@ -77,7 +79,10 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="http01-unreachable",
         symptom="HTTP-01 challenges stay pending.",
-        cause="The VPS forwards port 443 only.",
+        cause=(
+            "The issuer has an HTTP-01 solver; the platform requires DNS-01 because the VPS does not forward "
+            "port 80."
+        ),
         remediation="Use DNS-01 solvers only.",
         matches=contradicted,
         finds=within(Observations, _by_http),
@@ -88,7 +93,11 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="profile-mixed",
         symptom="After a switch of the ACME environment, some websites keep the old certificate.",
-        cause="Staging and production are mixed: it asks the other one, or has not issued its certificates again.",
+        observation=(
+            "The issuer or a served certificate belongs to a different ACME environment than the inventory "
+            "selects."
+        ),
+        cause="Certificates were not reissued after a switch between staging and production.",
         remediation="Keep a single setting for the ACME environment, then reissue the certificates by `cmctl renew`.",
         matches=contradicted,
         finds=within(Observations, _mixed),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters import nodes
 from clusterspec.diagnosis.chapters.control_plane import Observations
 from clusterspec.diagnosis.known_issue import (
@@ -190,8 +191,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="api-vip-unheld",
         symptom="kubectl cannot reach the API, and healthy nodes become NotReady.",
-        cause="No control-plane node holds the VIP: keepalived or Talos does not run, or its health check fails.",
-        remediation="Start it, or repair its health check.",
+        observation="The API responds on a control-plane node, but not at its VIP.",
+        cause="No node holds the VIP, because keepalived or Talos is not running or its health check fails.",
+        remediation=issue_rules.API_VIP_UNREACHABLE.remediation,
         inspection="On each control-plane node, see whether `ip address` lists {vips.api}.",
         matches=on(Observations, _unheld),
         object="VIP {vips.api}",
@@ -202,16 +204,17 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="apiserver-down",
         symptom="The API answers at its VIP, but not on one control-plane node.",
-        cause="The API server of that node does not run.",
-        remediation="Read its log; check its certificates and its connection to etcd.",
+        cause="The API server on this node is not running and refuses connections.",
+        remediation="Read the API server's log, and check its certificates and its connection to etcd.",
         finds=_server_down,
         reproduce="clusterspec lab run --profile conformance --fault api_server_stopped",
     ),
     KnownIssue(
         slug="apiserver-ipv6-bind",
         symptom="The API times out although etcd is healthy, and the CNI is never installed.",
-        cause="The API server listens on [::] only.",
-        remediation="Bind it to 0.0.0.0.",
+        observation="The API server is running, but refuses IPv4 connections.",
+        cause="The API server listens only on [::].",
+        remediation="Check the API server's --bind-address; the platform expects 0.0.0.0.",
         matches=contradicted,
         finds=_bound_elsewhere,
         about=(
@@ -226,8 +229,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="etcd-member-down",
         symptom="etcd has lost a member; without a majority it accepts no writes.",
-        cause="The process or the machine of a member died.",
-        remediation="Start etcd on that node. Replace the member only if its log says that its data is lost.",
+        cause="An etcd member is down.",
+        remediation=issue_rules.ETCD_MEMBER_DOWN.remediation,
         inspection=(
             "On {name}, see whether etcd runs and read its log. Its port may only be closed to the workstation."
         ),
@@ -241,8 +244,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="etcd-quorum-lost",
         symptom="The API times out or answers with errors, and no pod is scheduled.",
-        cause="At least half of the members of etcd are down.",
-        remediation="Start the stopped members. Restore a snapshot only if the data of a majority is lost.",
+        cause="At least half of the etcd members are down.",
+        remediation=issue_rules.ETCD_QUORUM_LOST.remediation,
         inspection=(
             "On {name}, see whether etcd runs and read its log. Its port may only be closed to the workstation."
         ),
@@ -257,7 +260,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="leaderless-scheduler",
         symptom="New pods stay Pending without an event; running pods are not affected.",
-        cause="No scheduler runs, or none can renew its lease.",
+        cause="No scheduler is running, or no scheduler holds the leader lease.",
         remediation="Start the schedulers, and check their connection to the API.",
         matches=either(on(nodes.Observations, _nowhere(_SCHEDULER)), _nobody_schedules),
         object="Lease kube-system/kube-scheduler",
@@ -267,7 +270,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="leaderless-controller-manager",
         symptom="New namespaces get no service account, workloads get no pods, and dead nodes stay Ready.",
-        cause="No controller manager runs, or none can renew its lease.",
+        cause="kube-controller-manager is not running on any node that reported its services.",
         remediation="Start the controller managers, and check their connection to the API.",
         matches=on(nodes.Observations, _nowhere("kube-controller-manager")),
         object="Lease kube-system/kube-controller-manager",
@@ -277,7 +280,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="anonymous-api",
         symptom="An anonymous request is answered 200, or 403 for system:anonymous, instead of 401.",
-        cause="An API server allows anonymous authentication.",
+        observation="The API server did not reject an unauthenticated request with HTTP 401.",
+        cause="Anonymous authentication is enabled.",
         remediation="Set --anonymous-auth=false on every control-plane node.",
         finds=within(Observations, _open),
         reproduce="clusterspec lab run --profile conformance --fault anonymous_access_allowed",
@@ -285,8 +289,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="node-restriction-off",
         symptom="The kubelet credentials of one worker can label, taint and annotate every node.",
-        cause="The admission plugin NodeRestriction is disabled.",
-        remediation="Enable it on every API server.",
+        observation="A kubelet's identity was allowed to modify more than one node.",
+        cause="The NodeRestriction admission plugin is disabled.",
+        remediation="Enable the NodeRestriction admission plugin on every API server.",
         matches=_changes_others,
         object="AdmissionPlugin NodeRestriction",
         reproduce="clusterspec lab run --profile conformance --fault node_restriction_off",
@@ -294,8 +299,12 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="secrets-readable-by-all",
         symptom="Any pod with a service account token can read every Secret.",
-        cause="A role that can read Secrets is bound to a group with all accounts.",
-        remediation="Remove the binding; look for others of system:authenticated or system:serviceaccounts.",
+        observation="A ServiceAccount without permissions of its own was allowed to read Secrets.",
+        cause="A role that can read Secrets is bound to a group that contains all ServiceAccounts.",
+        remediation=(
+            "Review the bindings to system:authenticated and system:serviceaccounts, and remove those that "
+            "grant access to Secrets."
+        ),
         matches=_reads_secrets,
         object="Permission list secrets",
         reproduce="clusterspec lab run --profile conformance --fault secrets_readable_by_all",
@@ -303,7 +312,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="etcd-open",
         symptom="Any client in the network can read and change every object, Secrets included.",
-        cause="A member of etcd does not require client certificates.",
+        cause="The etcd member returned HTTP 200 to a client without a certificate.",
         remediation="Set --client-cert-auth and --trusted-ca-file for every member.",
         finds=lambda evidence: [
             each.peer for each in evidence.facts(Response) if each.status == _OK and each.port == ETCD_PORT
@@ -314,7 +323,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="etcd-member-missing",
         symptom="All running members are healthy, but the loss of one more than planned ends the quorum.",
-        cause="The member list has a member that never started: a node was replaced or joined only partly.",
+        observation="The etcd member list contains a member that has never started.",
+        cause="A node was replaced, or did not finish joining.",
         remediation="Start the member. If its node is gone for good, remove it by `etcdctl member remove`.",
         finds=lambda evidence: [each.id for each in evidence.facts(Member) if not each.name],
         object="EtcdMember *",
@@ -323,8 +333,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="etcd-no-space",
         symptom="The API answers reads, and every write fails with 'database space exceeded'.",
-        cause="The database of a member has reached its quota, and etcd has raised the alarm NOSPACE.",
-        remediation="Compact and defragment etcd, then run `etcdctl alarm disarm`.",
+        cause="The etcd member reports the NOSPACE alarm: the database has reached its quota.",
+        remediation=issue_rules.ETCD_NO_SPACE.remediation,
         inspection="Run `etcdctl alarm list` and `etcdctl endpoint status` on a control-plane node.",
         finds=lambda evidence: [each.member for each in evidence.facts(Status) if "NOSPACE" in each.alarms],
         object="EtcdMember *",
@@ -333,8 +343,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="bootstrap-token-permanent",
         symptom="A token from an old script or log still lets a machine join the cluster.",
-        cause="The token was created without a ttl.",
-        remediation="Delete its Secret in kube-system, and create tokens with a ttl.",
+        cause="The bootstrap token has no expiration.",
+        remediation="Delete the token's Secret in kube-system, and create tokens with a TTL.",
         finds=lambda evidence: [
             each.name or each.secret for each in evidence.facts(BootstrapToken) if each.ends is None
         ],
@@ -344,8 +354,12 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="cluster-certificate-ending",
         symptom="The API, its kubelets or its webhooks will soon reject each other's certificates.",
-        cause="A certificate or authority is not renewed: its rotation is off, or it was created by hand.",
-        remediation="Renew it (kubeadm certs renew, talosctl, cert-manager), and restart what uses it.",
+        observation="The certificate has expired or expires within 30 days.",
+        cause="Rotation is disabled, or the certificate was created manually.",
+        remediation=(
+            "Renew the certificate (kubeadm certs renew, talosctl or cert-manager), and restart the "
+            "components that use it."
+        ),
         finds=lambda evidence: [each.owner for each in evidence.facts(Validity) if each.days < _SOON],
         object="Certificate of *",
         host="*",

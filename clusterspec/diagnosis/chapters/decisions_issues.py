@@ -14,8 +14,11 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="duplicate-owner-war",
         symptom="A HelmRelease is upgraded every few minutes without a change.",
-        cause="Two Kustomizations contain the same object.",
-        remediation="Remove it from one of them, with `prune: false` in that Kustomization until it has been applied.",
+        cause="More than one Kustomization contains this object.",
+        remediation=(
+            "Set `prune: false` on one of the Kustomizations, remove the object from it, and enable pruning "
+            "again once that change is applied."
+        ),
         matches=contradicted,
         finds=lambda evidence: [each.key for each in evidence.facts(Shared)],
         about=("decision-one-owner", "upgrades-need-commits"),

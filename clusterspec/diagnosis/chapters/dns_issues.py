@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from clusterspec.diagnosis import issue_rules, messages
 from clusterspec.diagnosis.chapters import dns_symptoms as symptoms
 from clusterspec.diagnosis.chapters import public_path
 from clusterspec.diagnosis.chapters.dns import (
@@ -25,7 +26,11 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="axfr-cilium-dns-proxy",
         symptom="An AXFR ends 10 s after its opening SOA; from a pod it is complete.",
-        cause="Cilium's transparent DNS proxy intercepts port 53 on the way to the pod.",
+        observation=(
+            "Zone transfers to the VPS are interrupted, or the PowerDNS pod does not exempt port 53/TCP from "
+            "Cilium's proxy."
+        ),
+        cause="Cilium's transparent DNS proxy intercepts port 53.",
         remediation="Annotate PowerDNS' pod with io.cilium.proxy.denylist: 53/TCP,53/UDP.",
         inspection="Run `{describe}`.",
         matches=either(contradicted_in("proxy"), on(Observations, symptoms.intercepted)),
@@ -36,11 +41,12 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="axfr-pmtud-blackhole",
         symptom="Small queries work, and zone transfers hang after their first bytes.",
-        cause="The tailnet's MTU is 1280, the sender uses 1500, and ICMP fragmentation-needed is lost.",
-        remediation=(
-            "Set net.ipv4.tcp_mtu_probing = 1 in PowerDNS' pod, and allow it in the kubelet; keep the MTU at "
-            "1280."
+        observation=(
+            "TCP MTU probing is disabled in the PowerDNS pod, or the tailnet route of the VPS has an MTU "
+            "above 1280 bytes."
         ),
+        cause="Large packets are dropped because ICMP fragmentation-needed messages are lost.",
+        remediation=issue_rules.PATH_MTU_BLACK_HOLE.remediation,
         matches=symptoms.packets_too_large,
         object="Tunnel vps",
         about=(
@@ -53,8 +59,12 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="axfr-vps-bridge-network",
         symptom="An AXFR by hand on the VPS works, but its name server serves an old zone.",
-        cause="The name server is not in the host's network, or the zone is not configured as a secondary.",
-        remediation="Run it in the host's network; configure the zone as a secondary of the DNS VIP; retrieve it.",
+        observation="The VPS serves an outdated zone, although the SOA refresh interval matches the inventory.",
+        cause="The name server is not on the host network, or the zone is not configured as a secondary.",
+        remediation=(
+            "Run the name server on the host network, configure the zone as a secondary of the DNS VIP, and "
+            "retrieve the zone."
+        ),
         matches=on(Observations, symptoms.frozen_with_planned_refresh),
         object="NameServer vps",
         about=(
@@ -67,7 +77,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="dns-vip-etp-local",
         symptom="The DNS VIP answers the workstation, and queries from the VPS time out.",
-        cause="The Service has externalTrafficPolicy Local, and the route leads to a node without the pod.",
+        cause="The Service with the DNS VIP has externalTrafficPolicy Local; the platform requires Cluster.",
         remediation="Set externalTrafficPolicy to Cluster.",
         matches=either(contradicted_in("policy"), on(Observations, symptoms.vip_is_local)),
         object="VIP {vips.dns}",
@@ -77,8 +87,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="ds-left-at-parent",
         symptom="Validating resolvers answer SERVFAIL for every name of the domain; others resolve it.",
-        cause="The parent zone still has a DS record, and the zone is no longer signed.",
-        remediation="Remove the DS record at the registrar, or sign the zone again with its key.",
+        cause="The parent zone has a DS record, but the zone has no DNSKEY record.",
+        remediation=issue_rules.STALE_DS_RECORD.remediation,
         inspection="Compare `dig DS {cluster.domain}` with `dig DNSKEY {cluster.domain} @{vips.dns}`.",
         matches=on(Observations, symptoms.signed_at_parent),
         object="Delegation {cluster.domain}",
@@ -87,8 +97,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="forward-missing",
         symptom="Pods find new names late, and no name of the domain while the internet is unreachable.",
-        cause="The cluster DNS has no block for the domain, and resolves it by a public resolver.",
-        remediation="Add a block to the Corefile that forwards the domain to the DNS VIP.",
+        cause="The Corefile has no block that forwards the cluster's domain.",
+        remediation=issue_rules.DNS_FORWARDING_WRONG.remediation,
         inspection="Run `{describe}`.",
         matches=on(Observations, lambda snapshot: snapshot.forwarded == ""),
         object="ConfigMap {services.coredns.namespace}/coredns",
@@ -98,7 +108,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="forward-wrong-vip-after-renumber",
         symptom="After a renumbering, one route or forwarder still uses the old addresses.",
-        cause="The address is configured in a second place.",
+        observation="CoreDNS does not forward the cluster's domain to the DNS VIP.",
+        cause="The Corefile was not updated after an address change.",
+        describes=messages.describe_forwarding,
         remediation="Search the live configuration for the old network; derive addresses from a single source.",
         inspection="Run `{describe}`.",
         matches=on(Observations, symptoms.forwards_elsewhere),
@@ -109,7 +121,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="glue-missing",
         symptom="Some resolvers find the names and others do not; DNS-01 challenges fail.",
-        cause="The name servers are in the zone itself, and their A records or glue are missing.",
+        cause="A name server of the zone has no A record, or no glue record in the parent zone.",
         remediation="Create both A records, and the glue at the parent.",
         matches=on(Observations, symptoms.without_addresses),
         object="Delegation {cluster.domain}",
@@ -118,7 +130,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="notify-source-rejected",
         symptom="The VPS logs a NOTIFY from an unknown primary, and changes do not arrive sooner.",
-        cause="NOTIFY comes from the address of the pod's node; the VPS accepts the DNS VIP only.",
+        cause="The zone kind or a PowerDNS setting enables NOTIFY; the platform requires it to be disabled.",
         remediation="Set the zone's kind to Native and turn NOTIFY off; the SOA's refresh is enough.",
         matches=either(contradicted, on(Observations, symptoms.notifies)),
         about=("decision-notify-off",),
@@ -127,8 +139,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="ns-points-elsewhere",
         symptom="cert-manager reports 'no such host'; resolvers that follow the zone's NS records find no server.",
-        cause="The NS records of the zone and of the parent name different servers.",
-        remediation="Set both to the planned name servers.",
+        cause="The zone and its parent zone have different NS records.",
+        remediation="Set the NS records in both zones to the name servers in the inventory.",
         matches=on(Observations, symptoms.name_servers_differ),
         about=(
             "parent-delegates",
@@ -140,7 +152,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="pdns-chart-config-ignored",
         symptom="PowerDNS refuses the VPS' zone transfer at once.",
-        cause="allow-axfr-ips is missing from PowerDNS' configuration, or has other networks.",
+        cause="The PowerDNS setting allow-axfr-ips differs from the networks in the inventory.",
         remediation="Compare `pdns_control current-config` with the values; set allow-axfr-ips.",
         inspection="Run `{describe}`.",
         matches=on(Observations, symptoms.transfer_clients_differ),
@@ -150,8 +162,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="powerdns-api-exposed",
         symptom="Port 8081 is open at a load balancer address.",
-        cause="The API's Service has the type LoadBalancer.",
-        remediation="Set its type to ClusterIP.",
+        cause="The Service exposes the PowerDNS API port at an external address.",
+        remediation="Change the type of the API's Service to ClusterIP.",
         finds=within(Observations, symptoms.api_exposed),
         object="Service {services.powerdns.namespace}/*",
         reproduce="clusterspec lab run --profile conformance --fault powerdns_api_exposed",
@@ -159,8 +171,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="secondary-down",
         symptom="No name of the domain resolves on the public internet.",
-        cause="PowerDNS on the VPS is stopped, or listens on another address.",
-        remediation="Start it; read its log.",
+        observation="The VPS does not accept connections on port 53.",
+        cause="PowerDNS on the VPS is stopped, or listens on a different address.",
+        remediation="Start PowerDNS on the VPS, and read its log.",
         inspection=(
             "See whether the VPS {vantages.vps.address} is on and can be reached, and what `ss -lnt` lists there."
         ),
@@ -172,7 +185,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="soa-mname-unknown",
         symptom="The SOA has the name server a.misconfigured.dns.server.invalid.",
-        cause="The zone was created with PowerDNS' default-soa-content.",
+        observation="The SOA record names a primary that is not a name server in the inventory.",
+        cause="The zone was created with the default value of default-soa-content in PowerDNS.",
+        describes=messages.describe_soa_primary,
         remediation="Set default-soa-content, and correct the zone's SOA.",
         matches=on(Observations, symptoms.wrong_mname),
         reproduce="clusterspec lab run --profile conformance --fault soa_mname_unknown",
@@ -180,7 +195,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="soa-refresh-3h",
         symptom="A new name resolves at the primary, and up to three hours later at the VPS.",
-        cause="The SOA's refresh interval is three hours, and NOTIFY is off.",
+        cause="The SOA refresh interval is longer than the inventory specifies.",
+        describes=messages.describe_soa_refresh,
         remediation="Wait, or shorten the refresh interval; replication is broken only beyond refresh and retry.",
         matches=on(Observations, symptoms.long_refresh),
         about=(
@@ -196,6 +212,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="vip-unannounced",
         symptom="The Service has its EXTERNAL-IP and pods reach it, but no client outside the cluster does.",
+        observation="PowerDNS has a ready pod, but the DNS VIP does not respond to the workstation.",
         cause="No L2Advertisement covers the address pool, or no speaker may announce it.",
         remediation="Read the speakers' logs, and add the VIP's pool to the L2Advertisement if it is missing there.",
         inspection=(
@@ -209,8 +226,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="zone-transfer-public",
         symptom="Anonymous clients can list every host name.",
-        cause="allow-axfr-ips on the VPS is open.",
-        remediation="Allow no network: the VPS has no secondaries.",
+        observation="The VPS allowed a zone transfer from the public internet.",
+        cause="The allow-axfr-ips setting on the VPS is too broad.",
+        remediation="Clear allow-axfr-ips on the VPS, which has no secondaries.",
         matches=on(Observations, symptoms.public_transfer),
         object="NameServer vps",
         reproduce="clusterspec lab run --profile conformance --fault secondary_open",
@@ -218,7 +236,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="zone-open-to-updates",
         symptom="Records appear or vanish without a change by external-dns, cert-manager or the owner.",
-        cause="PowerDNS accepts dynamic updates from a network without a TSIG key.",
+        cause="PowerDNS accepted a dynamic update without a TSIG key.",
         remediation="Set the zone's TSIG-ALLOW-DNSUPDATE to cert-manager's key.",
         matches=symptoms.open_to_updates,
         reproduce="clusterspec lab run --profile conformance --fault zone_open_to_updates",
@@ -226,7 +244,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="soa-expire-short",
         symptom="After a short outage of the primary, no name of the domain resolves.",
-        cause="The SOA's expire is too short, or its minimum too long.",
+        cause="The SOA expire value is shorter, or its minimum value is longer, than the inventory specifies.",
+        describes=messages.describe_soa_expiry,
         remediation="Set expire to at least a week and minimum to at most an hour.",
         matches=on(Observations, symptoms.short_expire),
         reproduce="clusterspec lab run --profile conformance --fault soa_expires_soon",
@@ -234,16 +253,18 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="serial-backwards",
         symptom="The VPS serves old records, although zone transfers work.",
-        cause="The primary's serial is lower than that of the VPS, as after the restore of a database.",
-        remediation="Raise the serial of the primary above that of the VPS.",
+        observation="The zone serial on the primary is lower than on the VPS.",
+        cause="The primary's database was restored from a backup.",
+        describes=messages.describe_serials,
+        remediation=issue_rules.ZONE_SERIAL_DECREASED.remediation,
         matches=on(Observations, symptoms.serial_went_backwards),
         reproduce="clusterspec lab run --profile conformance --fault serial_backwards",
     ),
     KnownIssue(
         slug="tsig-key-differs",
         symptom="DNS-01 challenges fail with NOTAUTH or BADKEY.",
-        cause="cert-manager's TSIG key has another name or value than that of PowerDNS.",
-        remediation="Write the same key on both sides.",
+        cause="PowerDNS has no TSIG key with the name and value that cert-manager uses.",
+        remediation=issue_rules.TSIG_KEY_MISMATCH.remediation,
         inspection="Run `{describe}`.",
         matches=on(Observations, symptoms.tsig_differs),
         hides=("Challenge *",),

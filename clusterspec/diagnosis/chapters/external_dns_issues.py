@@ -34,7 +34,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="external-dns-owner-changed",
         symptom="Records of deleted Ingresses stay, and external-dns does not change existing ones.",
-        cause="They belong to an earlier --txt-owner-id of external-dns.",
+        observation="The zone contains ownership TXT records with more than one owner ID.",
+        cause="The --txt-owner-id of external-dns was changed.",
         remediation=(
             "Find out who uses the other owner id: it may be a second cluster. If nobody does, give external-dns "
             "its earlier id back."
@@ -46,7 +47,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="external-dns-private-target",
         symptom="A website resolves but is unreachable from the public internet.",
-        cause="external-dns published the Ingress' address instead of its default target.",
+        observation="The record in the public zone contains a private address.",
+        cause="external-dns published the Ingress address instead of its default target.",
         remediation="Set --default-targets and --force-default-targets to the VPS' address.",
         finds=lambda evidence: sorted(_private_targets(evidence)),
         object="Name *",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters.gitops import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
@@ -90,15 +91,16 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="git-branch-wrong",
         symptom="Merged commits are not applied; every object is Ready, or the branch is not found.",
-        cause="The GitRepository follows another branch, or the branch was renamed or deleted.",
-        remediation="Correct spec.ref.branch.",
+        cause="The GitRepository follows a branch that does not exist or that differs from the inventory.",
+        remediation=issue_rules.GIT_BRANCH_WRONG.remediation,
         finds=within(Observations, _wrong_branch),
         reproduce="clusterspec lab run --profile conformance --fault branch_wrong",
     ),
     KnownIssue(
         slug="git-history-rewritten",
         symptom="A change that was applied is undone, and no commit reverts it.",
-        cause="The branch was force-pushed, and lacks commits that it had.",
+        observation="A commit that Flux applied is no longer on the branch.",
+        cause="The branch was force-pushed.",
         remediation=(
             "Find the lost commits (`git reflog`); push again those that were not dropped on purpose, and protect "
             "the branch."
@@ -110,9 +112,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="pruned-in-use",
         symptom="A component works, and loses a volume or its namespace at its next restart.",
-        cause="A commit removed or moved a manifest, and Flux pruned the object. Only a finalizer keeps it.",
-        remediation="Save its data before a pod ends. Annotate such objects `kustomize.toolkit.fluxcd.io/prune: "
-        "disabled`.",
+        observation="The object is being deleted and no longer belongs to a Kustomization; only a finalizer keeps it.",
+        cause="A commit removed or moved its manifest, and Flux pruned it.",
+        remediation=issue_rules.DELETED_WHILE_IN_USE.remediation,
         finds=lambda evidence: [
             one.key for each in evidence.facts(Holdings) for one in each.unowned if one.pruned
         ],
@@ -121,7 +123,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="kustomization-suspended",
         symptom="Commits to one component have no effect, without an error.",
-        cause="It was suspended for a repair (`flux suspend`), and not resumed.",
+        cause="Reconciliation of the object is suspended (spec.suspend).",
         remediation="Compare the cluster with Git (`flux diff`), then run `flux resume`.",
         finds=within(Observations, _suspended),
         reproduce="clusterspec lab run --profile conformance --fault kustomization_suspended",
@@ -129,7 +131,11 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="artifact-gone-still-ready",
         symptom="All sources are Ready, and Kustomizations fail to download them.",
-        cause="source-controller has lost its files in a restart, or its Service or a NetworkPolicy is wrong.",
+        observation="A source artifact cannot be downloaded, although the Flux controllers are ready.",
+        cause=(
+            "source-controller lost its files in a restart, or its Service or a NetworkPolicy is "
+            "misconfigured."
+        ),
         remediation="Check the Service's endpoints, then run `flux reconcile source git`.",
         matches=_unavailable,
         object="Service {gitops.namespace}/source-controller",
@@ -138,7 +144,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="alert-undelivered",
         symptom="Flux fails for days, and no message arrives.",
-        cause="The provider of an Alert refuses its messages, or its address is wrong.",
+        observation="Flux failed to send a notification for this Alert.",
+        cause="The provider rejects the messages, or its address is wrong.",
         remediation="Correct the address or the token in the Provider.",
         finds=within(
             Observations, lambda found: [each for each in value_or(found.alerts, ()) if each.failed]
@@ -150,7 +157,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="object-not-in-git",
         symptom="A component is missing after a rebuild.",
-        cause="It was installed by hand, or its deletion failed after it had been removed from Git.",
+        observation="The object does not belong to any Kustomization.",
+        cause="The object was created manually, or was not deleted after its removal from Git.",
         remediation="Declare it in Git, a Secret only by a SealedSecret or an ExternalSecret; or list it in "
         "gitops.unowned. Delete it only if nothing uses it.",
         finds=lambda evidence: [
@@ -161,7 +169,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="object-edited",
         symptom="A component works, and breaks after a rebuild.",
-        cause="It was repaired in the cluster and not in Git.",
+        cause="Fields of this object were edited directly in the cluster.",
         remediation="Make the change in Git, but commit no plain value of a Secret; or remove it from the object.",
         finds=lambda evidence: [held.key for held in _edited(evidence) if not held.certificate],
         reproduce="clusterspec lab run --profile conformance --fault object_edited",
@@ -179,15 +187,20 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="helm-release-pending",
         symptom='A HelmRelease stays in pending-upgrade, or fails with "another operation is in progress".',
-        cause="Helm waits for an object that never gets ready, or helm-controller was stopped during an upgrade.",
-        remediation="Read `helm history` and `flux events`, and correct in Git the object for which Helm waits.",
+        observation="The latest Helm revision of the release is still pending.",
+        cause=(
+            "Helm is waiting for an object that never becomes ready, or helm-controller stopped during an "
+            "upgrade."
+        ),
+        remediation=issue_rules.HELM_RELEASE_PENDING.remediation,
         finds=within(Observations, _pending),
         reproduce="clusterspec lab run --profile conformance --fault release_pending",
     ),
     KnownIssue(
         slug="helm-release-forced",
         symptom="A HelmRelease has a new revision with the same chart and values as the one before.",
-        cause="A person or a script forced an upgrade.",
+        observation="The release has a new revision with the same chart and values as the previous one.",
+        cause="A user or a script forced an upgrade.",
         remediation="Find the client that sets its annotation reconcile.fluxcd.io/forceAt, and change releases "
         "only in Git.",
         finds=among(HelmRelease, lambda each: each.repeated),

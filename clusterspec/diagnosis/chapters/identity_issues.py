@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from clusterspec.diagnosis import issue_rules, messages
 from clusterspec.diagnosis.chapters.identity import (
     ID_TOKEN,
     USERINFO,
@@ -132,8 +133,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="admin-group-forgotten",
         symptom="Logins succeed, but Gitea has no administrators, or the wrong ones.",
-        cause="Gitea's login source names another admin group than the identity provider has.",
-        remediation="Configure the same group in both.",
+        cause="Gitea's authentication source has a different admin group than the inventory.",
+        describes=messages.describe_admin_groups,
+        remediation="Configure the same admin group in Gitea, the identity provider and the inventory.",
         matches=on(Observations, _another_group),
         object="Application gitea",
         reproduce="clusterspec lab run --profile conformance --fault admin_group_forgotten",
@@ -141,8 +143,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="client-public",
         symptom="No visible symptom; a leaked code can be exchanged for tokens.",
-        cause="The client is public, perhaps because its secret did not match.",
-        remediation="Make the client confidential, with the secret that Vault keeps for it.",
+        cause="The OIDC client is registered as public; the platform requires a confidential client.",
+        remediation=issue_rules.OIDC_CLIENT_PUBLIC.remediation,
         finds=_clients(lambda each: each.public),
         object="Client *",
         reproduce="clusterspec lab run --profile conformance --fault client_public",
@@ -150,23 +152,28 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="code-lifetime-long",
         symptom="No visible symptom; a code from a log or a history opens an account.",
-        cause="The code lifetime was raised, perhaps because of clock skew.",
-        remediation="Set it to a minute, ten at most; synchronise the clocks.",
+        cause="Authorization codes are valid for longer than the inventory allows.",
+        describes=messages.describe_code_lifetime,
+        remediation="Set the authorization code lifetime to one minute (ten at most), and synchronize the clocks.",
         matches=on(Observations, _codes_live_long),
         reproduce="clusterspec lab run --profile conformance --fault code_lifetime_long",
     ),
     KnownIssue(
         slug="groups-claim-absent",
         symptom="Logins succeed, but there are no administrators; Vault may refuse all users.",
-        cause="The groups scope is not requested, or its mapper does not add the claim to ID token and userinfo.",
-        remediation="Add the mapper to the scope, and the scope to the application's request.",
+        cause=(
+            "The identity provider does not add the groups claim to both the ID token and the userinfo "
+            "response."
+        ),
+        remediation=issue_rules.GROUPS_CLAIM_MISSING.remediation,
         matches=on(Observations, _groups_missing),
         reproduce="clusterspec lab run --profile conformance --fault groups_claim_absent",
     ),
     KnownIssue(
         slug="hs256-no-signing-key",
         symptom="Some applications reject every login; others accept tokens that they could have signed themselves.",
-        cause="The client has no signing key, so the provider signs with HS256 and the client secret.",
+        observation="The client's ID tokens are signed with a symmetric (HMAC) algorithm.",
+        cause="No signing key is configured for the client.",
         remediation="Configure a signing key, and RS256 for the client.",
         finds=_clients(lambda each: each.signature in _HMAC),
         object="Client *",
@@ -176,7 +183,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="nonexistent-group",
         symptom="Either no user may sign in, or every user may.",
-        cause="The group that access is bound to does not exist, or the binding is missing.",
+        observation="No step of the authentication flow rejects users outside the allowed group.",
+        cause="The group or its access binding is missing.",
         remediation="Create the group, and bind access to it.",
         matches=on(Observations, _allows_everyone),
         reproduce="clusterspec lab run --profile conformance --fault outsiders_let_in",
@@ -184,13 +192,11 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="oidc-internal-authorize-url",
         symptom="Browsers are redirected to a name of the cluster, or applications reject the issuer.",
-        cause=(
-            "The provider was configured with its internal address as its own, or an application derives "
-            "public addresses from an internal one."
-        ),
+        observation="The OIDC discovery document at the public hostname names a different issuer or host.",
+        cause="The provider is configured with its internal address.",
         remediation=(
-            "Configure the provider with its public name, and give applications that; keep internal addresses "
-            "for the API."
+            "Configure the provider and the applications with the public hostname. Use internal addresses "
+            "only for API calls."
         ),
         matches=on(Observations, _named_otherwise),
         about=("identity/single_sign_on[Harbor]", "login-leads-to-provider"),
@@ -199,7 +205,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="one-variable-two-meanings",
         symptom="The login of one application redirects to an internal name; the others work.",
-        cause="One variable is used both for the API and for the browser's URL.",
+        observation="An application redirects its login to a host other than the identity provider.",
+        cause="One variable is used for both the API address and the browser URL.",
         remediation="Use two variables: the public name for browsers, the internal one for the API.",
         matches=on(Observations, _sent_elsewhere),
         about=("identity/*", "login-leads-to-provider"),
@@ -208,8 +215,12 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="provider-certificate-untrusted",
         symptom="Browsers warn, and applications fail with an x509 error at the first login; all at once.",
-        cause="The provider's certificate is of another authority (as staging), or the ingress controller's default.",
-        remediation="Reissue it by the environment's issuer; check its Certificate and Secret.",
+        observation="The identity provider presents a certificate that fails verification.",
+        cause="The certificate is from a different CA, such as staging, or is the ingress controller's default.",
+        remediation=(
+            "Check the provider's Certificate and Secret, and reissue the certificate with the configured "
+            "issuer."
+        ),
         matches=on(Observations, _untrusted),
         object="Certificate of {services.identity.host}",
         host="{services.identity.host}",
@@ -218,7 +229,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="provider-clock-off",
         symptom='Applications reject every login: "issued in the future", or "expired".',
-        cause="The clock of the provider's node is wrong: no time service runs there.",
+        observation="The identity provider's clock is off by more than 60 s.",
+        cause="Time synchronization is not running on the provider's node.",
+        describes=messages.describe_provider_clock,
         remediation="Start the node's time service.",
         matches=on(Observations, lambda snapshot: abs(value_or(snapshot.ahead, 0.0)) > _MINUTE),
         reproduce="clusterspec lab run --profile conformance --fault provider_clock_off",
@@ -226,9 +239,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="redirect-uri-missing",
         symptom='The identity provider shows "Invalid parameter: redirect_uri" instead of its sign-in page.',
-        cause="The client does not list the application's redirect URI: another host, path or source name.",
-        remediation="If the URI that the application sends is right, register exactly that; otherwise correct the "
-        "application's public URL.",
+        observation="The identity provider rejects the application's redirect URI.",
+        cause="The client is registered with a different host, path or source name.",
+        remediation=issue_rules.REDIRECT_URI_REJECTED.remediation,
         finds=_refused_for_its_redirect_uri,
         object="Client *",
         reproduce="clusterspec lab run --profile conformance --fault redirect_uri_missing",
@@ -236,7 +249,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="redirect-uri-open",
         symptom="No visible symptom; an attacker can collect codes.",
-        cause="A client's redirect URI has a wildcard.",
+        cause="A redirect URI of the client contains a wildcard.",
         remediation="Register exactly the URI that the application sends.",
         finds=_clients(lambda each: each.open),
         object="Client *",
@@ -245,8 +258,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="sso-two-sources",
         symptom="Every single sign-on ends with invalid_client.",
-        cause="The provider and the application have the client secret from two sources.",
-        remediation="Read both from the same path in Vault.",
+        observation="The identity provider rejects the application's client credentials.",
+        cause="The provider and the application read the client secret from different sources.",
+        remediation=issue_rules.CLIENT_SECRET_REJECTED.remediation,
         matches=contradicted,
         finds=within(Observations, _unknown_client),
         object="Client *",
@@ -256,8 +270,12 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="synapse-route-404",
         symptom="Clients find no homeserver, although its page may work.",
-        cause="The Ingress lacks the paths /_matrix and /_synapse, or the well-known file names another host.",
-        remediation="Route both paths to Synapse.",
+        observation="The Matrix login endpoint returns HTTP 404.",
+        cause=(
+            "The Ingress lacks the paths /_matrix and /_synapse, or the well-known file names a different "
+            "host."
+        ),
+        remediation="Route /_matrix and /_synapse to Synapse.",
         matches=on(Observations, _no_homeserver),
         object="Ingress of {services.matrix.host}",
         about=("networking/public_path",),
@@ -267,8 +285,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="vault-oidc-silently-skipped",
         symptom="The bootstrap succeeds, but Vault has no auth mount oidc/.",
-        cause="Its configuration was skipped without an error because the provider did not answer.",
-        remediation="Let the step fail; check that the mount exists.",
+        observation="Vault has no OIDC or JWT auth method.",
+        cause="The bootstrap skipped it because the identity provider was unavailable.",
+        remediation="Enable the OIDC auth method, and make the bootstrap fail if it cannot do so.",
         matches=_no_oidc_mount,
         object="Application vault",
         about=("secrets/vault", "identity/*", "vault-auth-method"),

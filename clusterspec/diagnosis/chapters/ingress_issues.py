@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters import certificates
 from clusterspec.diagnosis.chapters.ingress import Observations
 from clusterspec.diagnosis.known_issue import (
@@ -69,7 +70,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="tls-secret-missing",
         symptom="Browsers reject one website: it has the ingress controller's default certificate.",
-        cause="The Ingress names a TLS Secret that does not exist, and no Certificate creates it.",
+        cause="An Ingress refers to this TLS Secret, but it does not exist and no Certificate creates it.",
         remediation="Correct secretName in spec.tls of the Ingress, or create a Certificate for that Secret.",
         finds=lambda evidence: _without_secret(evidence).values(),
         object="Secret *",
@@ -88,7 +89,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="ingress-without-tls",
         symptom="A website presents the ingress controller's default certificate.",
-        cause="Its Ingress has no `tls`, or not for this host.",
+        cause="A host of the Ingress is not listed in spec.tls.",
         remediation="Name the host and the Secret of its certificate in spec.tls.",
         finds=_without_tls,
         reasons=(ERROR_ANSWER.reason,),
@@ -97,8 +98,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="ingress-without-root",
         symptom="A website presents its certificate, but answers 404 as an unknown host does.",
-        cause='None of its Ingresses has the path "/".',
-        remediation='Add the path "/" to the rule of its host.',
+        cause='No Ingress for this host has the path "/".',
+        remediation=issue_rules.INGRESS_WITHOUT_ROOT_PATH.remediation,
         finds=_without_root,
         reasons=(ERROR_ANSWER.reason,),
         reproduce="clusterspec lab run --profile conformance --fault website_without_root",
@@ -106,7 +107,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="ingress-path-twice",
         symptom="A website sometimes answers as another application, or ignores changes of its Ingress.",
-        cause="Two Ingresses have the same host and path, and only one of them is used.",
+        cause="More than one Ingress rule has the same host and path.",
         remediation="Take the path out of the Ingress that is not meant to serve it.",
         finds=_twice,
         reasons=(ERROR_ANSWER.reason, HOST_CLAIMED_TWICE.reason),
@@ -115,7 +116,10 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="client-addresses-hidden",
         symptom="A list of allowed clients admits every visitor, or none.",
-        cause="The VPS forwards connections, so that every client has the address of the VPS or of a node.",
+        cause=(
+            "The Ingress filters clients by source address, which is not preserved for connections through "
+            "the VPS."
+        ),
         remediation="Protect the website by a login, and only then remove the list.",
         finds=among(Ingress, lambda each: each.filtered),
         reasons=(ERROR_ANSWER.reason,),
@@ -124,7 +128,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="upload-limit",
         symptom="`git push` and image uploads fail with 413 above a certain size.",
-        cause="The ingress controller limits the size of requests.",
+        observation="The website rejected an upload as too large (HTTP 413).",
+        cause="The ingress controller limits the request body size.",
         remediation="Raise nginx.ingress.kubernetes.io/proxy-body-size on the Ingress.",
         matches=lambda evidence: any(each.too_large for each in evidence.facts(Announced)),
         finds=_limited,

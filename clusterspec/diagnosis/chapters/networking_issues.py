@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters import dns, nodes
 from clusterspec.diagnosis.chapters.networking import DNS, SPEAKERS, Observations
 from clusterspec.diagnosis.known_issue import (
@@ -125,8 +126,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="pod-route-missing",
         symptom="Applications time out between some nodes only.",
-        cause="A pod route is missing: the CNI's agent is down, or something else deleted the route.",
-        remediation="Restart the CNI's agent on the node that has no route.",
+        observation="The node has no route to the pods of another node.",
+        cause="The CNI agent is down, or another program deleted the route.",
+        remediation=issue_rules.POD_ROUTE_MISSING.remediation,
         finds=within(Observations, _no_hop),
         object="Node *",
         about=("networking/cni",),
@@ -135,7 +137,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="apiserver-to-pod-blocked",
         symptom="Webhooks time out and aggregated APIs are unavailable, although pods reach each other.",
-        cause="The control-plane nodes have no route into the pod network.",
+        cause="No control-plane node has a route to the pods of one of the workers.",
         remediation="Route host traffic to pods; in Cilium by hostLegacyRouting, endpointRoutes and socketLB.",
         matches=on(Observations, _unreachable_for_apiserver),
         object="PodNetwork {cluster.pod_network}",
@@ -148,7 +150,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="pods-filtered",
         symptom="Connections between some pods time out.",
-        cause="A packet filter on a node drops traffic between pods: a network policy, or a stale rule.",
+        observation="A request to a pod timed out, although all pod routes exist.",
+        cause="A NetworkPolicy or a stale firewall rule on a node drops the traffic.",
         remediation="Read the packet counters of the node's rules (iptables, nft, the CNI's policies).",
         matches=_filtered,
         object="PodNetwork {cluster.pod_network}",
@@ -163,7 +166,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="pod-range-outside",
         symptom="The pods of one node reach nothing, and nothing reaches them.",
-        cause="The node was registered with a pod CIDR outside the pod network, by an old configuration or by hand.",
+        observation="The node's pod CIDR is outside the pod network (cluster.pod_network).",
+        cause="The node was registered manually or with an outdated configuration.",
         remediation=(
             "Check cluster.pod_network in the inventory. Only if it is right, drain the node, delete the Node "
             "object, and let it register again."
@@ -176,7 +180,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="kubeproxy-replacement-off",
         symptom="Cluster IPs and NodePorts do not work on a node, although pod IPs do.",
-        cause="Neither kube-proxy nor the CNI's replacement for it runs on the node.",
+        cause="kube-proxy is not running on at least one node.",
         remediation="Run kube-proxy, or the CNI's replacement, on every node.",
         matches=_no_proxy,
         object="NodeService kube-proxy",
@@ -185,10 +189,10 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="flux-manages-cni",
         symptom="After a reconciliation workers stay NotReady, and image pulls fail.",
-        cause="A GitOps tool manages the CNI's objects, and replaced or pruned them.",
+        cause="This object of the CNI plugin has a label or annotation of a GitOps tool.",
         remediation=(
-            "Annotate them `kustomize.toolkit.fluxcd.io/prune: disabled`, or Flux deletes the CNI; then remove "
-            "them from Git."
+            "Annotate the CNI objects with `kustomize.toolkit.fluxcd.io/prune: disabled` so that Flux does "
+            "not delete them. Then remove them from Git."
         ),
         matches=contradicted,
         finds=among(Object, lambda each: each.gitops),
@@ -199,7 +203,10 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="metallb-announces-lxc",
         symptom="A Service has an EXTERNAL-IP that answers inside the cluster only.",
-        cause="MetalLB announces it on the interfaces of pods (lxc*) instead of the nodes' interface.",
+        cause=(
+            "The interface list of the L2Advertisement does not include the node interface from the "
+            "inventory."
+        ),
         remediation="Name the nodes' interface in the L2Advertisement.",
         inspection="Run `{describe}`, and compare its interfaces with `ip link` on a node.",
         finds=within(Observations, _wrong_interface),
@@ -209,7 +216,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="address-pool-drift",
         symptom="Services wait for an address although some are free, or get an unplanned one.",
-        cause="An address pool of MetalLB was changed by hand.",
+        cause="The name or the ranges of the address pool differ from the inventory.",
         remediation="Give the pool the ranges that the inventory plans, or correct the inventory.",
         matches=contradicted_in("ranges"),
         finds=within(Observations, _drifted),
@@ -219,7 +226,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="pool-outside-route",
         symptom="A Service answers at home, but not from the VPS.",
-        cause="An address pool was enlarged beyond the advertised route.",
+        cause="The pool contains addresses outside the advertised tailnet route.",
         remediation="Advertise a network that covers all pools, or shrink the pool.",
         matches=contradicted,
         finds=within(Observations, _outside_route),
@@ -229,7 +236,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="reserved-pool-open",
         symptom="Another Service has taken the address of the ingress controller, and every website is down.",
-        cause="A reserved pool assigns its addresses automatically, or the shared one does not.",
+        cause="The autoAssign setting of the pool differs from the inventory.",
         remediation="Set autoAssign as planned: false for the reserved pools, true for the shared one.",
         matches=contradicted_in("auto-assign"),
         finds=within(Observations, _wrong_assignment),
@@ -239,8 +246,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="dns-forward-loop",
         symptom="Pods resolve Services, but no public name.",
-        cause="Cluster DNS forwards public names to itself, as by a loopback address in the node's resolv.conf.",
-        remediation="Forward to a resolver outside the cluster.",
+        cause="The cluster DNS forwards queries for public names to itself.",
+        remediation=issue_rules.DNS_FORWARDING_LOOP.remediation,
         inspection="Run `{describe}`, and read the log of the cluster DNS.",
         matches=_loops,
         object="ConfigMap {services.coredns.namespace}/coredns",

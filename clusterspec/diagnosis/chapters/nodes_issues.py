@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from clusterspec.diagnosis import issue_rules, messages
 from clusterspec.diagnosis.chapters.nodes import READY, Observations, ready
 from clusterspec.diagnosis.known_issue import (
     Evidence,
@@ -188,8 +189,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="node-powered-off",
         symptom="A node is NotReady and does not answer; its pods are gone.",
-        cause="The machine has no power or no network, or its kernel crashed.",
-        remediation="Look at its console; power it on if it is off, and find out why it went off.",
+        observation="The node has stopped reporting its status, and its address is unreachable.",
+        cause="The machine has lost power or network, or its kernel crashed.",
+        remediation=issue_rules.NODE_UNREACHABLE.remediation,
         finds=within(Observations, _powered_off),
         about=("*", "ingress-node-lost"),
         underlies=True,
@@ -199,8 +201,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="kubelet-hangs",
         symptom="A node is NotReady although its pods run; no pod starts there, and kubectl exec hangs.",
-        cause="The kubelet hangs (a deadlock, a failed disk, a paused process).",
-        remediation="Read the kubelet's log on the node, then restart the kubelet.",
+        observation="The node is not Ready, and its kubelet accepts connections but does not respond.",
+        cause="The kubelet is deadlocked or paused, or a disk has failed.",
+        remediation=issue_rules.KUBELET_UNRESPONSIVE.remediation,
         finds=within(Observations, _hangs),
         about=("*",),
         underlies=True,
@@ -209,8 +212,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="zombie-kubelet",
         symptom="A node is Ready, but new pods on it stay Pending or in ContainerCreating.",
-        cause="containerd crashed; an orphaned kubelet renews the node's lease, and the kubelet's service has failed.",
-        remediation="Reboot the node. Trust a node only when a new pod starts on it.",
+        observation="The node is Ready, but its kubelet service is stopped or refuses connections.",
+        cause="After a containerd crash, an orphaned kubelet still renews the node's lease.",
+        remediation=issue_rules.KUBELET_STOPPED.remediation,
         inspection="On {name}, see whether the kubelet runs. Its port may only be closed to the workstation.",
         finds=within(Observations, _undead),
         about=("*",),
@@ -220,7 +224,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="anonymous-kubelet",
         symptom="Any client in the network can list a node's pods, read their logs and execute commands in them.",
-        cause="The kubelet allows anonymous authentication, and its authorization may be off.",
+        observation="The kubelet did not reject an unauthenticated request with HTTP 401.",
+        cause="Anonymous authentication is enabled.",
         remediation="Set authentication.anonymous.enabled: false and authorization.mode: Webhook.",
         finds=_open,
         reproduce="clusterspec lab run --profile conformance --fault kubelet_open",
@@ -228,8 +233,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="worker-dual-ip",
         symptom="A node has two IPv4 addresses on its network card, and is sometimes reached by the wrong one.",
-        cause="The card has a static address and one by DHCP, or an old address was never removed.",
-        remediation="Remove the unplanned address, and disable DHCP on the card.",
+        observation="A network interface of the node has more than one IPv4 address, not counting the API VIP.",
+        cause="The interface has both a static and a DHCP address, or an old address was not removed.",
+        remediation="Remove the address that is not in the inventory, and disable DHCP on the interface.",
         matches=contradicted,
         finds=within(Observations, _second_address),
         about=("decision-workers-without-dhcp",),
@@ -238,7 +244,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="static-ip-lost",
         symptom="A node is registered with an unplanned address, which its certificates and routes do not have.",
-        cause="The static configuration was lost (META key 10 is missing), and the node uses DHCP.",
+        observation="The node is registered with a different address than the inventory specifies.",
+        cause="The node lost its static network configuration (META key 10 on Talos) and uses DHCP.",
+        describes=messages.describe_node_addresses,
         remediation=(
             "If the inventory has the right address, restore the node's static configuration; else correct the "
             "inventory."
@@ -249,7 +257,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="node-cordoned",
         symptom="New pods stay Pending although their node is Ready; running pods are not affected.",
-        cause="A node is cordoned (spec.unschedulable): an administrator or an interrupted drain did it.",
+        cause="The node is cordoned (spec.unschedulable).",
         remediation="Run `kubectl uncordon` for the node once its maintenance is finished.",
         finds=within(Observations, _cordoned),
         confirms=on(Observations, _only_workers_are_cordoned),
@@ -258,7 +266,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="node-role-missing",
         symptom="A control-plane node lacks its role or runs ordinary workloads, or a worker has a NoSchedule taint.",
-        cause="The label or the taint was removed, or the node was registered again without it.",
+        cause="The node's role label or taints do not match its role in the inventory.",
         remediation=(
             "Give the node the label and the taint of its role in the inventory, by `kubectl label` and `kubectl "
             "taint`."
@@ -269,7 +277,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="kubelet-version-skew",
         symptom="One node runs another version of Kubernetes than the others.",
-        cause="An upgrade stopped half way, or a node booted an older image.",
+        observation="The kubelet version differs from the inventory.",
+        cause="An upgrade is incomplete, or the node booted an older image.",
+        describes=messages.describe_kubelet_versions,
         remediation="Finish the upgrade of the node, or correct cluster.kubernetes_version in the inventory.",
         finds=within(Observations, _other_version),
         reproduce="clusterspec lab run --profile conformance --fault kubelet_of_another_version",
@@ -277,7 +287,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="node-count-mismatch",
         symptom="The cluster has more or fewer nodes than planned, and a gate waits for a missing one.",
-        cause="The expected number is hard-coded, or a machine was added or lost.",
+        cause="The node is in only one of the cluster and the inventory.",
+        describes=messages.describe_node_names,
         remediation="Compare `kubectl get nodes` with the inventory: join a missing node, or correct the inventory.",
         inspection="Compare `kubectl get nodes` with the nodes of the inventory.",
         matches=contradicted,
@@ -288,7 +299,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="node-clock-off",
         symptom="On one node, certificates are expired or not yet valid, leases are lost, and tokens are refused.",
-        cause="Its time service is down, or cannot reach its servers.",
+        observation="The node's clock is off by more than 60 s.",
+        cause="The time service is down or cannot reach its servers.",
         remediation="Start the time service; `talosctl time` shows the offset.",
         inspection="On {name}, compare the time with that of another machine.",
         finds=within(Observations, _clock_off),
@@ -298,8 +310,11 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="unsafe-sysctl-not-allowed",
         symptom="Pods that enable TCP MTU probing fail with SysctlForbidden on a node, or large zone transfers hang.",
-        cause="The kubelet's allowedUnsafeSysctls does not have net.ipv4.tcp_mtu_probing.",
-        remediation="Add it to the configuration of every kubelet.",
+        cause=(
+            "The kubelet rejected a pod with SysctlForbidden, although the inventory allows the pod's "
+            "sysctls."
+        ),
+        remediation="Add the sysctls in node.unsafe_sysctls to allowedUnsafeSysctls on every kubelet.",
         finds=_refused_sysctl,
         about=("powerdns-mtu-probing",),
         reproduce="clusterspec lab run --profile conformance --fault unsafe_sysctl_not_allowed",
@@ -307,7 +322,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="every-sysctl-allowed",
         symptom="A pod can set unsafe sysctls that are not planned.",
-        cause='allowedUnsafeSysctls has a pattern such as "net.*".',
+        observation="The node runs a pod with a sysctl that the inventory does not allow.",
+        cause='allowedUnsafeSysctls contains a pattern such as "net.*".',
         remediation="List the planned sysctls by name.",
         finds=_allowed_sysctl,
         reproduce="clusterspec lab run --profile conformance --fault every_sysctl_allowed",
@@ -315,8 +331,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="program-crashed",
         symptom="All services run, but one has been restarted.",
-        cause="It crashed, and its supervisor started it again.",
-        remediation="Read its log from before the crash.",
+        observation="The service was restarted by its supervisor.",
+        cause="The service crashed.",
+        remediation="Read the service's log from before the restart.",
         finds=_crashed,
         object="NodeService *",
         reproduce="clusterspec lab run --profile bootstrap --fault program_crashed",
@@ -324,7 +341,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="node-under-pressure",
         symptom="Pods are evicted from one node, and no new pod starts there.",
-        cause="The node lacks memory, disk space or process IDs, as its conditions say.",
+        observation="The node is Ready, but another of its conditions is True.",
+        cause="The node is low on memory, disk space or process IDs.",
+        describes=messages.describe_node_conditions,
         remediation="Free the resource: remove unused images and logs, or move a workload.",
         finds=within(Observations, _pressure),
         reproduce="clusterspec lab run --profile conformance --fault node_under_pressure",
@@ -342,7 +361,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="kubelet-read-only-port",
         symptom="Any client in the network can list the pods of a node, with their environment.",
-        cause="The kubelet has a readOnlyPort.",
+        observation="A node accepted a connection on a port that should be closed.",
+        cause="The kubelet's readOnlyPort is enabled.",
         remediation="Set readOnlyPort: 0.",
         matches=lambda evidence: bool(evidence.facts(Connected)),
         object="KubeletSetting readOnlyPort",
@@ -351,7 +371,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="node-without-resolver",
         symptom="Image pulls fail on one node with 'no such host', while its pods resolve every name.",
-        cause="A resolver in the node's own configuration is wrong or down.",
+        cause="This DNS resolver of a node did not resolve a public hostname.",
         remediation="Correct the node's resolvers.",
         inspection="Read /etc/resolv.conf on the nodes, and ask {name} for a public name from there.",
         finds=lambda evidence: [each.address for each in evidence.facts(Resolver) if not each.works],
@@ -361,7 +381,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="resolver-in-cluster",
         symptom="After a power cut no public name resolves; Flux and image pulls fail with 'no such host'.",
-        cause="The nodes use the cluster's own DNS, which forwards to the resolvers of its node: itself.",
+        cause="A node uses this DNS resolver, which runs inside the cluster.",
         remediation="Give every node a resolver outside the cluster, and restart the pods of the cluster DNS.",
         inspection="Read /etc/resolv.conf on the nodes, and ask {name} for a public name from there.",
         finds=_resolves_by_itself,

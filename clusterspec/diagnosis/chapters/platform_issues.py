@@ -70,7 +70,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="mirror-skipped",
         symptom="The cache lacks the images that a node pulls.",
-        cause="The node's configuration has no mirror for the registry.",
+        cause="The node has no mirror for a registry that the inventory lists as mirrored.",
         remediation="Configure the mirror for each registry on every node.",
         finds=within(Observations, _skipped),
         object="Node *",
@@ -80,7 +80,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="mirror-without-fallback",
         symptom="After a power cut no image can be pulled, not even that of the cache.",
-        cause="The node's registry mirror has no endpoint besides the cache.",
+        cause="All endpoints of one of the node's registry mirrors are on the same host.",
         remediation="Configure the upstream registry as the last endpoint.",
         matches=contradicted,
         finds=within(Observations, _without_fallback),
@@ -91,7 +91,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="backup-overdue",
         symptom="The newest snapshot is more than a day old.",
-        cause="The CronJob is suspended, fails, or was never scheduled.",
+        cause="The backup CronJob is missing, is suspended, or has not succeeded in the last 25 hours.",
         remediation="Read the log of its last Job, and run it by hand.",
         finds=within(Observations, _overdue),
         reproduce="clusterspec lab run --profile conformance --fault backups_overdue",
@@ -99,7 +99,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="backup-useless",
         symptom="Every night there is a new snapshot, but none can be restored.",
-        cause="The snapshots are truncated, empty, or of another server.",
+        cause="A snapshot is empty or could not be restored.",
         remediation="Repair the CronJob, and test a restore after each change to it.",
         matches=_useless,
         object="CronJob of the backups",
@@ -108,7 +108,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="backup-schedule-rare",
         symptom="The last snapshot is recent, but none follows for weeks.",
-        cause="The schedule of the CronJob was changed.",
+        cause="The backup CronJob is not scheduled to run in the next 25 hours.",
         remediation="Restore a daily schedule.",
         matches=_rare,
         object="CronJob of the backups",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters import certificates
 from clusterspec.diagnosis.chapters.public_path import (
     PROXY,
@@ -98,6 +99,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="http-passed-on",
         symptom="A website of the cluster answers on port 80 of the VPS.",
+        observation="The VPS did not respond to a plain HTTP request with its own HTTP 404.",
         cause="The VPS forwards port 80 to the cluster.",
         remediation="Let the VPS itself answer port 80.",
         matches=on(Observations, _http_forwarded),
@@ -106,7 +108,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="open-to-the-world",
         symptom="The API VIP answers the public internet.",
-        cause="The VPS forwards packets of the public internet into the tailnet, and masquerades their source.",
+        observation="A cluster VIP accepted a connection from the public internet.",
+        cause="The VPS forwards and masquerades public traffic into the tailnet.",
         remediation="Turn off IP forwarding on the VPS, or filter the traffic into the tailnet.",
         matches=on(Observations, _exposed),
         reproduce="clusterspec lab run --profile conformance --fault open_to_the_world",
@@ -114,7 +117,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="sni-terminated-at-vps",
         symptom="A public website presents a certificate that is not the cluster's.",
-        cause="The host is missing in the VPS' map of forwarded names.",
+        observation="The VPS presents its own certificate for a website of the cluster.",
+        cause="The hostname is missing from the SNI map on the VPS.",
         remediation="Forward the cluster's domain and all its subdomains to the ingress VIP.",
         matches=_terminated_at_vps,
         reproduce="clusterspec lab run --profile conformance --fault sni_terminated_at_vps",
@@ -122,7 +126,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="tailscale-bad-cidr",
         symptom="Every public website is down, but answers at home: the VPS has lost its route.",
-        cause="No node advertises the route, or the tailnet rejects it for its host bits (10.0.3.4/28).",
+        observation="The VPS has no tailnet route to the API VIP, which responds to the workstation.",
+        cause="No node advertises the route, or the tailnet rejects it because the CIDR has host bits set.",
         remediation="Advertise one network without host bits that covers all VIPs, such as 10.0.3.0/27.",
         inspection="On the VPS, run `tailscale status` and `ip route get {vips.api}`.",
         matches=on(Observations, _no_route),
@@ -133,7 +138,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="unknown-sni-leaks",
         symptom="A website of the VPS is down; scanners reach the ingress controller with any SNI.",
-        cause="The VPS forwards unknown names by default.",
+        cause="The VPS forwards TLS connections with an unknown SNI to the ingress controller.",
         remediation="Make the VPS' own server the default of the map.",
         matches=on(Observations, lambda snapshot: forwarded(value_or(snapshot.unknown_sni, {}))),
         about=("networking/vps_proxy",),
@@ -142,7 +147,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="vps-proxy-down",
         symptom="Every public website is down, but the cluster and its DNS records are healthy.",
-        cause="nginx is not running on the VPS: its configuration is invalid, or its port is in use.",
+        observation="The VPS does not accept connections on port 443.",
+        cause="nginx is not running, because its configuration is invalid or its port is in use.",
         remediation="Run `nginx -t`, and read nginx's log.",
         inspection=(
             "See whether the VPS {vantages.vps.address} is on and can be reached, and what `ss -lnt` lists there."
@@ -154,15 +160,20 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="proxy-header-unexpected",
         symptom="Every public website resets the connection, while the VPS and the ingress VIP are healthy.",
-        cause="The VPS sends a PROXY header that the ingress controller does not expect, or uses a port without TLS.",
-        remediation="Set proxy_protocol on both sides or on neither.",
+        observation="TLS handshakes succeed at the ingress VIP, but fail for every website at the VPS.",
+        cause=(
+            "The VPS sends a PROXY header that the ingress controller does not expect, or forwards to a port "
+            "without TLS."
+        ),
+        remediation=issue_rules.VPS_HANDSHAKE_FAILS.remediation,
         matches=_garbled,
         reproduce="clusterspec lab run --profile conformance --fault proxy_header_sent",
     ),
     KnownIssue(
         slug="idle-connections-cut",
         symptom="Long polls, clones and web sockets end after some seconds without data.",
-        cause="The VPS' proxy closes idle connections early.",
+        observation="An idle connection to a website was closed.",
+        cause="The proxy timeout on the VPS is too short.",
         remediation="Raise proxy_timeout on the VPS.",
         matches=lambda evidence: any(each.closed for each in evidence.facts(Idle)),
         reproduce="clusterspec lab run --profile conformance --fault idle_connections_cut",
@@ -170,15 +181,17 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="vps-certificate-ending",
         symptom="The VPS' own websites will soon have an expired certificate, while the cluster's are renewed.",
-        cause="The renewal on the VPS fails, or its proxy was not reloaded after it.",
-        remediation="Renew it, and reload the proxy.",
+        observation="A certificate of the VPS has expired or expires within 30 days.",
+        cause="Renewal fails on the VPS, or the proxy was not reloaded after a renewal.",
+        remediation="Renew the certificate, and reload the proxy.",
         matches=_expiring,
         reproduce="clusterspec lab run --profile conformance --fault vps_certificate_ending",
     ),
     KnownIssue(
         slug="host-unplanned",
         symptom="An internal application answers the public internet.",
-        cause="An Ingress or a wildcard publishes its host, which the inventory does not plan.",
+        observation="A host that is not in the inventory responds to requests from the public internet.",
+        cause="An Ingress or a wildcard publishes the host.",
         remediation="Add the host to the inventory if it is meant to be public; otherwise remove it from its Ingress.",
         matches=_unplanned,
         object="Domain {cluster.domain}",
@@ -187,7 +200,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="login-missing",
         symptom="An application that must be behind a login serves anyone.",
-        cause="Its Ingress has lost the annotation for forward authentication.",
+        cause="A path that should require a login did not, and no Ingress configures authentication for it.",
         remediation="Restore the annotation (auth-url), or list the path in public_paths of the service in the "
         "inventory.",
         finds=lambda evidence: _without_login(evidence, covered=False),
@@ -198,8 +211,12 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="public-path-too-wide",
         symptom="Pages beside a public path, such as that of a webhook, need no login either.",
-        cause="The Ingress or the rule that exempts the public path has a shorter prefix.",
-        remediation="Give it the whole path, or list the prefix in public_paths of the service in the inventory.",
+        observation="A path did not require a login, although an Ingress configures authentication for it.",
+        cause="The rule that exempts a public path has too short a prefix.",
+        remediation=(
+            "Use the full public path in the exemption, or add the prefix to the service's public_paths in "
+            "the inventory."
+        ),
         finds=lambda evidence: _without_login(evidence, covered=True),
         object="Ingress of *",
         host="*",

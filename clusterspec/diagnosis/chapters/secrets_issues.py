@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters.secrets import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
@@ -87,8 +88,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="vault-sealed",
         symptom="A secret store is not Ready; new pods wait for their Secrets.",
-        cause="A Vault server restarted and did not unseal itself, or an administrator sealed it.",
-        remediation="Unseal it, then check in its log why it did not unseal itself.",
+        observation="The Vault server reports that it is sealed.",
+        cause="Auto-unseal failed after a restart, or an administrator sealed the server.",
+        remediation="Unseal the server, and check its log for why it did not unseal automatically.",
         inspection="Run `vault status` in the pod {name}, and read its log.",
         finds=within(Observations, _a_server_sealed),
         object="Pod {services.vault.namespace}/*",
@@ -98,7 +100,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="unseal-key-missing",
         symptom="After a power cut no Vault server starts; their pods have the event FailedMount.",
-        cause="The unseal key is no longer in its Secret. Only the running servers had it, or Vault itself.",
+        observation="No Vault server is unsealed, and this pod needs a Secret or key that does not exist.",
+        cause="The unseal key was removed from its Secret.",
         remediation="Restore the Secret from a copy outside the cluster. Never fill it from Vault.",
         finds=within(Observations, _without_key),
         object="Pod {services.vault.namespace}/*",
@@ -107,8 +110,9 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="store-kv-version",
         symptom="A secret store is Ready, and every ExternalSecret that refers to it is not.",
-        cause="The store reads Vault's secrets engine as KV version 1, and the engine has version 2.",
-        remediation="Set spec.provider.vault.version of the store to v2.",
+        observation="The store is configured for KV version 1, and none of its ExternalSecrets is Ready.",
+        cause="The Vault secrets engine uses KV version 2.",
+        remediation=issue_rules.STORE_KV_VERSION_MISMATCH.remediation,
         finds=within(Observations, _as_version_1),
         about=("secrets/external_secrets",),
         hides=("ExternalSecret *",),
@@ -117,7 +121,10 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="eso-generator-rotates",
         symptom="Logins of a service start to fail hours after its installation.",
-        cause="A generator creates a new password at every refresh, and the application keeps the first one.",
+        cause=(
+            "The ExternalSecret uses a generator and has a refreshInterval below 8760h, so its value is "
+            "regenerated."
+        ),
         remediation="Set refreshInterval to at least 8760h, or keep the password in Vault.",
         matches=contradicted,
         finds=within(Observations, _regenerated),
@@ -128,7 +135,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="secret-change-unheard",
         symptom="Logins of an application fail hours after its secret was changed in Vault.",
-        cause="The workload is not annotated for Reloader, so its pods keep the old value after a change.",
+        cause="The workload has no Reloader annotation, so its pods keep the old value when a Secret changes.",
         remediation="Add the annotation `reloader.stakater.com/auto`, and restart the workload once.",
         finds=among(Consumer, lambda each: each.not_reloaded),
         about=("secrets/rotation",),
@@ -137,7 +144,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="secret-in-git",
         symptom="A password is readable in a manifest or in the Git history.",
-        cause="It was written into a manifest or into the values of a chart.",
+        observation="The object contains a value that looks like a plaintext credential.",
+        cause="The credential was written into a manifest or into chart values.",
         remediation="Replace the password, keep the new one in Vault, and refer to it.",
         inspection="Look for the value in the manifests, and see whether it is a secret.",
         matches=contradicted,
@@ -148,7 +156,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="sealedsecret-wrong-keypair",
         symptom="SealedSecrets are not decrypted after a rebuild; pods wait for their Secrets.",
-        cause="The cluster does not have the key pair that they were sealed with.",
+        observation="The sealing key pair does not match layer 00, or a SealedSecret cannot be decrypted.",
+        cause="The cluster lacks the key pair that the SealedSecrets were sealed with.",
         remediation=(
             "If only some fail, seal them again. If all fail, bring back the key pair of layer 00, and never "
             "replace it while Git has secrets sealed with it."
@@ -168,7 +177,8 @@ KNOWN_ISSUES = of(
             "kubeseal uses a key that exists only in this cluster; the next rebuild cannot decrypt new "
             "SealedSecrets."
         ),
-        cause="The sealed-secrets controller creates a new key pair every 30 days unless renewal is turned off.",
+        observation="The cluster has sealing key pairs in addition to the one from layer 00.",
+        cause="Key renewal is enabled, so the controller creates a new key pair every 30 days.",
         remediation=(
             "Turn renewal off, and seal the affected secrets again with the key of layer 00. Only then delete the "
             "new key pair."
@@ -181,7 +191,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="sealing-certificate-ending",
         symptom="kubeseal will soon refuse the sealing certificate.",
-        cause="The certificate of layer 00 expires within 30 days.",
+        cause="The sealing certificate from layer 00 has expired or expires within 30 days.",
         remediation="Renew the certificate with the same key.",
         matches=on(Observations, _expiring),
         object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
@@ -190,7 +200,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="secret-never-refreshed",
         symptom="A value changes in Vault, and the cluster keeps the first one.",
-        cause="The ExternalSecret has refreshInterval 0 or a policy without refreshes.",
+        cause="The ExternalSecret has refreshInterval 0, or a refresh policy that never refreshes it.",
         remediation="Set a refreshInterval.",
         finds=among(ExternalSecret, lambda each: each.sources and each.refresh is None),
         object="ExternalSecret *",
@@ -199,7 +209,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="sealed-value-changed",
         symptom="A Secret works until the next rebuild, which restores an older value.",
-        cause="It was changed by hand, and the SealedSecret in Git was not.",
+        observation="The check of this Secret failed, although all SealedSecrets are decrypted.",
+        cause="The Secret was edited in the cluster, and its SealedSecret was not updated.",
         remediation="Seal the new value, and commit it.",
         finds=_by_hand,
         object="Secret *",

@@ -46,8 +46,11 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="second-default-class",
         symptom="A claim without a class gets a volume of an unplanned class.",
-        cause="A chart installed a second default StorageClass.",
-        remediation="Remove the annotation is-default-class from it.",
+        cause="More than one StorageClass is marked as the default.",
+        remediation=(
+            "Keep the annotation storageclass.kubernetes.io/is-default-class only on the StorageClass that "
+            "the inventory names."
+        ),
         finds=_second_default,
         object="StorageClass *",
         about=("storage/volumes",),
@@ -56,7 +59,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="rwo-rolling-deadlock",
         symptom="A rollout hangs: the new pod waits for the volume of the old pod.",
-        cause="A Deployment with one replica and an RWO volume has the strategy RollingUpdate.",
+        cause="The Deployment has one replica, a ReadWriteOnce volume and the RollingUpdate strategy.",
         remediation="Set the strategy to Recreate in the chart's values.",
         matches=contradicted,
         finds=_rolling,
@@ -67,8 +70,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="claim-deleted-in-use",
         symptom="An application works, and loses its volume at its next restart.",
-        cause="Its PersistentVolumeClaim was deleted, and only waits for the pod to end.",
-        remediation="Copy the data to a new claim before the pod ends.",
+        cause="The PVC is marked for deletion, and will be removed once no pod uses it.",
+        remediation="Copy the data to a new PVC before the pod exits.",
         finds=among(Claim, lambda each: each.deleting),
         reproduce="clusterspec lab run --profile conformance --fault claim_deleted_in_use",
     ),

@@ -22,7 +22,8 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="rollout-stuck",
         symptom="An application works, but in an earlier version than its Deployment says.",
-        cause="The new pods never become Ready, so that the old ones remain.",
+        observation="The workload still runs pods of an earlier revision.",
+        cause="The new pods do not become Ready.",
         remediation="Read the events and the log of the new pod; then correct the Deployment, or undo the rollout.",
         finds=_stuck,
         reproduce="clusterspec lab run --profile conformance --fault rollout_stuck",
