@@ -44,10 +44,13 @@ def document(found: Digest) -> dict[str, Any]:
 
 def _entry(entry: Entry) -> dict[str, Any]:
     cause = entry.cause
+    observations = entry.observations if cause.suspect else entry.observations[:_NAMES_KEPT]
     fields = {
+        "observed": [shortened(observation) for observation in observations],
         "down": list(cause.affects[:_NAMES_KEPT]),
         "object": cause.object,
         "reason": entry.reason,
+        "rule": entry.rule_name,
         "suspect": cause.suspect,
         "latent": cause.latent,
         "since": cause.since,

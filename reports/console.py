@@ -13,6 +13,7 @@ from typing import TextIO
 
 from clusterspec import text
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import folding
 from clusterspec.reports.causes import cause_of
 from clusterspec.reports.digest import Digest, Entry, Step
@@ -120,7 +121,7 @@ class Style:
         """Yield the findings that the owner accepts."""
         for cause in causes:
             yield from self.paragraph(
-                f"accepted: {cause.object}: {cause.reason} ({cause.accepted})", "dim", ""
+                f"accepted: {cause.object}: {format_reason(cause.reason)} ({cause.accepted})", "dim", ""
             )
 
 
@@ -219,7 +220,18 @@ class _Writer:
             yield [self.style.painted(f"{self.marks[kind]} and {rest:,} more, which -v lists", colour)]
 
     def entry(self, entry: Entry, kind: str, colour: str) -> list[str]:
-        return [*self._heading(entry, kind, colour), *self._body(entry)]
+        return [*self._format_observations(entry), *self._heading(entry, kind, colour), *self._body(entry)]
+
+    def _format_observations(self, entry: Entry) -> Iterator[str]:
+        observations = entry.observations
+        # A suspect may explain none of its failures, so it must not hide any.
+        limit = len(observations) if self.uncut or entry.cause.suspect else _NAMES_SHOWN
+        for observation in observations[:limit]:
+            yield from self.style.paragraph(
+                f"Failed: {observation if self.uncut else shortened(observation)}", first=""
+            )
+        if len(observations) > limit:
+            yield f"Failed: {len(observations) - limit:,} more, which -v lists"
 
     def _equals(self, others: Sequence[Entry]) -> Iterator[str]:
         if not others:
@@ -237,6 +249,7 @@ class _Writer:
             yield from style.paragraph(title or text.counted(len(entry.scenarios), "scenario"), colour, mark)
             return
         remarks = [
+            *([f"rule {entry.rule_name}"] if entry.rule_name else ()),
             *(["new"] if entry.is_new else ()),
             *(["warning"] if kind == "warning" or cause.warning else ()),
             *(["suspect"] if cause.suspect else ()),
@@ -265,6 +278,8 @@ class _Writer:
         elif cause.effects:
             most = len(cause.effects) if self.uncut else _NAMES_SHOWN + 1
             yield from style.paragraph(f"It causes: {text.listed(list(cause.effects), most)}", "dim")
+        if entry.rule_name and not cause.object:
+            yield from style.paragraph(f"Rule: {entry.rule_name}", "dim")
         if cause.change:
             yield from style.paragraph(f"Changed before: {cause.change}", "" if cause.revert else "dim")
         if cause.revert:

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from clusterspec import text
+from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import pins
 from clusterspec.reports.findings import identity
 from clusterspec.reports.judge import NOTHING_PASSED, PROFILES, TIERS, Judged, Result
@@ -59,8 +60,19 @@ class Entry:
 
     @property
     def reason(self) -> str:
-        """The word after the object; a known issue has none."""
-        return "" if self.cause.reason == self.cause.slug else self.cause.reason
+        """The word after the object: the name of the rule, or the product's own reason."""
+        return format_reason(self.cause.reason)
+
+    @property
+    def rule_name(self) -> str:
+        """The name of the rule, if ``reason`` is not that name already."""
+        name = self.root.rule_name if self.root and not self.cause.object else self.cause.rule
+        return "" if name == self.reason else name
+
+    @property
+    def observations(self) -> tuple[str, ...]:
+        """The observations of the failed steps, shown before the cause."""
+        return self.root.observations if self.root else ()
 
     @property
     def step(self) -> Step:
@@ -298,7 +310,6 @@ def _passes(judged: Judged, left_out: int) -> str:
         "left out": left_out,
     }
     rest = ", ".join(f"{count:,} {word}" for word, count in others.items() if count)
-    passes = (
-        f"{passed:,} of {text.counted(decided, 'scenario')} passed" if decided else "no scenario was decided"
-    )
+    none_decided = "no scenario passed" if judged.known else "no scenario was decided"
+    passes = f"{passed:,} of {text.counted(decided, 'scenario')} passed" if decided else none_decided
     return f"{passes}; {rest}" if rest else passes

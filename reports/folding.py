@@ -24,7 +24,8 @@ def folded(entries: Sequence[Entry]) -> list[list[Entry]]:
     """Return the groups of entries that differ only in their objects, in the order of their first ones."""
     groups: dict[object, list[Entry]] = {}
     for number, entry in enumerate(entries):
-        can_fold = len(entries) >= MANY and entry.cause.object and not entry.places
+        has_details = entry.places or (entry.cause.suspect and entry.observations)
+        can_fold = len(entries) >= MANY and entry.cause.object and not has_details
         groups.setdefault(_likeness(entry) if can_fold else number, []).append(entry)
     return list(groups.values())
 

@@ -9,7 +9,8 @@ from dataclasses import dataclass, replace
 from typing import Any, cast
 
 from clusterspec import text
-from clusterspec.reports import same_failure
+from clusterspec.findings.slugs import format_reason
+from clusterspec.reports import same_failure, step_failures
 from clusterspec.reports.judge import Judged, Result
 from clusterspec.reports.model import Cause, Incident, Run, Scenario, Verdict
 
@@ -59,6 +60,20 @@ class Root:
     def results(self) -> tuple[Result, ...]:
         """All scenarios that it explains."""
         return (*self.shown, *self.consequences)
+
+    @property
+    def observations(self) -> tuple[str, ...]:
+        """The observations of the failed steps, shown before the cause. Without a cause, ``title`` has them."""
+        return step_failures.list_observations(self.results, self.cause) if self.incident else ()
+
+    @property
+    def rule_name(self) -> str:
+        """The name of the rule; "" if nothing could be observed."""
+        if self.cause:
+            return self.cause.rule or format_reason(self.cause.reason)
+        if self.incident:
+            return format_reason(self.incident.slug)
+        return step_failures.STEP_FAILED.reason if self.results[0].verdict is Verdict.FAIL else ""
 
     @property
     def clean_ups(self) -> int:
@@ -266,7 +281,11 @@ def _root(
         cure = cause.remediation or ("" if cause.suspect else incident.cure)
         incident = replace(incident, cause=cause.headline, cure=cure)
     title = (
-        (incident.cause or slug) if incident else _observed(first) if len(key) == 1 else text.sentence(key[0])
+        (incident.cause or slug)
+        if incident
+        else step_failures.describe_failure(first)
+        if len(key) == 1
+        else text.sentence(key[0])
     )
     return Root(
         title=title,
@@ -277,13 +296,6 @@ def _root(
         since=since.get(first.scenario.id, ""),
         cause=cause,
     )
-
-
-def _observed(result: Result) -> str:
-    """The reason of a failure; in former runs that of a wait has only what was expected."""
-    if result.reason.lower().startswith("expected: ") and result.observed:
-        return text.sentence(f"Observed {result.observed}; expected: {result.expected}")
-    return result.reason
 
 
 def _cause(scenario: Scenario) -> str:

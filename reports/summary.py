@@ -15,6 +15,7 @@ _SHOWN = 10
 _QUOTED = 3
 """Pieces of evidence, and the last lines of each."""
 _LONGEST = 600
+_OBSERVATION_LENGTH = 160
 
 
 def down(found: Sequence[Root]) -> str:
@@ -26,14 +27,17 @@ def down(found: Sequence[Root]) -> str:
 def sentence(root: Root) -> str:
     """One cause in one line, for a notification."""
     many = f" ({text.counted(len(root.results), 'scenario')})" if root.results[1:] else ""
+    failures = _format_observations(root)
     if root.cause is None:
-        return f"{root.title}{many}"
+        return " ".join((*failures, f"{root.title}{many}"))
     change = root.cause.change and f"Changed before: {text.sentence(root.cause.change)}"
     advice = root.incident.cure if root.incident else ""
     cure = advice and f"{root.advice_label}: {text.sentence(advice)}"
     revert = root.cause.revert and f"To revert it: `{root.cause.revert}`."
     return " ".join(
-        filter(None, (down([root]), text.sentence(f"{_cut(root.title)}{many}"), change, revert, cure))
+        filter(
+            None, (*failures, down([root]), text.sentence(f"{_cut(root.title)}{many}"), change, revert, cure)
+        )
     )
 
 
@@ -51,12 +55,19 @@ def lines(found: Sequence[Root], others: Sequence[Cause] = (), most: int = _SHOW
     """The first causes, each with its evidence; then what else is broken. Free of control characters."""
     said = [down(found)] if down(found) else []
     for root in found[:most]:
-        said += [_heading(root)]
+        said += [*_format_observations(root), _heading(root)]
         said += [f"  {label + ':':<9} {_cut(value)}" for label, value in _details(root) if value]
     if found[most:]:
         said += [f"and {len(found) - most:,} more, which the report has"]
     said += [f"also broken, but no cause of these: {_cut(each.headline)}" for each in others[:most]]
     return map(text.clean, said)
+
+
+def _format_observations(root: Root) -> list[str]:
+    """Notifications are short, so one observation stands for all failures that have a confirmed cause."""
+    observations = root.observations
+    limit = _SHOWN if root.cause and root.cause.suspect else 1
+    return [f"Failed: {shortened(observation, _OBSERVATION_LENGTH)}" for observation in observations[:limit]]
 
 
 def _heading(root: Root) -> str:

@@ -25,7 +25,7 @@ def announce(config: pytest.Config, meeting: Shared, causes: Iterable[Cause]) ->
         # A digest, because this file is not redacted.
         key = hashlib.sha256(f"{cause.object} {cause.reason}".encode(errors="replace")).hexdigest()
         told = {each["key"] for each in meeting.records(_TOPIC)}
-        if cause.suspect or key in told or len(told) >= _MOST:
+        if cause.suspect or cause.accepted or key in told or len(told) >= _MOST:
             continue
         with contextlib.suppress(OSError):  # progress is optional
             meeting.add_record(_TOPIC, {"key": key, "at": time.time()})

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from clusterspec.diagnosis.causes import Naming, discover
 from clusterspec.faults.catalogue import relation
+from clusterspec.findings.slugs import RULE_NAMES
 from clusterspec.reports import attachments
 from clusterspec.reports.causes import finding_of
 from clusterspec.reports.model import Attachment, Cause, Incident, Run, Scenario
@@ -26,13 +27,19 @@ def with_causes(run: Run, folder: Path) -> Run:
     for scenario in sorted(red, key=lambda scenario: (scenario.started, scenario.id)):
         # Every scenario is named, because its snapshots also serve the later ones.
         again[scenario.id] = named(scenario, naming, run.settings)
-        if any(not cause.blamed for cause in scenario.diagnosis):  # a trace cannot be repeated
-            causes = tuple(_with_safe_advice(cause, run.settings) for cause in scenario.diagnosis)
+        # Neither a trace nor the run's --disable and [[accepted]] can be applied again.
+        if scenario.accepted or any(cause.accepted or not cause.blamed for cause in scenario.diagnosis):
+            causes = tuple(_add_rule(_with_safe_advice(cause, run.settings)) for cause in scenario.diagnosis)
             again[scenario.id] = replace(scenario, diagnosis=causes)
     scenarios = tuple(again.get(scenario.id, scenario) for scenario in run.scenarios)
     still_named = {slug for scenario in scenarios for slug in scenario.causes} - discover().keys()
     retired = (incident for incident in run.incidents if incident.slug in still_named)
     return replace(run, scenarios=scenarios, incidents=(*known_causes(), *retired))
+
+
+def _add_rule(cause: Cause) -> Cause:
+    """Add the rule name to a known issue that an earlier release stored without one."""
+    return replace(cause, rule=cause.rule or RULE_NAMES.get(cause.reason, ""))
 
 
 def _with_safe_advice(cause: Cause, settings: Mapping[str, str]) -> Cause:
@@ -46,6 +53,6 @@ def _with_safe_advice(cause: Cause, settings: Mapping[str, str]) -> Cause:
 def known_causes() -> tuple[Incident, ...]:
     """Return all known causes, as in the record of a run."""
     return tuple(
-        Incident(issue.slug, issue.symptom, issue.cause, issue.remediation, issue.reproduce)
+        Incident(issue.slug, issue.symptom, issue.format_message(), issue.remediation, issue.reproduce)
         for issue in discover().values()
     )

@@ -92,10 +92,11 @@ def test_a_suspect_is_printed_as_one_everywhere_with_a_step_that_only_looks(tmp_
     run = Run("1", "c", "t", "2026-01-01T10:00:00Z", scenarios=(scenario,), incidents=known_causes())
     judged = judge(run)
     found, document = roots(run, judged), results.results(run, judged)
-    lines = list(summary.lines(found))
+    observed, *lines = summary.lines(found)
+    assert observed == "Failed: storage-class-default: no."
     assert (
         lines[0]
-        == "suspect: EtcdMember node0: The only member of etcd is not reachable from the workstation."
+        == "suspect: EtcdMember node0: EtcdQuorumLost: The only member of etcd is not reachable from the workstation."
     )
     assert lines[1].startswith("  to check: On node0, see whether etcd runs")
     why = terminal.explained(
@@ -116,7 +117,7 @@ def test_a_suspect_in_a_saved_run_loses_the_advice_to_restore(tmp_path):
     run = Run("1", "c", "t", "", scenarios=(replace(red(UNSEEN), diagnosis=(saved,), causes=(slug,)),))
     (cause,) = with_causes(run, tmp_path).scenarios[0].diagnosis
     assert cause.remediation.startswith("On nuc, see whether etcd runs")
-    assert replace(cause, remediation=saved.remediation) == saved
+    assert replace(cause, remediation=saved.remediation) == replace(saved, rule="EtcdQuorumLost")
 
 
 def test_every_issue_that_can_be_a_suspect_has_a_step_that_only_looks():

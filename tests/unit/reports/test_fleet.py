@@ -43,7 +43,7 @@ def test_red_and_silent_clusters_are_first_with_their_cause(tmp_path: Path) -> N
     said = shown(tmp_path)
     assert "1 of 3 clusters is red" in said
     assert "1 cluster had no run in the last 26 hours before 2025-12-14 21:04 UTC." in said
-    assert "Causes by number of clusters 1The card has a static address" in said
+    assert "Causes by number of clusters 1A network interface of the node" in said
     rows = said[said.index("Last run") :]
     assert (
         rows.index("oslo lab 1 of 2red in 1 of 2 runsDNSThe card")

@@ -116,6 +116,6 @@ def test_causes_are_named_again_from_a_saved_run(out: Path) -> None:
     save(out, replace(run(red), id="20251211T210411Z-0004"))
     assert store.load(store.find(out)).scenarios[0].causes == ()
     assert main([str(out)]) == 1
-    assert "A chart installed a second default StorageClass." in (out / "index.html").read_text()
+    assert "More than one StorageClass is marked as the default." in (out / "index.html").read_text()
     (recorded,) = json.loads((out / "results.json").read_text())["scenarios"]
     assert recorded["causes"] == ["second-default-class"]

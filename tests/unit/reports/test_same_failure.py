@@ -43,7 +43,10 @@ def test_a_missing_intermediate_certificate_is_one_problem():
         red("certificates", CUT),
     )
     assert problem.cause.reason == CUT.reason
-    assert problem.cause.change == "Secret chat/tls: The Secret of a Certificate was edited by hand."
+    assert (
+        problem.cause.change
+        == "Secret chat/tls: EditedByHand: The Secret of a Certificate was edited by hand."
+    )
     assert sorted(problem.scenarios) == ["certificates", "login", "no-edit-beside-git", "pages", "room"]
     assert [result.scenario.id for result in problem.root.shown] == ["certificates"]
 

@@ -1,0 +1,47 @@
+"""Failed steps: the observation that reports show before any cause, and the rule for steps that declare none."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from clusterspec import text
+from clusterspec.findings.rule import Rule
+from clusterspec.reports.judged import Result
+from clusterspec.reports.model import Cause
+
+STEP_FAILED = Rule(
+    "StepFailed",
+    summary="A step without a rule of its own failed, and no cause was confirmed. Its object is `Scenario ID`.",
+    remediation="Compare the observed value with the value that the step expects.",
+    failing="A plain `assert` fails in one of your own steps.",
+    harmless="The step fails because of a crashing pod, which is reported under its own rule.",
+)
+
+
+def describe_failure(result: Result) -> str:
+    """Return why a scenario failed. In runs of earlier releases, the reason of a wait has only the expectation."""
+    if result.reason.lower().startswith("expected: ") and result.observed:
+        return text.sentence(f"Observed {result.observed}; expected: {result.expected}")
+    return result.reason
+
+
+def list_observations(results: Iterable[Result], cause: Cause | None) -> tuple[str, ...]:
+    """Return "scenario id: observation" for each distinct failure, unless the cause is that observation itself."""
+    ids_by_observation: dict[str, list[str]] = {}
+    for result in results:
+        has_failed_step = any(step.error for step in result.scenario.steps)
+        if has_failed_step and not (cause and _is_own_finding(cause, result)):
+            ids_by_observation.setdefault(describe_failure(result), []).append(result.scenario.id)
+    return tuple(f"{text.listed(ids, 2)}: {observation}" for observation, ids in ids_by_observation.items())
+
+
+def _is_own_finding(cause: Cause, result: Result) -> bool:
+    """Tell whether the step itself reported the cause, rather than a later diagnosis."""
+    scenario = result.scenario
+    if scenario.findings:
+        return True
+    if cause.blamed:
+        return any(step.blamed and step.blamed.message == cause.message for step in scenario.steps)
+    # A step that fails with findings lists them. Each is printed as a cause, or as a part of one.
+    step_output = "\n".join(f"{step.error}\n{step.observed}" for step in scenario.steps if step.error)
+    return any(f"{finding.object}: {finding.reason}" in step_output for finding in scenario.diagnosis)
