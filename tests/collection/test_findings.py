@@ -86,3 +86,46 @@ def test_only_the_features_of_named_scenarios_are_loaded(suite: Suite):
     assert suite.run("--scenario=water-kettle-3").ret == 0
     assert not (suite.root / "loaded").exists()
     assert suite.results()["selection"] == "--scenario=water-kettle-3"
+
+
+SOURCE_IMPORTS = """\
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.finding import Finding, Found
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rules import NOT_FOUND
+from clusterspec.probes.cluster.access import BootstrapToken
+from clusterspec.steps.vocabulary.record import no_findings
+
+MISSING = Finding.of(NOT_FOUND, Ref("Secret", "a", "b"), "it does not exist")
+"""
+SOURCES = {
+    "probe": ("no_findings([MISSING])", "Secret a/b", "NotFound"),
+    "raised": ("assert kettle; raise Found([MISSING])", "Secret a/b", "NotFound"),
+    "step rule": ("with blaming(NOT_FOUND, MISSING.object): assert not kettle", "Secret a/b", "NotFound"),
+    "plain assertion": ("assert not kettle", "Scenario bootstrap-tokens-expire", "StepFailed"),
+    "known issue": (
+        'observed("the token", BootstrapToken(secret="old", name="old", ends=None), "here"); assert not kettle',
+        "Secret kube-system/old",
+        "BootstrapTokenPermanent",
+    ),
+}
+
+
+@pytest.mark.parametrize(("body", "subject", "rule"), SOURCES.values(), ids=SOURCES.keys())
+def test_the_printed_rule_can_be_disabled_or_accepted(suite: Suite, body, subject, rule):
+    steps = STEPS.replace("hot(kettle)", "hot(kettle, observed)").replace(
+        'assert kettle["degrees"] > 90', body
+    )
+    feature = FEATURE.replace("  Scenario", "  @id:bootstrap-tokens-expire\n  Scenario")
+    suite.add("water/kettle", feature, SOURCE_IMPORTS + steps)
+    result = suite.run("--disable-rule=Paused")
+    assert result.ret == 1
+    result.stdout.fnmatch_lines(["*: 1 problem", f"* {rule}"])
+    assert suite.run(f"--disable-rule={rule}").ret == 0
+    entry = (
+        f'[[accepted]]\nobject = "{subject}"\nfinding = "{rule}"\nreason = "known"\nexpires = 2999-01-01\n'
+    )
+    suite.write("inventories/lab.toml", f"{INVENTORY}\n{entry}")
+    result = suite.run()
+    assert result.ret == 0
+    assert "matches nothing" not in result.stdout.str()

@@ -67,7 +67,9 @@ def sort(
     enabled = (
         finding
         for finding in found
-        if not expectations.is_disabled(finding.reason, finding.rule or catalogue.rule_of(finding.reason))
+        if not expectations.is_disabled(
+            finding.reason, finding.rule or catalogue.rule_of(finding.reason), finding.slug
+        )
     )
     remaining = accept(enabled, acceptances, today)
     problems, warnings = _by_level(remaining.open, expectations)

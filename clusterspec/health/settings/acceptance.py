@@ -83,16 +83,16 @@ def _fits(text: str, pattern: str) -> bool:
 
 
 def matching(
-    subject: str, reason: str, acceptances: Iterable[Acceptance], rule: Rule | None = None
+    subject: str, reason: str, acceptances: Iterable[Acceptance], rule: Rule | None = None, slug: str = ""
 ) -> list[Acceptance]:
-    """Return the entries for an object and a reason, or a former one of its rule; the one that ends last comes first.
+    """Return the entries that match an object and any name of its finding, the latest expiry first.
 
-    rule: by default the one that has this reason.
+    rule: by default the one that has this reason. slug: identifies the known issue, if the finding is one.
     """
     entries = [entry for entry in acceptances if _fits(subject, entry.object)]
     if not entries:
         return []
-    reasons = (reason, *(rule.former_reasons if rule else catalogue.former_reasons(reason)))
+    reasons = catalogue.list_names(reason, rule, slug)
     entries = [entry for entry in entries if any(_fits(name, entry.finding) for name in reasons)]
     return sorted(entries, key=lambda entry: entry.expires, reverse=True)
 
@@ -109,7 +109,7 @@ def accept(found: Iterable[F], acceptances: Iterable[Acceptance], today: date) -
     accepted: list[tuple[F, str]] = []
     matched = set[str]()
     for finding in found:
-        entries = matching(str(finding.object), finding.reason, acceptances, finding.rule)
+        entries = matching(str(finding.object), finding.reason, acceptances, finding.rule, finding.slug)
         matched.update(map(label, entries))
         if not entries:
             still_open.append(finding)

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from clusterspec.findings import catalogue
 from clusterspec.findings.rule import Rule
 from clusterspec.health.backups.restores import Drilled
 
@@ -39,10 +40,9 @@ class Expectations:
     failure_domains: tuple[str, ...] = ()
     drills: tuple[Drilled, ...] = ()
 
-    def is_disabled(self, reason: str, rule: Rule | None = None) -> bool:
-        """Whether findings with this reason are switched off, by their reason or by a name of their rule."""
-        names = (reason, rule.reason, *rule.former_reasons) if rule else (reason,)
-        return not self.disabled.isdisjoint(names)
+    def is_disabled(self, reason: str, rule: Rule | None = None, slug: str = "") -> bool:
+        """Tell whether a finding is disabled by its reason, a name of its rule, or the slug of its known issue."""
+        return bool(self.disabled) and not self.disabled.isdisjoint(catalogue.list_names(reason, rule, slug))
 
     @property
     def notes(self) -> tuple[str, ...]:

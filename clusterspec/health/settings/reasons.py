@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from difflib import get_close_matches
 
-from clusterspec.findings import catalogue
+from clusterspec.findings import catalogue, slugs
 from clusterspec.findings.rule import Rule
 from clusterspec.health.operators.events import EVENT_REPEATS
 from clusterspec.health.operators.status_conditions import CONDITION_FAILED
@@ -32,6 +32,8 @@ def is_known(reason: str) -> bool:
     """Whether findings have this reason, or had it in a release."""
     return (
         reason in catalogue.reasons()
+        or reason in slugs.RULE_NAMES
+        or reason in catalogue.list_repository_checks()
         or any(reason in rule.names for rule in catalogue.called(reason))
         or bool(quoting(reason))
     )

@@ -1,0 +1,94 @@
+"""Applies ``--disable`` and ``[[accepted]]`` to the causes of a finished scenario, whatever their source.
+
+Analyzers and `no_findings` drop such findings early, so that the scenario can continue and pass. Assertions, traces,
+known issues and repository checks have a rule only after a step has failed. The remaining steps did not run, so such a
+scenario becomes a known failure, not a pass. Both stages match by `catalogue.list_names`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import date
+
+from clusterspec.findings import catalogue
+from clusterspec.health.settings import acceptance
+from clusterspec.health.settings.acceptance import Acceptance
+from clusterspec.health.settings.expectations import Expectations
+from clusterspec.reports.model import Cause, Scenario, Verdict
+from clusterspec.reports.step_failures import STEP_FAILED
+
+_DISABLED = "the rule is disabled"
+
+
+def suppress_causes(
+    scenario: Scenario, expectations: Expectations, acceptances: Sequence[Acceptance], today: date
+) -> Scenario:
+    """Return the scenario with its disabled and accepted causes marked.
+
+    If the scenario stays red for another reason, these causes move from ``diagnosis`` to ``accepted``.
+    """
+    if not (scenario.verdict.red and (expectations.disabled or acceptances)):
+        return scenario
+    matched_labels = set(scenario.matched)
+
+    def mark_cause(cause: Cause) -> Cause:
+        rule = catalogue.rule_of(cause.rule or cause.reason)
+        entries_by_object = [
+            acceptance.matching(name, cause.reason, acceptances, rule, cause.slug)
+            for name in _list_objects(cause, scenario)
+        ]
+        matched_labels.update(acceptance.label(entry) for entries in entries_by_object for entry in entries)
+        if expectations.is_disabled(cause.reason, rule, cause.slug):
+            return replace(cause, accepted=_DISABLED)
+        if all(entries and entries[0].expires >= today for entries in entries_by_object):
+            return replace(cause, accepted=acceptance.why_accepted(entries_by_object[0][0]))
+        return cause
+
+    causes = [mark_cause(cause) for cause in scenario.diagnosis]
+    if (implicit := _make_implicit_cause(scenario)) and (implicit := mark_cause(implicit)).accepted:
+        causes.append(implicit)
+    if any(cause.blamed and cause.accepted for cause in causes):
+        # Suspects are only guesses about the step's failure, so they cannot keep it red.
+        causes = [cause for cause in causes if cause.accepted or not cause.suspect]
+    return _replace_causes(replace(scenario, matched=tuple(sorted(matched_labels))), causes)
+
+
+def _list_objects(cause: Cause, scenario: Scenario) -> list[str]:
+    """Return the objects that must all be accepted: one cause stands for all violations of a repository check."""
+    violators = [
+        violation.object or f"File {violation.file}"
+        for violation in scenario.findings
+        if violation.level == "violation" and not violation.waived
+    ]
+    return violators or [cause.object]
+
+
+def _make_implicit_cause(scenario: Scenario) -> Cause | None:
+    """Return a cause for a failed step that neither declares a rule nor has a confirmed cause."""
+    errors = "\n".join(step.error for step in scenario.steps)
+    has_rule = any(
+        not cause.suspect or f"{cause.object}: {cause.reason}" in errors for cause in scenario.diagnosis
+    )
+    if scenario.verdict is not Verdict.FAIL or has_rule:
+        return None
+    slug = "" if scenario.diagnosis else scenario.root
+    return Cause(
+        f"Scenario {scenario.id}", slug or STEP_FAILED.reason, scenario.reason, slug=slug, blamed=True
+    )
+
+
+def _replace_causes(scenario: Scenario, causes: Sequence[Cause]) -> Scenario:
+    suppressed = tuple(cause for cause in causes if cause.accepted)
+    remaining = tuple(cause for cause in causes if not cause.accepted)
+    if not suppressed:
+        return scenario
+    if scenario.verdict is Verdict.FAIL and not remaining and any(not cause.suspect for cause in causes):
+        return replace(scenario, diagnosis=suppressed)
+    return replace(
+        scenario,
+        diagnosis=remaining,
+        accepted=(*scenario.accepted, *suppressed),
+        causes=scenario.causes if remaining else (),
+        root=remaining[0].name if remaining else "",
+    )

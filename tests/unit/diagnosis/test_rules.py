@@ -1,0 +1,162 @@
+"""Every failure has one rule, which is printed after the step's observation and can be disabled or accepted."""
+
+import json
+from dataclasses import replace
+from datetime import date
+from types import SimpleNamespace
+
+import pytest
+
+from clusterspec.diagnosis import snapshot
+from clusterspec.diagnosis.causes import Naming, discover
+from clusterspec.faults.catalogue import relation
+from clusterspec.findings import catalogue, slugs
+from clusterspec.health.settings.expectations import Expectations
+from clusterspec.health.settings.reasons import is_known
+from clusterspec.health.settings.suppression import suppress_causes
+from clusterspec.inventory.cluster import Accepted
+from clusterspec.probes.outcomes import Refused
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import brief, console, html, summary
+from clusterspec.reports.causes import cause_of
+from clusterspec.reports.digest import digest
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict, Violation
+from clusterspec.runner.causes import named, with_causes
+from tests.unit.diagnosis import test_recordings as recordings
+from tests.unit.diagnosis.test_advice import NO_ETCD, plane, red
+
+TODAY = date(2026, 1, 1)
+SUSPECT = Cause("Node n2", "zombie-kubelet", "No connection.", suspect=True, slug="zombie-kubelet")
+BLAMED = Cause("Host a", "UnexpectedAnswer", "HTTP 404", blamed=True)
+TRACED = Cause("Kustomization a/b", "BuildFailed", rule="ConditionFailed", slug="manifests-not-built")
+
+
+def make_failure(*causes, name="mine", error="HTTP 404", **fields):
+    steps = (Step("Then", "it works", Verdict.FAIL, error=error),)
+    names = tuple(cause.name for cause in causes)
+    return Scenario(name, "F", name, Verdict.FAIL, steps=steps, diagnosis=causes, causes=names, **fields)
+
+
+def make_run(*failures, disable=(), accept=(), expires=TODAY):
+    passed = Scenario("ok", "F", "ok", Verdict.PASS, steps=(Step("Then", "it works", Verdict.PASS),))
+    entries = [Accepted(subject, name, "known", expires) for subject, name in accept]
+    expectations = Expectations(disabled=frozenset(disable))
+    filtered = (suppress_causes(failure, expectations, entries, TODAY) for failure in failures)
+    return Run(
+        "1", "c", "t", "2026-01-01T10:00:00Z", finished="2026-01-01T10:01:00Z", scenarios=(passed, *filtered)
+    )
+
+
+def get_status(failure, **options):
+    return judge(make_run(failure, **options)).exit_code
+
+
+def find_causes(recording):
+    issue = discover()[recordings.cause_of(recording)]
+    evidence = next(filter(issue.matches, recordings.evidence(recording)))
+    return [cause_of(finding) for finding in issue.findings(evidence, recordings.SETTINGS)]
+
+
+def test_every_known_issue_has_exactly_one_rule():
+    assigned = [*slugs.ALIASES.values(), *(slug for cases in slugs.CASES.values() for slug in cases)]
+    rule_names = {*catalogue.reasons(), *catalogue.list_repository_checks()}
+    assert sorted(assigned) == sorted(discover())
+    assert set(slugs.RULE_NAMES.values()) <= rule_names
+    assert rule_names.isdisjoint(assigned)
+    assert all(map(is_known, (*assigned, "one-owner")))
+    assert not any(catalogue.rule_of_slug(slug).shallow for slug in recordings.WRITTEN)
+
+
+@pytest.mark.parametrize("recording", recordings.RECORDINGS)
+def test_a_known_issue_keeps_its_stored_reason_and_is_filtered_by_either_name(recording):
+    causes = find_causes(recording)
+    failure, slug = make_failure(*causes), recordings.cause_of(recording)
+    run = make_run(failure)
+    printed = digest(run, judge(run)).problems[0].reason
+    assert (causes[0].reason, causes[0].slug, causes[0].rule) == (slug, slug, printed)
+    assert get_status(failure, disable=["StepFailed"]) == 1
+    for name in (printed, slug):
+        assert get_status(failure, disable=[name]) == 0
+        assert get_status(failure, accept=[(cause.object, name) for cause in causes]) == 0
+
+
+def test_a_message_has_the_values_and_labels_its_guess():
+    assert find_causes("refresh_of_three_hours (recorded)")[0].message.startswith(
+        "The SOA refresh interval is 10800 s"
+    )
+    observed, _, guess = find_causes("kubelet_undead")[0].message.partition("Likely cause:")
+    assert "containerd" in guess
+    assert "containerd" not in observed
+
+
+@pytest.mark.parametrize("name", ["BuildFailed", "ConditionFailed", "manifests-not-built"])
+def test_a_traced_cause_is_filtered_by_any_of_its_names(name):
+    failure, entries = make_failure(TRACED), [(TRACED.object, name)]
+    assert get_status(failure, disable=[name]) == get_status(failure, accept=entries) == 0
+    assert get_status(failure, accept=entries, expires=date(2025, 12, 31)) == 1
+    assert get_status(failure, accept=[("Kustomization a/other", name)]) == 1
+
+
+def test_only_an_alias_matches_the_whole_rule():
+    assert get_status(make_failure(Cause("Deployment a/b", "Paused")), disable=["rollout-paused"]) == 0
+    assert get_status(make_failure(TRACED), disable=["git-login-refused"]) == 1
+
+
+def test_every_violation_of_a_repository_check_must_be_accepted():
+    violations = tuple(Violation("one-owner", name, level="violation") for name in ("a.yaml", "b.yaml"))
+    failure = named(make_failure(findings=violations), Naming({}))
+    assert get_status(failure, accept=[("File a.yaml", "one-owner")]) == 1
+    assert get_status(failure, accept=[("File *", "one-owner")]) == 0
+    assert get_status(failure, disable=["one-owner"]) == 0
+
+
+def test_a_suspect_decides_no_exit_status():
+    assert get_status(make_failure(SUSPECT), disable=["KubeletStopped"]) == 1
+    assert get_status(make_failure(SUSPECT, BLAMED), disable=["UnexpectedAnswer"]) == 0
+
+
+def test_a_disabled_cause_is_no_problem_beside_another_one():
+    run = make_run(make_failure(TRACED, Cause("Secret a/b", "NotFound")), disable=["BuildFailed"])
+    assert [entry.reason for entry in digest(run, judge(run)).problems] == ["NotFound"]
+
+
+@pytest.mark.parametrize("causes", [(), (BLAMED,)])
+def test_a_saved_run_keeps_its_exit_status(causes, tmp_path):
+    run = make_run(make_failure(*causes), disable=["UnexpectedAnswer", "StepFailed"])
+    assert judge(with_causes(run, tmp_path)).exit_code == 0
+
+
+def test_every_observation_precedes_a_suspect_in_every_output(tmp_path):
+    errors = [f"HTTP 40{number}" for number in range(5)]
+    failures = (make_failure(SUSPECT, name=f"s{number}", error=error) for number, error in enumerate(errors))
+    run = with_causes(make_run(*failures), tmp_path)
+    judged = judge(run)
+    result = digest(run, judged)
+    for output in (
+        "\n".join(console.lines(result, console.Style())),
+        json.dumps(brief.document(result)),
+        summary.sentence(result.problems[0].root),
+        html.render(run, judged, tmp_path, Redactor()).partition('<li class="root')[2],
+    ):
+        assert max(map(output.index, errors)) < output.index("Node n2") < output.index("KubeletStopped")
+
+
+def test_an_exception_in_a_step_gets_no_suspect():
+    scenario = red(plane(NO_ETCD, Refused()))
+    assert named(scenario, Naming(relation())).diagnosis
+    assert not named(replace(scenario, broken=True), Naming(relation())).diagnosis
+
+
+@pytest.mark.parametrize(("key", "place"), snapshot._PLACE_BY_FIELD.items())
+def test_a_place_that_is_out_of_reach_gives_no_evidence(key, place):
+    chapter, field = key
+    module = snapshot.places()[chapter]
+    collectors = {chapter: (module.Observations, dict.fromkeys(module.COLLECTORS, lambda _: Refused()))}
+
+    def collect_field(*places):
+        context = SimpleNamespace(inventory=SimpleNamespace(out_of_reach=SimpleNamespace(places=places)))
+        return getattr(snapshot._snapshots(context, collectors)[chapter], field)
+
+    assert collect_field("git-server") == Refused()
+    assert collect_field(place) == snapshot.Unavailable(f"out_of_reach.places lists {place}")
