@@ -46,7 +46,7 @@ def test_red_and_silent_clusters_are_first_with_their_cause(tmp_path: Path) -> N
     assert "Causes by number of clusters 1A network interface of the node" in said
     rows = said[said.index("Last run") :]
     assert (
-        rows.index("oslo lab 1 of 2red in 1 of 2 runsDNSThe card")
+        rows.index("oslo lab 1 of 2red in 1 of 2 runsDNSA network")
         < rows.index("quito lab 2")
         < rows.index("berlin")
     )
