@@ -23,7 +23,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from clusterspec import text
-from clusterspec.findings.catalogue import former_reasons
+from clusterspec.findings.catalogue import list_names
+from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import changes, findings, pins, requested, trends
 from clusterspec.reports.changes import Changes
 from clusterspec.reports.judged import Result
@@ -186,7 +187,7 @@ def _as_known(found: Result, pin: Pin | None) -> Result:
     if pin is None or pin.expected != pins.KNOWN_FAILURE or found.verdict is not Verdict.FAIL:
         return found
     causes = found.scenario.causes
-    return replace(found, known=any(pin.why in (cause, *former_reasons(cause)) for cause in causes))
+    return replace(found, known=any(pin.why in list_names(cause) for cause in causes))
 
 
 def _contradiction(scenario: Scenario) -> str:
@@ -228,7 +229,9 @@ def _of_the_run(
             )
     if not results:
         reasons.append("The run is empty: no scenario was recorded.")
-    elif not counts[Verdict.PASS]:
+    elif not counts[Verdict.PASS] and not any(
+        result.known and is_accepted(result.scenario) for result in results
+    ):
         reasons.append(NOTHING_PASSED)
     reasons += [
         f"The scenario {name} was recorded {times} times; a rerun is not a verdict."
@@ -254,7 +257,7 @@ def _unmatched(run: Run) -> Iterator[str]:
     matched = {entry for scenario in run.scenarios for entry in scenario.matched}
     causes = (cause for scenario in run.scenarios for cause in (*scenario.diagnosis, *scenario.warnings))
     found = (
-        {(name := f"{cause.object}: {cause.reason}").lower(): name for cause in causes}
+        {(name := f"{cause.object}: {format_reason(cause.reason)}").lower(): name for cause in causes}
         if run.acceptances
         else {}
     )

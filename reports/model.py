@@ -18,6 +18,8 @@ from dataclasses import dataclass, field
 from enum import Enum
 from typing import Any
 
+from clusterspec.findings.slugs import format_reason
+
 SCHEMA = 1
 CHECK = "check"
 """The `Run.kind` of ``clusterspec check``."""
@@ -159,7 +161,7 @@ class Cause:
     revert: str = ""
     """The command that takes ``change`` back."""
     rule: str = ""
-    """The name of its rule, if ``reason`` is the product's own word."""
+    """The name of its rule, if ``reason`` is the product's own word or the slug of a known issue."""
     symptom: str = ""
     """How the request failed that was traced to it: ``tls``, ``http``, ``timeout`` or ``dns``."""
     hosts: tuple[str, ...] = ()
@@ -175,7 +177,7 @@ class Cause:
     @property
     def statement(self) -> str:
         """Object, reason and message in one line."""
-        reason = "" if self.reason == self.slug else self.reason
+        reason = format_reason(self.reason)
         return ": ".join(filter(None, (self.object, reason, self.message.partition("\n")[0])))
 
     @property

@@ -79,7 +79,7 @@ def _backups(given: argparse.Namespace) -> Answer:
         try:
             found = health.judge(snapshot, "backups", stated.accepted, datetime.now(UTC).date())
             rows = table.rows(snapshot)
-        except (AttributeError, KeyError, TypeError) as error:
+        except health.MALFORMED_OBJECT_ERRORS as error:
             if not given.snapshot:
                 raise
             raise Failure(

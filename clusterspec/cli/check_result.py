@@ -16,6 +16,7 @@ from clusterspec.cli.output import Answer, Status
 from clusterspec.health.scenarios import overview, verdicts
 from clusterspec.health.settings import unmatched
 from clusterspec.health.settings.acceptance import Acceptance, label
+from clusterspec.health.settings.suppression import suppress_causes
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports import brief, console, results
 from clusterspec.reports.digest import digest
@@ -51,7 +52,10 @@ def record(
     """
     now = datetime.now(UTC)
     scenarios = tuple(
-        replace(_with_slugs(scenario), started=run.started)
+        replace(
+            suppress_causes(_with_slugs(scenario), snapshot.expectations, accepted, now.date()),
+            started=run.started,
+        )
         for scenario in (*verdicts.scenarios(snapshot, accepted, now.date()), *asked)
     )
     return replace(

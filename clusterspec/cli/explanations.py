@@ -18,6 +18,7 @@ from clusterspec.diagnosis import causes
 from clusterspec.diagnosis.known_issue import KnownIssue
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults import catalogue, fault
+from clusterspec.findings.slugs import format_reason
 from clusterspec.reports.console import Style
 from clusterspec.runner import feature_files
 from clusterspec.suites import Suite
@@ -184,7 +185,13 @@ def _fault(one: fault.Fault) -> Answer:
 
 
 def _cause(one: KnownIssue) -> Answer:
-    said = {"Symptom": one.symptom, "Cause": one.cause, "Cure": one.remediation, "Reproduce": one.reproduce}
+    said = {
+        "Rule": format_reason(one.slug),
+        "Symptom": one.symptom,
+        "Cause": one.format_message(),
+        "Cure": one.remediation,
+        "Reproduce": one.reproduce,
+    }
     data = {"slug": one.slug, **{label.lower(): text for label, text in said.items()}}
     return Answer("\n".join([f"{one.slug}: a known cause", *_pairs(said)]), data)
 

@@ -43,7 +43,7 @@ def answer(
         )
     except health.Unreadable as error:
         raise Failure(f"{file} cannot be read: {error}") from None
-    except (AttributeError, KeyError, TypeError) as error:
+    except health.MALFORMED_OBJECT_ERRORS as error:
         raise Failure(
             f"{file} cannot be read: an object in it is not as the API has it ({type(error).__name__})"
         ) from None

@@ -74,6 +74,7 @@ def rebuild(given: argparse.Namespace) -> Answer:
     from clusterspec.inventory.problem import Problem
     from clusterspec.provisioning.consent import Consent
     from clusterspec.provisioning.events import Console
+    from clusterspec.provisioning.private_ca import trust_ca
     from clusterspec.provisioning.rebuild import start
     from clusterspec.repository import obstacles
 
@@ -92,7 +93,10 @@ def rebuild(given: argparse.Namespace) -> Answer:
     if root:
         return _draft(root, ephemeral or (), inventory)
     consent = Consent(given.confirm_target, given.confirm_plan, given.resume, asked, given.inventory)
-    with start.rebuild(inventory, consent, Console(), _agrees, obstacles.of) as run:
+    with (
+        trust_ca(inventory.cluster.ca_file),
+        start.rebuild(inventory, consent, Console(), _agrees, obstacles.of) as run,
+    ):
         try:
             run.go((*run.destruction, *(() if given.destroy_only else run.construction)))
         except Problem as problem:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from clusterspec import paths, text
-from clusterspec.findings import catalogue
+from clusterspec.findings import catalogue, slugs
 from clusterspec.findings.rule import Rule
 from clusterspec.health.scenarios import definitions
 
@@ -28,7 +28,8 @@ A finding with a word that is not listed here has it from the object's own condi
 [ConditionFailed](#conditionfailed), [StatusFailed](#statusfailed) and [EventRepeats](#eventrepeats).
 Or it is the name of an alert: see [AlertFiring](#alertfiring).
 
-A former reason still matches in `[[accepted]]` and `--disable`.
+A former reason still matches in `[[accepted]]` and `--disable`. So does the slug of a known issue, which JSON output
+and saved runs contain. A slug under "Known issues" matches only that special case of its rule.
 """
 _OF_OBJECTS = "Objects"
 _OF_SCENARIOS = "Requests, probes and scenarios"
@@ -56,7 +57,8 @@ def facts(rule: Rule) -> dict[str, str]:
         "Counts after": _duration(rule.grace),
         "Needs": ", ".join(rule.needs),
         "Also called": ", ".join(rule.own_reasons),
-        "Formerly": ", ".join(rule.former_reasons),
+        "Formerly": ", ".join(filter(None, (*rule.former_reasons, slugs.ALIASES.get(rule.reason)))),
+        "Known issues": ", ".join(slugs.CASES.get(rule.reason, ())),
     }
     return {label: words for label, words in declared.items() if words}
 
@@ -80,7 +82,17 @@ def page() -> str:
             if brief := [rule for rule in rules if not rule.failing]:
                 parts.append("".join(["| reason | means | to do |\n|---|---|---|\n", *map(_row, brief)]))
             parts += (_section(rule) for rule in rules if rule.failing)
-    return "\n".join(parts)
+    return "\n".join((*parts, _format_repository_checks()))
+
+
+def _format_repository_checks() -> str:
+    from clusterspec.repository.catalogue import decisions
+
+    rows = (
+        f"| `{name}` | {title} | {', '.join(slugs.CASES.get(name, ()))} |\n"
+        for name, (title, _) in sorted(decisions().items())
+    )
+    return "".join(("## Repository checks\n\n| rule | requirement | known issues |\n|---|---|---|\n", *rows))
 
 
 def _anchor(heading: str) -> str:

@@ -47,6 +47,7 @@ def add(commands: parsing.Commands) -> None:
 
 
 def _without(given: argparse.Namespace) -> Answer:
+    from clusterspec import health
     from clusterspec.health.nodes import failure_domains
     from clusterspec.reports import console
     from clusterspec.text import listed
@@ -59,7 +60,14 @@ def _without(given: argparse.Namespace) -> Answer:
         raise Failure(f"no node has the label {label}{parsing.meant(label, known)}")
     if has_value and value not in values:
         raise Failure(f"no node has {given.label}; the values are {listed(values)}")
-    losses = [failure_domains.loss(snapshot, label, value) for value in ([value] if has_value else values)]
+    try:
+        losses = [
+            failure_domains.loss(snapshot, label, value) for value in ([value] if has_value else values)
+        ]
+    except health.MALFORMED_OBJECT_ERRORS as error:
+        if not given.snapshot:
+            raise
+        raise Failure(f"{given.snapshot} cannot be read: an object in it is not as the API has it") from error
     style = console.Style.of(sys.stdout)
     lines = console.joined([*(_lines(loss, style) for loss in losses), style.notes([_LIMITS])])
     is_red = any(

@@ -49,9 +49,9 @@ SERVED_CERTIFICATE_INVALID = Rule(
 PRIVATE_AUTHORITY = Rule(
     "PrivateAuthority",
     summary="The certificate of a host is of the cluster's own authority, which this machine does not trust.",
-    remediation="Name the authority's certificate by --ca-file, or add it to the trust store of this machine.",
+    remediation="Set cluster.ca_file in inventory.toml to the CA certificate, or add it to the system trust store.",
     failing="A cert-manager issuer of the type `ca` has signed it.",
-    harmless="`--ca-file` names that authority.",
+    harmless="`cluster.ca_file` names that authority.",
     level="warning",
 )
 SERVED_CERTIFICATE_ENDING = Rule(

@@ -15,14 +15,18 @@ from clusterspec.drills.model import CannotDrill, Files, Place, Server
 from clusterspec.drills.site import NO_PROGRAM
 from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.forwarding import Forwarded
+from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed
 from clusterspec.probes.web import pages
 
 _ABSENT, _EMPTY = 3, 4
 _HAS = (
     f'[ -f "$1" ] || exit {_ABSENT}; [ -s "$1" ] || exit {_EMPTY}; '
+    # Whole words, except in a binary file, where the byte beside a text may be any letter.
+    'case $2 in ""|[!a-zA-Z0-9]*|*[!a-zA-Z0-9]) words= ;; *) words=w ;; esac; '
+    r"""[ -n "$words" ] && tr -dc '\0' <"$1" | tr '\0' '\n' | grep -q '^' && words=; """
     # BusyBox' grep reads a line only up to its first NUL.
-    r"""[ -z "$2" ] || tr '\0' '\n' <"$1" | grep -qF -e "$2" """
+    r"""[ -z "$2" ] || tr '\0' '\n' <"$1" | grep -qF$words -e "$2" """
 )
 _SHOWN_ROWS = 3
 _COLUMNS = " | "
@@ -178,6 +182,9 @@ def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
         return [rules.finding(running.workload, rules.NOT_STARTING_ON_COPY, message, log)]
     if not answer.served:
         return _wrong(drill, f"the page {path} answers with the status {answer.response.status}")
+    if barrier := answer.interception.description:
+        # A login shows nothing about the restored data, so the backup is not blamed.
+        raise CannotObserve(f"the page {path}", "the restore test", f"the request ends at {barrier}")
     return [] if answer.has(text) else _wrong(drill, f"the page {path} does not have “{text}”")
 
 

@@ -11,10 +11,19 @@ from clusterspec.health.causes.walk import explain, findings, roots, trace
 from clusterspec.health.scenarios.results import judge
 from clusterspec.health.settings.acceptance import Sorted, accept
 from clusterspec.health.snapshot import Log, Snapshot
-from clusterspec.health.snapshots.files import Unreadable, from_json, load, of_objects, save, to_json
+from clusterspec.health.snapshots.files import (
+    MALFORMED_OBJECT_ERRORS,
+    Unreadable,
+    from_json,
+    load,
+    of_objects,
+    save,
+    to_json,
+)
 from clusterspec.health.snapshots.live import take
 
 __all__ = [
+    "MALFORMED_OBJECT_ERRORS",
     "Cause",
     "Change",
     "Evidence",

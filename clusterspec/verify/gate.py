@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from clusterspec import text
+from clusterspec.findings.slugs import format_reason
 from clusterspec.nightly import command, memory
 from clusterspec.nightly.judged_run import specification
 from clusterspec.nightly.order import Order
@@ -114,7 +115,10 @@ def _remarks(found: Verification, judged: Judged) -> list[str]:
 
 
 def _listed(causes: Iterable[Cause]) -> str:
-    names = [f"{cause.object}: {cause.reason}" if cause.object else cause.message for cause in causes]
+    names = [
+        f"{cause.object}: {format_reason(cause.reason)}" if cause.object else cause.message
+        for cause in causes
+    ]
     return text.listed(names) if names else ""
 
 

@@ -9,6 +9,7 @@ from typing import Any
 from clusterspec import text
 from clusterspec.changes.suspects import Starts
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import brief
 from clusterspec.reports.digest import Digest, Entry
 from clusterspec.reports.findings import CHANGED, identity
@@ -101,7 +102,10 @@ class Verification(Digest):
 
 
 def _names(causes: Sequence[Cause]) -> list[str]:
-    names = [f"{cause.object}: {cause.reason}" if cause.object else cause.message for cause in causes]
+    names = [
+        f"{cause.object}: {format_reason(cause.reason)}" if cause.object else cause.message
+        for cause in causes
+    ]
     more = len(names) - _NAMES_SHOWN
     return [*map(text.first_line, names[:_NAMES_SHOWN]), *([f"{more:,} more"] if more > 0 else ())]
 

@@ -160,7 +160,7 @@ def _of_answer(
         yield kept
     elif not isinstance(answer, Page) or fails(answer):
         yield from _of_error(survey, failure, answer)
-    elif path.logins and (answer.asks or status in REDIRECTS):
+    elif path.logins and (answer.barrier.description or status in REDIRECTS):
         # The login hides the application, so only its objects can tell that it is down.
         yield from requests.in_the_objects(survey.snapshot, failure) or [kept]
     else:
@@ -292,6 +292,6 @@ def _is_shared(survey: Survey, host: PublishedHost, response: Response) -> bool:
         visit.answer for other in others if other is not host for visit in survey.visits[other.name].values()
     )
     return bool(response.body) and any(
-        isinstance(answer, Page) and not answer.asks and answer.response.body == response.body
+        isinstance(answer, Page) and not answer.barrier.description and answer.response.body == response.body
         for answer in pages
     )

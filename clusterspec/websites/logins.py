@@ -10,6 +10,7 @@ from urllib.parse import urlsplit
 from clusterspec.diagnosis.website_rules import LOGIN_NOT_ASKED, PATH_WITHOUT_LOGIN
 from clusterspec.findings.finding import Finding
 from clusterspec.health.ingress.hosts import Path, PublishedHost
+from clusterspec.probes.web.barriers import NO_BARRIER, Barrier, classify_external_redirect
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
@@ -66,8 +67,11 @@ def _of_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path
     page = survey.page(endpoint, path.sample)
     failure = FailedRequest(host, endpoint, path, described(page))
     bypassed = _bypassed(host, path)
-    if isinstance(page, Page) and (how := _login(page, host.name)):
-        yield Kept(host.name, f"{failure.url} at {endpoint}: {how}")
+    barrier = _find_barrier(page, host.name) if isinstance(page, Page) else NO_BARRIER
+    if barrier.evidence:
+        yield Kept(host.name, f"{failure.url} at {endpoint}: {barrier.evidence}")
+    elif barrier.doubt:
+        yield Undecided(host.name, f"a protected path returns {barrier.doubt}", blocked=True)
     elif not isinstance(page, Page) or fails(page) or not _is_served(survey, endpoint, path, page.response):
         yield from () if bypassed else [Undecided(host.name, NO_ANSWER, blocked=True)]
     elif bypassed:
@@ -88,10 +92,14 @@ def _of_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path
         yield with_way(Finding.of(LOGIN_NOT_ASKED, guard.object, message), failure)
 
 
-def _login(page: Page, host: str) -> str:
-    """Return how a page asks for a login. What leads to another host shows nothing of the application."""
-    last = urlsplit(page.redirects[-1] if page.response.status in REDIRECTS and page.redirects else page.url)
-    return page.asks or ("" if last.hostname == host else f"a redirect to {last.hostname}")
+def _find_barrier(page: Page, host: str) -> Barrier:
+    """A redirect to another host is classified by its URL, unless that host showed a login."""
+    last_url = page.redirects[-1] if page.response.status in REDIRECTS and page.redirects else page.url
+    return (
+        page.barrier
+        if page.asks or urlsplit(last_url).hostname == host
+        else classify_external_redirect(last_url)
+    )
 
 
 def _is_served(survey: Survey, endpoint: Endpoint, path: Path, response: Response) -> bool:

@@ -282,7 +282,7 @@ def _websocket_at(survey: Survey, way: _Way, path: str) -> Result | None:
     if not (isinstance(front, Page) and _is_served(survey, way.endpoint, way.path)):
         return Undecided(way.host.name, NO_ANSWER)
     if (
-        front.asks
+        front.barrier.description
         and _status(pod.front) != front.response.status
         and _status(answer) != HTTPStatus.BAD_REQUEST
     ):

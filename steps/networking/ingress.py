@@ -8,6 +8,7 @@ from pytest_bdd import parsers, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
+from clusterspec.health.ingress.ingresses import HOST_CLAIMED_TWICE
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
@@ -28,7 +29,6 @@ from clusterspec.steps.networking.rules import (
     INGRESS_PODS_NOT_SPREAD,
     INGRESS_VIP_NOT_REACHED,
     INGRESS_WITHOUT_TLS,
-    PATH_IN_TWO_INGRESSES,
     UNKNOWN_HOST_SERVED,
 )
 from clusterspec.steps.vocabulary import subjects
@@ -166,7 +166,7 @@ def paths_are_unique(api: Api, record: Recorder, some: Some) -> None:
     paths = Counter(path for ingress in some("Ingress", _ingresses(api, record)) for path in ingress.paths)
     repeated = [path for path, number in paths.items() if number > 1]
     with blaming(
-        PATH_IN_TWO_INGRESSES, subjects.first_named("Host", (path.partition("/")[0] for path in repeated))
+        HOST_CLAIMED_TWICE, subjects.first_named("Host", (path.partition("/")[0] for path in repeated))
     ):
         assert repeated == []
 

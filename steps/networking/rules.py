@@ -68,11 +68,6 @@ HTTP_NOT_REDIRECTED = Rule(
     summary="The ingress controller does not redirect a website from HTTP to HTTPS.",
     remediation="Check the redirect in the controller's settings, and in the annotations of the host's Ingress.",
 )
-PATH_IN_TWO_INGRESSES = Rule(
-    "PathInTwoIngresses",
-    summary="Several rules of Ingresses have the same host and path.",
-    remediation="Find them with `kubectl get ingress -A`, and keep the path in one.",
-)
 CLIENT_ADDRESS_FILTERED = Rule(
     "ClientAddressFiltered",
     summary="A route filters clients by address, although every public client has the address of the VPS.",

@@ -226,6 +226,7 @@ def test_tracing_trusts_the_ca_of_the_scenario(user):
 
 
 def test_the_baseline_has_both_suites_and_pytest_itself_misses_a_scenario_of_it(user):
+    user.asks("run", "wiki-runs", OF_THE_PLATFORM)
     pinned = user.asks("report", "pin")
     baseline, feature = user.folder / "inventory.pins", user.folder / "features/wiki.feature"
     try:

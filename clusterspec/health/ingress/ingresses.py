@@ -64,6 +64,7 @@ HOST_CLAIMED_TWICE = Rule(
     remediation="Give one of the two rules another host or path.",
     failing="A copied Ingress keeps the host of its original.",
     harmless="The second Ingress is a canary.",
+    former_reasons=("PathInTwoIngresses",),
     check="references",
     needs=("Ingress",),
 )

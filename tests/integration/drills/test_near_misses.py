@@ -154,6 +154,8 @@ def serve_login_on_both_sides(restored):
 
 REPOSITORIES = "the copy serves every repository of the original with its last commit"
 CHECK_STEPS = [
+    ('the file "status" of the copy has "healthy"', write_status("unhealthy"), Found),
+    ('the page "/home" of the copy has "Welcome"', serve("/home", "", 302, Location="/login"), CannotObserve),
     ('the file "status" of the copy is not empty', write_status(""), Found),
     (
         'the query "select name from users" in the SQLite file "db" of the copy gives "ada"',
@@ -182,3 +184,8 @@ def test_check_step(restored, text, damage, error):
     damage(restored)
     with pytest.raises(error):
         run_step(restored.drill, text)
+
+
+def test_text_in_a_binary_file_may_touch_other_letters(restored):
+    (restored.copy / "status").write_bytes(b"\0Khealthy7")
+    assert questions.file(restored.drill, "status", "healthy") == []

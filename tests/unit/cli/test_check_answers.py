@@ -295,3 +295,10 @@ def test_every_rule_is_listed_explained_and_in_the_manual(capsys):
         assert main(["explain", reason]) == 0
         assert "Not reported:" in capsys.readouterr().out
     assert reference.PAGE.read_text() == reference.page(), "run `make reference`"
+
+
+@pytest.mark.parametrize(("slug", "status"), [("out-of-memory", 0), ("workload-image-missing", 1)])
+def test_the_slug_of_a_known_issue_can_be_disabled(check, slug, status):
+    site = Site("batch")
+    site.workload("worker", ended(137, "OOMKilled"))
+    assert check([site], f"--disable={slug}")[0] == status

@@ -157,7 +157,7 @@ def test_the_difference_decides_about_an_upgrade(after: list[Any], outcome: Outc
     assert said.startswith(reason)
 
 
-def test_a_failure_is_red_without_pins_and_leads_with_what_is_down() -> None:
+def test_a_failure_is_red_without_pins_and_leads_with_its_observation() -> None:
     cause = Cause(
         "Secret wiki/db", "KeyMissing", "it has no key url", "Add it", affects=("wiki.example.org",)
     )
@@ -165,6 +165,7 @@ def test_a_failure_is_red_without_pins_and_leads_with_what_is_down() -> None:
     found = concluded(run(*GREEN[1:], red), [], "")
     assert found.outcome is Outcome.RED
     assert found.reasons[0] == (
+        "Failed: steps/made.py::a: it did not. "
         "Down for users: wiki.example.org. Secret wiki/db: KeyMissing: it has no key url. To do: Add it."
     )
     assert found.reasons[-1].startswith("No scenario is pinned")

@@ -159,7 +159,8 @@ def test_three_outages_are_three_causes_and_the_decoy_is_apart(tmp_path):
     judged = judge(run)
     lines = list(summary.lines(every := roots(run, judged), also_broken(judged, every)))
     assert lines[0] == "Down for users: wiki.example.org, shop.example.org and blog.example.org."
-    assert lines[1].startswith("cause: Secret wiki/wiki: KeyNotFound")
+    assert lines[1] == "Failed: mine: no."
+    assert lines[2].startswith("cause: Secret wiki/wiki: KeyNotFound")
     assert [line for line in lines if "decoy" in line] == lines[-1:]
     assert html.render(run, judged, tmp_path, Redactor()).count('class="hop is-broken"') == 3
 

@@ -102,6 +102,13 @@ def test_websockets(world, proxy, pod, expected, is_decided):
         (always(302, Location="https://door.example.org/?rd=wiki"), [], True),
         (wiki, ["Middleware shop/door: LoginNotAsked"], True),
         (
+            always(200, b"<input type=password><button>Create</button>"),
+            ["Middleware shop/door: LoginNotAsked"],
+            True,
+        ),
+        (always(200, b"<p>All pages</p><input type=password>"), [], False),
+        (always(302, Location="https://www.example.org/"), [], False),
+        (
             lambda request: (wiki if request.path == "/api" else SIGN_IN)(request),
             ["Middleware shop/door: LoginNotAsked"],
             True,
