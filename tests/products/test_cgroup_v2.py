@@ -31,6 +31,16 @@ LIMIT = str(32 * 2**20)
 HOST = """
 iptables --list-rules; ip -brief link; ls /sys/fs/cgroup | grep clusterspec; cat /sys/kernel/security/apparmor/profiles
 """
+# The host has just verified the cache. Hashing its gigabytes again under emulation would take a quarter of an hour.
+MARK_CACHE_VERIFIED = """
+import json, pathlib
+from clusterspec.provisioning.lab.artifacts import cache
+for manifest in pathlib.Path("/cache").glob("*/artifacts/*/manifest.json"):
+    entry = manifest.parent
+    stamp = entry.parent / ".locks" / f"{entry.name}.verified"
+    stamp.parent.mkdir(exist_ok=True)
+    stamp.write_text(cache._state(entry, json.loads(manifest.read_text())["key"]))
+"""
 
 
 def artifacts(shared: Path, root: Path, work: Path, system: Path) -> None:
@@ -139,6 +149,7 @@ def test_the_minimal_lab_bootstraps_and_transfers_its_zone(guest: qemu.Guest) ->
     guest.run(f"{DOCKER} && apparmor_parser --skip-cache /etc/apparmor.d")
     before = guest.run(HOST)
     assert "(enforce)" in before
+    guest.run(f"env -C /mnt/checkout PYTHONPATH=/mnt/packages python3.11 -c '{MARK_CACHE_VERIFIED}'")
 
     guest.run(
         "systemd-run --quiet --scope --slice=user-0 env -C /mnt/checkout HOME=/root CLUSTERSPEC_CACHE=/cache "
