@@ -13,4 +13,4 @@ def with_both_names(hook: Any) -> Any:
     """Return the ``__init_subclass__`` of `FaultKind`. hook: the one that it has inherited."""
     base = hook.__self__
     members.add_former_names(base, _METHODS)
-    return vars(base)["__init_subclass__"]
+    return members.find_attribute(base, "__init_subclass__")

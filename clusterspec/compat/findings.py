@@ -59,9 +59,13 @@ def _is_dict(value: object) -> bool:
     return isinstance(value, dict)
 
 
+def _is_list(value: object) -> bool:
+    return isinstance(value, list)
+
+
 def _restore_tuples(fields: dict[str, Any]) -> dict[str, Any]:
     """JSON and YAML turn tuples into lists."""
-    return {name: tuple(value) if isinstance(value, list) else value for name, value in fields.items()}
+    return {name: tuple(value) if _is_list(value) else value for name, value in fields.items()}
 
 
 def _restore_ref(value: Any) -> Any:

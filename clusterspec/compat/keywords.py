@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Generator, Mapping
 from types import FunctionType
 from typing import Any, TypeVar, cast
 
@@ -89,7 +89,7 @@ def _alias(name: str) -> property:
 def _accepting(function: Any, names: Mapping[str, str]) -> Any:
     descriptor: Any = function.__class__
     if descriptor in {staticmethod, classmethod}:
-        return descriptor(_accepting(function.__func__, names))
+        return function.__class__(_accepting(function.__func__, names))
     # Nobody passes keywords to a property or a fixture, and a wrapper would turn it into a plain function.
     if not callable(cast("object", function)) or descriptor.__module__.startswith("_pytest."):
         return function
@@ -116,7 +116,8 @@ def copy_interface(function: Any, call: Callable[..., Any]) -> Any:
     """
 
     def generate(*args: Any, **kwargs: Any) -> Any:
-        return (yield from call(*args, **kwargs))
+        generator: Generator[Any, Any, Any] = call(*args, **kwargs)
+        return (yield from generator)
 
     async def await_call(*args: Any, **kwargs: Any) -> Any:
         return await call(*args, **kwargs)

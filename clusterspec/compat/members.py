@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from functools import partial
-from typing import Any
+from typing import Any, cast
 
 __tracebackhide__ = True
 
@@ -80,13 +80,13 @@ def _link_overrides(synonyms: list[list[str]], subclass: type) -> None:
 
 def apply_to_subclasses(cls: Any, adapt: Callable[[type], None]) -> None:
     """Call `adapt` with every existing and future subclass."""
-    previous_hook = vars(cls).get("__init_subclass__")
+    previous_hook = cls.__dict__.get("__init_subclass__")
 
     def init_subclass(subclass: Any, /, **kwargs: Any) -> None:
         if previous_hook:
             bind(previous_hook, None, subclass)(**kwargs)
         else:
-            parent: Any = super(cls, subclass)
+            parent = cast("Any", super(cls, subclass))
             parent.__init_subclass__(**kwargs)
         adapt(subclass)
 

@@ -76,11 +76,12 @@ def run_limited(
     # Some Galera versions reject GET_LOCK, which must not fail the catalog queries.
     tagging = _TAG[engine].format(tag) if may_fail or engine == "postgresql" else ""
     query = databases.query_each if may_fail else databases.query
-    result = None
+    succeeded = False
     try:
         result = query(shell, engine, database, f"{tagging}{settings}{limits}\n{statements}")
+        succeeded = result.returncode == 0
     finally:
-        if result is None or result.returncode:
+        if not succeeded:
             # An unreachable cluster must not block an interrupted run.
             thread = threading.Thread(
                 target=_cancel_session, args=(shell, engine, database, tag), daemon=True
