@@ -1,4 +1,4 @@
-"""Apply ConfigMaps and Secrets on the server's side, without the half second that each start of kubectl costs."""
+"""Apply ConfigMaps and Secrets with server-side apply, which avoids kubectl's half second of startup time."""
 
 from __future__ import annotations
 
@@ -20,23 +20,23 @@ _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
 def plain(manifest: str) -> list[JsonObject]:
-    """Return the objects of a manifest if all are ConfigMaps or Secrets that name their namespace; otherwise none."""
+    """Parse a manifest that has only ConfigMaps and Secrets with explicit namespaces; otherwise return []."""
     found: list[JsonObject] = []
     try:
         for each in filter(None, yaml.load_all(manifest, _LOADER)):
             if each.get("kind") not in _KINDS or "namespace" not in part(each, "metadata"):
                 return []
             found.append(each)
-    except yaml.YAMLError:  # its text would quote the line, which may have a secret
+    except yaml.YAMLError:  # the error would quote the line, which may contain a secret
         return []
     return found
 
 
 def apply(api: Api, item: JsonObject) -> str:
-    """Apply one of them; return the line that kubectl would print.
+    """Apply one ConfigMap or Secret; return the line that kubectl would print.
 
     Raises:
-        OSError: the API refused it; ConnectionError: it, or its etcd, did not answer.
+        OSError: the API rejected the object; ConnectionError if the API server or etcd did not respond.
 
     """
     kind, metadata = str(item["kind"]).lower(), part(item, "metadata")

@@ -39,7 +39,7 @@ def authority(base: Path, name: str) -> None:
 
 
 def name_the_lab(base: Path, lab: str) -> None:
-    """Add the lab to the subject of the authority at `base`.crt, which has signed nothing yet. See `labs.Guard`."""
+    """Add the lab's name to the subject of the CA at `base`.crt, before the CA signs anything. See `labs.Guard`."""
     old = x509.load_pem_x509_certificate(base.with_suffix(".crt").read_bytes())
     subject = x509.Name(
         [
@@ -60,7 +60,7 @@ def name_the_lab(base: Path, lab: str) -> None:
 def sign(
     authority_at: Path, target: Path, name: str, group: str = "", *, serves: tuple[str, ...] = ()
 ) -> None:
-    """Write `target`.crt and .key for `name` in `group`, signed by the authority at `authority_at`.crt and .key.
+    """Write `target`.crt and .key for `name` in `group`, signed by the CA at `authority_at`.crt and .key.
 
     With `serves` it is a serving certificate for these names and IPv4 addresses, otherwise a client certificate.
     """
@@ -101,7 +101,7 @@ def named(name: str) -> x509.Name:
 def begun(
     subject: x509.Name, issuer: x509.Name, key: Key, valid: dt.timedelta = VALID
 ) -> x509.CertificateBuilder:
-    """Return a certificate without extensions and signature."""
+    """Return a certificate builder with subject, issuer, key and validity set, but no extensions."""
     now = dt.datetime.now(dt.UTC)
     return (
         x509.CertificateBuilder()

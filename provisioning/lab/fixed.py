@@ -1,4 +1,4 @@
-"""What the platform's repository and the pins spell out, so that a lab's inventory cannot change it."""
+"""Check a lab's inventory against the values that are hard-coded in the platform repository and pins.toml."""
 
 from __future__ import annotations
 

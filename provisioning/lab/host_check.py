@@ -1,7 +1,7 @@
-"""Find every reason why this machine cannot run the lab, each with its cure. Nothing here changes the machine.
+"""Find every reason why this machine cannot run the lab, with advice for each. These checks change nothing.
 
-`setup.sh` runs this file before it installs anything, so it imports only the standard library, and also works with the
-older Python of a system that it refuses.
+`setup.sh` runs this file before installing anything, so it imports only the standard library and must also work with
+the older Python of an unsupported system.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from typing import NamedTuple
 GIB = 2**30
 HOME = Path("/var/lib/clusterspec")
 MEMORY = 6 * GIB
-"""Below this the kernel would kill programs of the lab."""
+"""The minimum memory. With less, the kernel's OOM killer would stop lab processes."""
 ROOM = 3 * GIB
 """Disk space that a running lab may need (logs, etcd, container layers)."""
 ROOM_TO_BUILD = 10 * GIB
@@ -30,7 +30,7 @@ MINIMAL_MEMORY, MINIMAL_ROOM_TO_BUILD = 3.5 * GIB, 5 * GIB
 CONTROLLERS = ("cpu", "cpuset", "memory", "pids")
 """The cgroup controllers that the kubelet and runc need."""
 LIMITS = {
-    # A lab needs 70 instances, and the usual limit of 128 is for all of root.
+    # A lab needs 70 instances, and the usual limit of 128 is shared by all of root's processes.
     "fs/inotify/max_user_instances": 1024,
     "fs/inotify/max_user_watches": 32768,
     # One table of neighbours serves all network namespaces; usually it is pruned at 512 entries and full at 1024.
@@ -49,11 +49,11 @@ _NO_LAYERS = re.compile(
     r"overlay|9p|drvfs|virtiofs|nfs4?|cifs|smb3|vfat|exfat|ntfs3?|ecryptfs|fuse(blk|\..*)?"
 )
 _VIRTUAL_MACHINE = "run the lab in a virtual machine with Debian or Ubuntu for x86-64"
-_PRIVILEGED = "start the container as a privileged one, or use a virtual machine"
+_PRIVILEGED = "start the container in privileged mode, or use a virtual machine"
 
 
 class Obstacle(NamedTuple):
-    """What is wrong, and how to correct it."""
+    """A reason why the lab cannot run (`says`), and the advice that fixes it (`change`)."""
 
     says: str
     change: str
@@ -66,7 +66,7 @@ class _Mount(NamedTuple):
 
 
 def _unshare() -> str:
-    """Create the namespaces of a machine, which vanish at once; return the error."""
+    """Try to create the namespaces that a lab machine needs. Return the error text, or "" on success."""
     kinds = ("--cgroup", "--ipc", "--mount", "--net", "--pid", "--uts")
     try:
         done = subprocess.run(
@@ -74,7 +74,7 @@ def _unshare() -> str:
         )
     except OSError as error:
         return str(error)
-    return (done.stderr.strip() or f"unshare ended with {done.returncode}") if done.returncode else ""
+    return (done.stderr.strip() or f"unshare exited with status {done.returncode}") if done.returncode else ""
 
 
 @dataclass(frozen=True)
@@ -121,7 +121,7 @@ def default_cache() -> Path:
 
 
 def obstacles(system: System, state: Path, cache: Path, *, minimal: bool = False) -> list[Obstacle]:
-    """Return all that prevents a lab with these folders, except missing tools."""
+    """Return every obstacle to running a lab with these folders, except missing tools."""
     if system.kernel != "Linux":
         return [Obstacle(f"the lab needs Linux, and this is {system.kernel}", _VIRTUAL_MACHINE)]
     if system.read("proc/sys/kernel/osrelease").endswith("-Microsoft"):
@@ -150,7 +150,7 @@ def _distribution(system: System, cache: Path) -> Iterator[Obstacle]:
         )
     if covered := {Path("/usr"), Path("/etc")} & set(Path(os.path.realpath(cache)).parents):
         yield Obstacle(
-            f"the cache is below {covered.pop()}, where the lab's programs see the files of their own system",
+            f"the cache is below {covered.pop()}, which the lab's Debian system hides from the lab's programs",
             "set CLUSTERSPEC_CACHE to another folder",
         )
 
@@ -161,25 +161,25 @@ def _rights(system: System) -> Iterator[Obstacle]:
 
     if int(status("Umask") or "0", 8) & 0o055:
         yield Obstacle(
-            f"the umask is {status('Umask')}, so the users of containers could not read their files",
+            f"the umask is {status('Umask')}, so non-root users in containers could not read their files",
             "run `umask 022` first",
         )
     if status("Uid").split()[1:2] != ["0"]:
         yield Obstacle("this user is not root", "run the command as root")
     elif system.read("proc/self/uid_map").split() not in ([], ["0", "0", "4294967295"]):
-        yield Obstacle("this is the root of a user namespace, not that of the machine", _PRIVILEGED)
+        yield Obstacle("this process is root only in a user namespace, not on the host", _PRIVILEGED)
     elif missing := [name for name, bit in _CAPABILITIES.items() if not int(status("CapEff"), 16) >> bit & 1]:
         yield Obstacle(f"root lacks {', '.join(missing)}", _PRIVILEGED)
     elif error := system.unshare():
         profile = system.read("proc/self/attr/apparmor/current")
         if profile.endswith("(enforce)"):
             yield Obstacle(
-                f"namespaces cannot be made under AppArmor's profile {profile} ({error})",
+                f"namespaces cannot be created under AppArmor's profile {profile} ({error})",
                 f"run the command unconfined: {_PRIVILEGED}",
             )
         else:
             yield Obstacle(
-                f"namespaces cannot be made ({error})",
+                f"namespaces cannot be created ({error})",
                 "allow them in the service's or container's settings, and by `sysctl user.max_*_namespaces`",
             )
 
@@ -218,13 +218,13 @@ def _cgroups(system: System) -> Iterator[Obstacle]:
     # Only the kernel's own root group has no type, and only that one may have both processes and controllers.
     elif system.has(f"{top}/cgroup.type") and system.read(f"{top}/cgroup.procs"):
         yield Obstacle(
-            "the root cgroup of this container has processes, so it cannot pass on controllers",
+            "the root cgroup of this container has processes, so it cannot delegate controllers",
             f"move them: `cd /{top}; mkdir init; for p in $(cat cgroup.procs); do echo $p >init/cgroup.procs; done`",
         )
 
 
 def low_limits(system: System) -> dict[str, int]:
-    """Return those of `LIMITS` that are too low. A container does not see all."""
+    """Return the entries of `LIMITS` that are currently too low. Some limits are not visible in a container."""
     return {
         name: least for name, least in LIMITS.items() if int(system.read(f"proc/sys/{name}") or least) < least
     }
@@ -237,10 +237,10 @@ def _settings(system: System) -> Iterator[Obstacle]:
     if fixed := [name for name in low if "ro" in system.mount(Path("/proc/sys", name)).options]:
         settings = " ".join(f"{name.replace('/', '.')}={low[name]}" for name in fixed)
         yield Obstacle(
-            "limits of the kernel are too low, and read-only here", f"run `sysctl {settings}` on the host"
+            "kernel limits are too low and cannot be raised from here", f"run `sysctl {settings}` on the host"
         )
     if not system.has("dev/kmsg"):
-        yield Obstacle("there is no /dev/kmsg, without which no kubelet starts", _PRIVILEGED)
+        yield Obstacle("/dev/kmsg is missing, and the kubelet cannot start without it", _PRIVILEGED)
 
 
 def _memory(system: System, *, minimal: bool) -> Iterator[Obstacle]:
@@ -266,7 +266,7 @@ def _disks(system: System, state: Path, cache: Path, *, minimal: bool) -> Iterat
         mount = system.mount(Path(os.path.realpath(folder)))
         needed[mount.point] = needed.get(mount.point, 0) + room
         if _NO_LAYERS.fullmatch(mount.kind):
-            yield Obstacle(f"{folder} is on {mount.kind}, which cannot hold the layers of containers", other)
+            yield Obstacle(f"{folder} is on {mount.kind}, which cannot hold container image layers", other)
         elif "noexec" in mount.options:
             yield Obstacle(f"{folder} is on a file system that is mounted noexec", other)
     for point, room in needed.items():
@@ -277,7 +277,7 @@ def _disks(system: System, state: Path, cache: Path, *, minimal: bool) -> Iterat
 
 
 def report(found: list[Obstacle]) -> str:
-    """Return the text that lists each cure once, below its causes."""
+    """Format the obstacles as an error message, grouping the ones that share the same advice."""
     lines = ["error: the lab cannot run on this machine"]
     for change in dict.fromkeys(each.change for each in found):
         lines += [f"* {each.says}" for each in found if each.change == change]

@@ -1,4 +1,4 @@
-"""The settings of this machine's kernel that a lab changes. They stay until it boots again."""
+"""Adjust the host's kernel settings for a lab. The changes last until the next reboot."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def prepare() -> None:
 
 
 def _load_bridge_filter() -> None:
-    # By the shell, whose error also says if there is no modprobe.
+    # Use a shell, so that a missing modprobe is also reported on stderr.
     done = subprocess.run(
         ["sh", "-c", "PATH=$PATH:/usr/sbin:/sbin modprobe br_netfilter"],
         capture_output=True,

@@ -58,7 +58,7 @@ def _tools(folder: Path) -> None:
     if conda.is_served():
         conda.install(_TOOLS, folder)
     else:
-        _say(f"{', '.join(_TOOLS)} are pinned for Linux on x86-64; here they are taken from PATH")
+        _say(f"{', '.join(_TOOLS)} are pinned for Linux on x86-64; on this machine they are taken from PATH")
 
 
 def _say(line: str) -> None:

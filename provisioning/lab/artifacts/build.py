@@ -37,14 +37,17 @@ from clusterspec.provisioning.lab.variants import names as variant_names
 
 Versions = Mapping[str, str]
 RECORD = "artifacts.json"
-"""The file in a lab's folder with its `Artifacts`."""
+"""The file in a lab's folder that records the lab's `Artifacts`."""
 IMAGES, MANIFESTS = "image-seed", "manifests"
-"""The artifacts that have no entry in pins.toml. All images are one: Flux starts their pods at a time of its own."""
+"""The artifacts that have no entry in pins.toml.
+
+All images form one artifact, because Flux, not the lab, decides when their pods start.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Artifacts:
-    """The artifacts. They belong to the cache and must never be written to.
+    """The locations and versions of a lab's artifacts. The files belong to the cache and must never be written to.
 
     ``bin`` has every built program (kube-apiserver, etcd, coredns …). ``image_seed`` is a containerd root with all
     images, for ``images.plant``. ``images`` maps an image's name to its reference ("pause":
@@ -91,7 +94,7 @@ def ensure(
     kubernetes: str | None = None,
     variants: Sequence[str] = (),
 ) -> Artifacts:
-    """Return all artifacts, verified if cached, otherwise downloaded and built side by side.
+    """Return all artifacts, verified if cached, otherwise downloaded and built in parallel.
 
     Raises Problem if the toolchain is missing or a build fails; finished artifacts stay in the
     cache. ``root`` is the cache folder, by default ``cache.default_root()``; ``kubernetes`` is a version of pins.toml,
@@ -110,9 +113,10 @@ def begun(
     *,
     niceness: int = 0,
 ) -> Generator[tuple[Artifacts, Supply]]:
-    """Obtain all artifacts during this block, as `ensure` does. Yields where they will be, and which are there.
+    """Build all artifacts in the background during this block; the arguments are the same as for `ensure`.
 
-    The block begins when the Debian system is there, and ends when all are. After an error in it, the builds end.
+    Yields the future locations of the artifacts, and a `Supply` that tracks which are ready. The block starts when
+    the Debian system is ready, and exits when all artifacts are. An error in the block cancels the builds.
     """
     place = Place(root or cache.default_root())
     pins = pinned.load(variants=variants)
@@ -135,7 +139,7 @@ def begun(
     def last() -> None:
         supply.wait([*compiled, *fetched, *prebuilt], supply.lanes.go_on)
         if compiled:
-            gobuild.discard(place.build_cache)  # the images need its room
+            gobuild.discard(place.build_cache)  # the images need the disk space
         supply.job(IMAGES, partial(_seed, images, made, versions, place))()
 
     def jobs(makers: Mapping[str, Callable[[Task], object]]) -> list[Callable[[], None]]:
@@ -172,7 +176,7 @@ def programs(kubernetes: str | None = None, variants: Sequence[str] = ()) -> Pat
 
 
 def debian_system(progress: Progress = silent, root: Path | None = None) -> Path:
-    """Return the folder of the default lab's Debian system, built if necessary; its tools are then those of PATH."""
+    """Return the default lab's Debian system, built if necessary, and point the tool launchers to that system."""
     return _system(pinned.load(), Place(root or cache.default_root()), Task(progress, systems.NAME, 1, 1))
 
 
@@ -212,7 +216,7 @@ def only(name: str, progress: Progress = silent, root: Path | None = None) -> Pa
 
 
 def _having(name: str) -> Pins:
-    """Return the lab's pins, with those of a variant if the artifact is its own."""
+    """Return the lab's pins, including the pins of the variant that defines this artifact, if any."""
     every = (pinned.load(variants=chosen) for chosen in ([], *([one] for one in variant_names())))
     named = (
         pins for pins in every if name in {one.name for one in (*pins.condas, *pins.tools, *pins.modules)}
@@ -250,21 +254,22 @@ def status(root: Path | None = None, variants: Sequence[str] = ()) -> tuple[Stat
 
 
 def save(file: Path, root: Path | None = None) -> str:
-    """Write the cached artifacts of these pins to ``file``; return its sha256. Problem if there is none.
+    """Write the cached artifacts of the current pins to ``file`` and return the file's SHA-256.
 
-    The Debian system is left out, so that each machine gets the security updates of its day, and so are the images.
+    The Debian system and the images are omitted, so that each machine gets current security updates. Raises Problem
+    if no artifact is cached.
     """
     pins, store = pinned.load(), Place(root or cache.default_root()).store
     entries = [row.entry for row in status(root) if row.cached]
     if not entries:
-        raise Problem("the cache has no artifact of these pins", "build them: `clusterspec lab cache`")
+        raise Problem("the cache has none of the artifacts in pins.toml", "build them: `clusterspec lab cache`")
     others = [(one.name, conda.key(one)) for one in (*pins.condas, *pins.tools)]
     entries += [store.entry(name, key) for name, key in others if store.holds(name, key)]
     return saving.save(dict.fromkeys(entries), file)
 
 
 def restore(file: Path, sha256: str | None = None, root: Path | None = None) -> list[str]:
-    """Add the artifacts of a saved cache to this one; return their names. Problem if the file is not as saved."""
+    """Import the artifacts of a cache archive and return their names. Raises Problem if the archive is damaged."""
     return saving.restore(file, Place(root or cache.default_root()).store, sha256)
 
 
@@ -285,7 +290,7 @@ def _carried(wheel: Wheel, place: Place, task: Task) -> Path:
 
 
 def _gather(pins: Pins, installed: Sequence[CondaPrograms], go: toolchain.Go, place: Place) -> Path:
-    """Return a folder with a link to the place of every program, for PATH."""
+    """Return a folder for PATH with a symlink to every program."""
     keyed = (
         *((one.name, gobuild.key(one, go), one.binaries) for one in pins.modules),
         *((one.name, conda.key(one), one.programs) for one in installed),

@@ -29,7 +29,7 @@ from clusterspec.inventory.problem import Problem
 MANIFEST = "manifest.json"
 _DIGITS = 12
 _TICK = 0.05
-"""Seconds after which a file that changes gets another time. An entry that is read faster is cheap to read again."""
+"""The resolution of file timestamps, in seconds. An entry that is hashed faster is cheap to verify again."""
 _POLL = 1.0  # seconds between two calls of `waiting`
 
 Make = Callable[[Path], None]
@@ -75,7 +75,7 @@ class Store:
         except (OSError, ValueError) as error:
             return f"its manifest cannot be read: {error}"
         if manifest.get("key") != digest:
-            return "its key is another one"
+            return "its manifest has a different cache key"
         return difference(manifest["files"], entry)
 
     def obtain(self, name: str, digest: str, make: Make, waiting: Waiting = lambda: None) -> Path:
@@ -102,7 +102,7 @@ class Store:
         return entry
 
     def _sound(self, name: str, digest: str) -> bool:
-        """Return whether an entry is undamaged. Its gigabytes are read once a day, and after a file has changed."""
+        """Return whether an entry is undamaged. File contents are hashed only once a day, or after a file changes."""
         entry = self.entry(name, digest)
         if not self.holds(name, digest):
             return False
@@ -130,14 +130,14 @@ class Store:
 
 
 def _state(entry: Path, digest: str) -> str:
-    """A hash that changes with the day and with each file of an entry, for which no file is read."""
+    """Hash today's date and the metadata of an entry's files, without reading their contents."""
     found = {path: os.lstat(f"{entry}/{path}") for path in (MANIFEST, *walk(entry))}
     files = [(path, one.st_ino, one.st_mode, one.st_size, one.st_mtime_ns) for path, one in found.items()]
     return hashlib.sha256(repr((digest, time.strftime("%F"), sorted(files))).encode()).hexdigest()
 
 
 def content_hash(file: Path) -> bytes:
-    """The SHA-256 of a file; at the top of an entry, that of its manifest, against which it has been verified."""
+    """Return a file's SHA-256. For a top-level file of a cache entry, use the hash in the verified manifest."""
     manifest = file.with_name(MANIFEST)
     facts = json.loads(manifest.read_bytes())["files"][file.name] if manifest.exists() else _facts(file)
     return bytes.fromhex(facts["sha256"])
@@ -151,7 +151,7 @@ def describe(folder: Path) -> dict[str, dict[str, Any]]:
 def walk(folder: Path) -> Iterator[str]:
     """Every path below ``folder`` except the manifest; links are not followed."""
     for parent, directories, files in os.walk(folder):
-        # Joined as texts: every build walks 60,000 paths.
+        # Join strings, which is faster than Path objects: every build walks 60,000 paths.
         below = "".join(f"{name}/" for name in Path(parent).relative_to(folder).parts)
         for name in (*directories, *files):
             if (path := below + name) != MANIFEST:
@@ -173,7 +173,7 @@ def difference(expected: Mapping[str, Mapping[str, Any]], folder: Path) -> str |
     """Return the first difference between a folder and its description, or None."""
     found = set(walk(folder))
     for path in sorted(expected.keys() ^ found):
-        return f"{path} is {'missing' if path in expected else 'not part of it'}"
+        return f"{path} is {'missing' if path in expected else 'not in the manifest'}"
     for path, facts in expected.items():
         if _facts(folder / path) != facts:
             return f"{path} has changed"
@@ -197,7 +197,7 @@ def refuse_mounts(folder: Path) -> None:
     for line in table.read_bytes().splitlines() if table.exists() else ():
         unescaped = re.sub(rb"\\([0-7]{3})", lambda code: bytes([int(code[1], 8)]), line.split()[4])
         if top in (point := Path(os.fsdecode(unescaped))).parents:
-            raise Problem(f"{folder} is not removed, because {point} is a mount", "unmount it")
+            raise Problem(f"{folder} was not removed, because {point} is a mount point", "unmount it")
 
 
 def remove(path: Path) -> None:

@@ -31,11 +31,11 @@ _OF_HELM = (
     ),
     *("icon", "keywords", "kubeVersion", "maintainers", "name", "sources", "tags", "type", "version"),
 )
-"""The keys of a chart that an index may have. Helm and Flux refuse an index with another, as Cilium's `links`."""
+"""The chart keys allowed in an index. Helm and Flux reject any other key, such as Cilium's `links`."""
 
 
 def read(chart: Chart, source: Path, version: str) -> Files:
-    """Return a chart of a module's source. One that has no version of its own yet gets that of the module."""
+    """Read a chart from a module's source. A chart without a version gets the module's version."""
     folder = source / chart.folder
     # Helm would take a README among the templates for a manifest.
     paths = (

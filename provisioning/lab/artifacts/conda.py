@@ -22,7 +22,7 @@ _DOWNLOAD = Path(__file__).with_name("download.py")
 def programs(name: str, version: str | None = None, progress: Progress = silent) -> Path:
     """Return the folder with the programs of a `[[conda]]` or `[[tool]]` of pins.toml; the first call downloads them.
 
-    Needs neither root nor Go. Raises Problem if they cannot be had.
+    Needs neither root nor Go. Raises Problem if the download fails.
     """
     return obtain(pins.load().conda(name, version), Place(cache.default_root()), Task(progress, name, 1, 1))
 
@@ -41,7 +41,7 @@ def is_served() -> bool:
 
 
 def key(pin: CondaPrograms) -> str:
-    """The cache key: the packages with their hashes, and what is taken of them."""
+    """Return the cache key, which covers the packages, their hashes and the programs extracted from them."""
     inputs = [pin.files, pin.programs, pin.check.command, pin.check.prints]
     return cache.key({"conda": json.dumps(inputs, sort_keys=True).encode()})
 
@@ -54,7 +54,7 @@ def obtain(pin: CondaPrograms, place: Place, task: Task) -> Path:
 
 
 def _take(pin: CondaPrograms, into: Path, log: Path, task: Task) -> None:
-    """Take only the programs, without the packages' dependencies: they need no more than this machine's C library."""
+    """Download and extract only the programs. They need no dependency other than the host's C library."""
     by_hand = f"install {', '.join(pin.programs)} yourself"
     if not is_served():
         raise Problem(f"{pin.name} is pinned for Linux on x86-64 only", by_hand)

@@ -1,6 +1,6 @@
 """Download packages of conda-forge and unpack them: ``python -P download.py FOLDER FILE=SHA256…``.
 
-A program of its own, so that the build can end it, and so that rattler's threads stay out of processes that fork.
+This is a separate script, so that the build can kill it and rattler's threads stay out of processes that fork.
 $CONDA_CHANNEL_ALIAS names a mirror, as it does for conda.
 """
 

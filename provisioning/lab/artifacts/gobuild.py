@@ -30,7 +30,7 @@ def key(module: GoModule, go: Go) -> str:
 
 
 def build(module: GoModule, go: Go, into: Path, *, build_cache: Path, log: Path, task: Task) -> None:
-    """Build the programs of ``module`` into ``into`` under the lab's names; Problem if that fails."""
+    """Build the programs of ``module`` into ``into`` under the lab's names. Raises Problem on failure."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     settings = module.settings
@@ -58,7 +58,7 @@ def build(module: GoModule, go: Go, into: Path, *, build_cache: Path, log: Path,
 
 
 def _jobs() -> int:
-    """How many compilers run at a time; this does not change the result."""
+    """Return the number of parallel compiler processes, which does not affect the build output."""
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     return max(2, min(len(os.sched_getaffinity(0)), memory // _MEMORY_OF_A_JOB))
 
@@ -72,10 +72,10 @@ def download(
     tick: Callable[[], None],
     more: Sequence[GoModule] = (),
 ) -> None:
-    """Download what `build` needs for a module, and for ``more`` of the same go.mod; Problem if that fails.
+    """Download the dependencies of a module, and of ``more`` modules that share its go.mod.
 
-    The packages are listed with the settings of their build. Without its tags, a program has other imports, and files
-    that embed what the changed copy lacks.
+    The packages are listed with their build settings. Without its build tags, a program would have different imports,
+    and would include files that embed data missing from the patched copy. Raises Problem on failure.
     """
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
@@ -93,9 +93,9 @@ def download(
 
 @contextmanager
 def prepared(module: GoModule, go: Go, build_cache: Path) -> Generator[Path]:
-    """The go.mod folder for the build: the pinned one, or one with the changed modules.
+    """Yield the go.mod folder to build in: the pinned folder, or a copy that includes the patched modules.
 
-    That one is created once for all programs of the go.mod, and is discarded with Go's build cache.
+    The copy is created once for all programs of the go.mod, and is discarded with Go's build cache.
     """
     if not module.changed:
         yield module.folder
@@ -103,7 +103,7 @@ def prepared(module: GoModule, go: Go, build_cache: Path) -> Generator[Path]:
 
     def make(folder: Path) -> None:
         source.lay_out(module, go, build_cache, folder / "source")
-        # No link may lead into a checkout: another one with the same pins uses this folder too.
+        # Symlinks must not point into a checkout, because other checkouts with the same pins share this folder.
         for name in ("go.mod", "go.sum"):
             (folder / "source" / name).unlink()
             shutil.copyfile(module.folder / name, folder / "source" / name)
@@ -120,7 +120,7 @@ def _rename(binaries: Mapping[str, str], folder: Path) -> None:
 
 
 def verify(check: Check, folder: Path) -> None:
-    """Run the check of programs in ``folder``; Problem if their output differs from the pinned one."""
+    """Run the version check of the programs in ``folder``. Raises Problem if the expected text is not printed."""
     program, *arguments = check.command
     printed = processes.output([str(folder / program), *arguments])
     if check.prints not in printed:
@@ -131,7 +131,7 @@ def verify(check: Check, folder: Path) -> None:
 
 
 def _detail(log: Path) -> str:
-    """The progress: go prints a line for each compiled package and for each downloaded module."""
+    """Summarize the build's progress from its log, which has a line per compiled package and downloaded module."""
     lines = log.read_text(errors="replace").splitlines()
     compiled = [line for line in lines if not line.startswith(("go: ", "#", " "))]
     if not compiled:

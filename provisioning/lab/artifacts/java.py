@@ -1,4 +1,4 @@
-"""Give the Java and Maven of the lab's system this machine's authorities and proxy, for the time of one download."""
+"""Configure the lab's Java and Maven with the host's CA certificates and proxy for one download."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ _OF_ANOTHER_JAVA = ("JAVA_HOME", "M2_HOME", "MAVEN_HOME")
 
 
 def environment() -> dict[str, str]:
-    """This process's environment, without what names this machine's own Java."""
+    """Return this process's environment without the variables that point to the host's Java."""
     kept = {name: value for name, value in os.environ.items() if name not in _OF_ANOTHER_JAVA}
     return kept | {"MAVEN_SKIP_RC": "1"}
 
 
 def trusting(folder: Path) -> str:
-    """Write a trust store with the authorities that Python trusts here; return Java's options for it."""
+    """Write a trust store with the CAs that Python trusts here; return Java's options for it."""
     with warnings.catch_warnings(
         action="ignore"
     ):  # some public roots have a serial number that is not positive
@@ -39,7 +39,7 @@ def trusting(folder: Path) -> str:
 
 
 def settings(folder: Path) -> list[str]:
-    """Return Maven's options for the proxy of the environment, which it does not read. ~/.m2/settings.xml wins."""
+    """Return Maven options for the proxy variables, which Maven ignores. ~/.m2/settings.xml takes precedence."""
     proxies = urllib.request.getproxies_environment()
     if not (address := proxies.get("https")):
         return []

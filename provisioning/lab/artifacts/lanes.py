@@ -1,4 +1,4 @@
-"""Run sequences of builds side by side; the first failure, or an interrupt, ends them all."""
+"""Run sequences of builds (lanes) in parallel. The first failure or an interrupt cancels all of them."""
 
 from __future__ import annotations
 
@@ -14,24 +14,24 @@ class _Ended(BaseException):
 
 
 class Lanes:
-    """Builds report to `progress`, and learn there, at their next tick, that they must end."""
+    """Parallel build sequences. After cancellation, a build stops the next time that it reports progress."""
 
     def __init__(self, progress: Progress) -> None:
         self._progress = progress
-        self._ended = threading.Event()
+        self._cancelled = threading.Event()
 
     def progress(self, tick: Tick) -> None:
-        """Pass a tick on, unless the lanes have ended."""
+        """Forward a progress update, or raise if the builds were cancelled."""
         self.go_on()
         self._progress(tick)
 
     def end(self) -> None:
-        """Let every build end at its next tick."""
-        self._ended.set()
+        """Cancel every build at its next progress update."""
+        self._cancelled.set()
 
     def go_on(self) -> None:
-        """Raise if the lanes have ended."""
-        if self._ended.is_set():
+        """Raise if the builds were cancelled."""
+        if self._cancelled.is_set():
             raise _Ended
 
     def run(self, *lanes: Sequence[Callable[[], object]]) -> None:

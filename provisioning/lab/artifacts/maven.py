@@ -27,7 +27,7 @@ def key(tree: MavenTree) -> str:
 
 
 def build(tree: MavenTree, into: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
-    """Download an archive, verify its hash, and unpack and prepare it in ``into``; Problem if any step fails."""
+    """Download an archive, verify its hash, and unpack and prepare it in ``into``. Raises Problem on failure."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     with TemporaryDirectory(prefix=f"{tree.name}-") as scratch:
@@ -51,7 +51,7 @@ def build(tree: MavenTree, into: Path, log: Path, task: Task, system: Path = sys
 
 
 def _download(tree: MavenTree, scratch: Path, log: Path, task: Task, system: Path) -> Path:
-    """The archive with the pinned hash; Maven's plug-in only downloads it."""
+    """Download the archive with Maven, verify the pinned hash and return the archive's path."""
     group, name = tree.artifact.split(":")
     local = scratch / "maven"
     command = ["mvn", "--quiet", "--batch-mode", _PLUGIN, "-Dtransitive=false", f"-Dmaven.repo.local={local}"]

@@ -20,7 +20,7 @@ MIRROR_VARIABLE = "CLUSTERSPEC_DEBIAN_MIRROR"
 _KEYRING = "usr/share/keyrings/debian-archive-keyring.gpg"
 _NEEDED = {"mmdebstrap": "usr/bin/mmdebstrap", "debian-archive-keyring": _KEYRING}
 _SUFFIXES = {"Debian": "", "Debian-Security": "-security"}
-"""Of the suite, by the label of a repository, which is the same in every release and on every mirror."""
+"""The suite suffix for each repository label. The labels are the same in every release and on every mirror."""
 _CONNECTION = re.compile(
     r'Acquire::(https?::|Check-|ForceIPv|Retries|Max-FutureTime)\S* ".+";', re.IGNORECASE
 )
@@ -29,16 +29,20 @@ _CREDENTIALS = 'Dir::Etc::netrc "/etc/apt/auth.conf";\nDir::Etc::netrcparts "/et
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """command: mmdebstrap with its options for this machine. mirrors: its last arguments; none for its defaults."""
+    """An mmdebstrap invocation for this machine.
+
+    ``command`` is the program with its options. ``mirrors`` are the final arguments; empty for the default mirrors.
+    """
 
     command: tuple[str, ...]
     mirrors: tuple[str, ...]
 
 
 def prepare(scratch: Path, log: Path, tick: Callable[[], None], suite: str = SUITE) -> Source:
-    """Return how to install Debian here. What this machine lacks is unpacked in ``scratch``; Problem if that fails.
+    """Return the mmdebstrap invocation for this machine, unpacking missing tools into ``scratch``.
 
-    Addresses may contain passwords, so they are in files of ``scratch`` and on no command line.
+    Mirror URLs may contain passwords, so they are written to files in ``scratch``, never to a command line. Raises
+    Problem on failure.
     """
     if shutil.which("apt-get") is None:
         raise Problem(
@@ -50,14 +54,14 @@ def prepare(scratch: Path, log: Path, tick: Callable[[], None], suite: str = SUI
         missing.remove("mmdebstrap")
     lists: list[str] = []
     if missing or not _repositories(lists):
-        # This machine's own lists may be absent or old, and stay so.
+        # The host's package lists may be missing or outdated. Download private ones and leave the host's alone.
         (scratch / "lists/partial").mkdir(parents=True)
         lists = [
             f"-oDir::State::Lists={scratch / 'lists'}",
             "-oDir::Cache::pkgcache=",
             "-oDir::Cache::srcpkgcache=",
         ]
-        # Another source may fail while Debian's answers.
+        # Ignore errors: a third-party repository may fail while Debian's works.
         processes.run(["sh", "-c", '"$@" || true', "sh", "apt-get", *lists, "update"], log=log, tick=tick)
     if missing:
         processes.run(["apt-get", "download", *lists, *missing], log=log, cwd=scratch, tick=tick)
@@ -88,14 +92,14 @@ def download(packages: Sequence[str], into: Path, log: Path, tick: Callable[[], 
 
 
 def connection(configuration: str) -> str:
-    """Those lines of `apt-config dump` that say how to reach a mirror: proxies, certificates, patience."""
+    """Return the lines of `apt-config dump` that configure connections: proxies, certificates and retries."""
     return "".join(f"{line}\n" for line in configuration.splitlines() if _CONNECTION.fullmatch(line))
 
 
 def sources(repositories: Sequence[tuple[str, str]], chosen: str = "", suite: str = SUITE) -> str:
     """Return a sources.list for a suite from a machine's repositories (label, address); "" if none is Debian's.
 
-    chosen: the address of a mirror, and after a space that of its security updates, instead of the machine's.
+    chosen: overrides the repositories with a mirror URL, optionally followed by a space and a security mirror URL.
     """
     addresses = dict(zip(_SUFFIXES, chosen.split(), strict=False)) or {
         # dpkg runs inside the new system, where a folder or a disc of this machine is absent.

@@ -20,7 +20,7 @@ PINS = HERE / "pins.toml"
 MODULES = HERE / "modules"
 LOCKS = HERE / "wheels"
 PRODUCT = "product"
-"""The folder of a changed module that has a go.mod of its own, which names it in a `replace`."""
+"""The folder for the patched copy of a module with its own go.mod folder; a `replace` directive points here."""
 
 _GO_KEYS = {
     "name",
@@ -78,7 +78,7 @@ class Check:
 class Chart:
     """A Helm chart in a folder of a module's source.
 
-    ``added`` maps patterns of the module's files to folders of the chart: what the product adds when it releases it.
+    ``added`` maps patterns of the module's files to folders of the chart: files that upstream adds at release time.
     """
 
     folder: str
@@ -89,7 +89,7 @@ class Chart:
 class Edit:
     """The replacement of a text that occurs once in a file of the product's source.
 
-    With ``until``, all up to the next occurrence of that text is replaced too; an empty one is the end of the file.
+    With ``until``, the replacement extends to the next occurrence of that text, or to the end of the file if empty.
     """
 
     file: str
@@ -120,7 +120,7 @@ class GoModule:
     # Maps folders of the product's source to their places in an image; not an input of the build.
     folders: Mapping[str, str] = field(default_factory=dict[str, str])
     without: tuple[str, ...] = ()  # patterns of files of the product's source that are left out
-    # Maps files of the product's source to the imports that they lose.
+    # Maps files of the product's source to the imports that are removed from them.
     unimported: Mapping[str, tuple[str, ...]] = field(default_factory=dict[str, tuple[str, ...]])
     beside: tuple[GoModule, ...] = ()  # the other changed modules of the same go.mod
     copy: str = PRODUCT  # the place of the changed copy below the go.mod folder
@@ -137,7 +137,7 @@ class GoModule:
         return tuple(sorted((one for one in every if one.changes_product), key=lambda one: one.name))
 
     def changes(self) -> bytes:
-        """What is changed in the modules of the go.mod, as canonical JSON."""
+        """Return the patches to all modules of the go.mod, as canonical JSON."""
         found = {
             one.name: [
                 dict(one.instead),
@@ -248,7 +248,10 @@ class DebianPackage:
 
 @dataclass(frozen=True, slots=True)
 class DebianTree:
-    """Debian packages for an image, the first of the series ``version``; ``without`` are patterns of omitted paths."""
+    """Debian packages that are unpacked into an image.
+
+    ``version`` is the release series of the first package; ``without`` lists patterns of omitted paths.
+    """
 
     name: str
     version: str
@@ -273,11 +276,11 @@ class Pins:
     system_packages: tuple[str, ...] = ()  # replaces debian-packages.txt, unless it is empty
 
     def conda(self, name: str, version: str | None = None) -> CondaPrograms:
-        """The programs from conda-forge under ``name``, by default in the first version; Problem lists the others."""
+        """Return the conda-forge pin with this name, by default its first version. Raises Problem if there is none."""
         every = (*self.condas, *self.tools)
         if not (named := [one for one in every if one.name == name]):
             names = ", ".join(dict.fromkeys(one.name for one in every))
-            raise Problem(f"nothing from conda-forge is called {name!r}", f"use one of: {names}")
+            raise Problem(f"no conda-forge artifact is called {name!r}", f"use one of: {names}")
         for one in named:
             if version in (None, one.version):
                 return one
@@ -285,12 +288,12 @@ class Pins:
         raise Problem(f"the lab has no {name} {version}", f"use one of: {versions}")
 
     def installed(self, kubernetes: str | None = None) -> tuple[CondaPrograms, ...]:
-        """What a lab with this version of Kubernetes takes from conda-forge."""
+        """Return the conda-forge programs that a lab with this Kubernetes version installs."""
         names = dict.fromkeys(one.name for one in self.condas)
         return tuple(self.conda(name, kubernetes if name == "kubernetes" else None) for name in names)
 
     def module(self, name: str) -> GoModule:
-        """The Go module pinned under ``name``; Problem lists the existing ones."""
+        """Return the Go module pinned under ``name``. Raises Problem if there is none."""
         for module in self.modules:
             if module.name == name:
                 return module
@@ -327,7 +330,7 @@ def _select_subset(pins: Pins, subset: Subset) -> Pins:
 
 
 def _with(pins: Pins, name: str, of: Pins) -> Pins:
-    """Return these pins and the one of this name, if they lack it."""
+    """Return ``pins`` with the named pin copied from a variant's pins, unless it is already present."""
     for table in ("modules", "condas", "tools", "wheels", "pythons", "mavens", "unpacked"):
         had = getattr(pins, table)
         if all(one.name != name for one in had):
@@ -352,7 +355,7 @@ def _load(path: Path, modules: Path, before: Pins | None) -> Pins:
 
 
 def _added(before: Pins, data: Mapping[str, Any], modules: Path) -> Pins:
-    """Return these pins and those of a variant, which has the lab's toolchain and settings."""
+    """Add a variant's pins to the existing ones. Variants share the lab's toolchain and build settings."""
     common = tomllib.loads(PINS.read_text())
     more = _parse(
         {"wheel": (), "debian": (), **{key: common[key] for key in ("toolchain", "build")}, **data}, modules

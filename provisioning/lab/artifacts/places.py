@@ -1,4 +1,4 @@
-"""The folders of the cache, and access to its entries with progress."""
+"""The folder layout of the artifact cache, and cache lookups that report progress."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def obtain(name: str, key: str, make: cache.Make, place: Place, task: Task) -> P
         nonlocal made
         made = True
         damage = place.store.damage(name, key)
-        task.says(State.BUILDING, "" if damage == "missing" else f"the cached one is damaged: {damage}")
+        task.says(State.BUILDING, "" if damage == "missing" else f"the cache entry is damaged: {damage}")
         make(folder)
 
     try:

@@ -1,4 +1,4 @@
-"""Run a build tool with a log and a progress callback; it ends with this process."""
+"""Run a build tool with a log file and a progress callback. The tool is killed when this process exits."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def run(
     """Run ``argv`` with its output appended to ``log``; ``tick`` is called about every second.
 
     The command is killed if this process ends, even by SIGKILL (parent-death signal), or if ``tick`` raises.
-    Raises Problem with the end of the log if it does not exit with 0; ``called`` is its name there.
+    Raises Problem with the end of the log if it does not exit with 0; ``called`` names the command in that error.
     """
     with log.open("ab") as output:
         command = subprocess.Popen(
@@ -46,9 +46,9 @@ def run(
             command.wait()
             raise
     if code != 0:
-        # The first two words of a command that enters a system say nothing about what it runs.
+        # Skip enter.sh and the system folder, which do not identify the program.
         words = argv[2:] if Path(argv[0]).name == "enter.sh" else argv
-        raise Problem(f"{called or ' '.join(words[:2])} ended with {code}:\n{tail(log)}", f"read {log}")
+        raise Problem(f"{called or ' '.join(words[:2])} exited with status {code}:\n{tail(log)}", f"read {log}")
 
 
 def _wait(command: subprocess.Popen[bytes]) -> int | None:
@@ -59,7 +59,7 @@ def _wait(command: subprocess.Popen[bytes]) -> int | None:
 
 
 def output(argv: Sequence[str], environment: Mapping[str, str] | None = None, *, seconds: float = 30) -> str:
-    """Return the output of a short command on both streams, stripped. Problem if it fails or takes longer."""
+    """Return the combined stdout and stderr of a short command, stripped. Raises Problem on failure or timeout."""
     try:
         done = subprocess.run(
             argv,
@@ -73,7 +73,7 @@ def output(argv: Sequence[str], environment: Mapping[str, str] | None = None, *,
         )
     except subprocess.CalledProcessError as error:
         raise Problem(
-            f"{' '.join(argv)} ended with {error.returncode}: {error.output.strip()}", ""
+            f"{' '.join(argv)} exited with status {error.returncode}: {error.output.strip()}", ""
         ) from error
     except (OSError, subprocess.TimeoutExpired) as error:
         raise Problem(f"{' '.join(argv)} failed: {error}", "") from error

@@ -1,4 +1,4 @@
-"""The progress of builds: ticks, and lines for a command that has no display."""
+"""Progress updates (ticks) of artifact builds, and plain text output for commands without a progress display."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ class Task:
         self.progress(Tick(self.name, self.number, self.total, state, elapsed, detail))
 
     def waiting(self) -> None:
-        """Another process is building this artifact."""
+        """Report that another process is building this artifact."""
         self.says(State.WAITING)
 
 
@@ -71,7 +71,7 @@ _redirections: list[Progress] = []
 
 @contextlib.contextmanager
 def redirected(to: Progress) -> Generator[None]:
-    """Pass on what any ``Console`` of this process would print, since a display has the terminal."""
+    """Send the updates of every ``Console`` to another callback while a progress display owns the terminal."""
     _redirections.append(to)
     try:
         yield
@@ -81,7 +81,10 @@ def redirected(to: Progress) -> Generator[None]:
 
 @dataclass(slots=True)
 class Console:
-    """Prints ticks from any thread: on a terminal one line, rewritten; elsewhere each change, and every 15 s."""
+    """A thread-safe progress printer.
+
+    On a terminal it rewrites one line. Otherwise it prints a line at each state change, and every 15 s.
+    """
 
     stream: TextIO = field(default_factory=lambda: sys.stderr)
     every: float = 15.0
@@ -109,7 +112,7 @@ class Console:
 
 
 def line(tick: Tick) -> str:
-    """A tick as text."""
+    """Format a progress update as one line."""
     minutes, seconds = divmod(int(tick.elapsed), 60)
     text = f"[{tick.number}/{tick.total}] {tick.name:<22} {tick.state.value:<9} {minutes}:{seconds:02d}"
     return f"{text}  {tick.detail}" if tick.detail else text

@@ -1,7 +1,7 @@
 """Save entries of the cache to one file, and restore them on another machine.
 
 The file is a compressed tar with the entries' folders, each beginning with its manifest. A restored entry is compared
-with that manifest, which detects damage; the hash of the whole file, if it comes by another way, detects forgery.
+with that manifest, which detects damage; a hash of the whole file, transferred separately, detects tampering.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ def save(entries: Iterable[Path], file: Path) -> str:
                     archive.add(entry / path, f"{entry.name}/{path}", recursive=False)
         unfinished.replace(file)
     except OSError as error:
-        raise Problem(f"{file} cannot be written: {error.strerror}", "name another file") from error
+        raise Problem(f"{file} cannot be written: {error.strerror}", "choose another path") from error
     finally:
         if unfinished.is_file():
             unfinished.unlink()
@@ -43,10 +43,10 @@ def save(entries: Iterable[Path], file: Path) -> str:
 
 
 def restore(file: Path, store: cache.Store, sha256: str | None = None) -> list[str]:
-    """Add the entries of ``file`` that ``store`` lacks; return the names of all in the file.
+    """Add the entries of ``file`` that ``store`` lacks, and return the names of all entries in the file.
 
-    Raises Problem if the file has another hash than ``sha256``, before anything changes, or if it is damaged: the
-    entries before the damage are whole, and stay.
+    Raises Problem before any change if the file's hash differs from ``sha256``. Also raises Problem if the file is
+    damaged; the complete entries before the damage stay in the cache.
     """
     try:
         if sha256 is not None and (found := _sha256(file)) != sha256.strip().lower():
@@ -57,7 +57,7 @@ def restore(file: Path, store: cache.Store, sha256: str | None = None) -> list[s
             entries = itertools.groupby(archive, lambda member: member.name.partition("/")[0])
             return [_restore(archive, members, store) for _, members in entries]
     except (tarfile.TarError, zlib.error, EOFError, ValueError) as error:
-        raise Problem(f"{file} is damaged, or is no saved cache: {error}", "save the cache again") from error
+        raise Problem(f"{file} is damaged, or is not a saved cache: {error}", "save the cache again") from error
     except OSError as error:
         raise Problem(f"{file} cannot be restored: {error}", "") from error
 
@@ -73,7 +73,7 @@ def _restore(archive: tarfile.TarFile, members: Iterator[tarfile.TarInfo], store
     except (KeyError, TypeError) as error:
         raise ValueError(f"{first.name!r} is incomplete") from error
     if not named:
-        raise ValueError(f"{first.name!r} names no artifact")
+        raise ValueError(f"{first.name!r} has an invalid artifact name or key")
 
     def make(folder: Path) -> None:
         for member in members:
@@ -100,7 +100,7 @@ def _extract(archive: tarfile.TarFile, member: tarfile.TarInfo, folder: Path) ->
         with path.open("xb") as written:
             shutil.copyfileobj(content, written, 1 << 20)
     else:
-        raise ValueError(f"{member.name!r} is no file, folder or link")
+        raise ValueError(f"{member.name!r} is not a file, folder or link")
     path.chmod(member.mode & 0o1777)
 
 

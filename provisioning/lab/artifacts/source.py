@@ -1,4 +1,4 @@
-"""The source of a pinned Go module."""
+"""Download the source of a pinned Go module and apply the lab's patches to a copy."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _NOT_COMPILED = shutil.ignore_patterns("*_test.go", "testdata", "*.png", "*.gif"
 def original(module: GoModule, go: Go, build_cache: Path) -> Path:
     """The read-only folder with the source of ``module``, verified by go.sum; downloaded if necessary.
 
-    Raises Problem if go.sum lacks its hash or has another one.
+    Raises Problem if go.sum lacks its hash or has a different hash.
     """
     named = f"{module.module} {module.version} h1:"
     go_sum = module.folder / "go.sum"

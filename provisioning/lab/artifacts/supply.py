@@ -1,8 +1,8 @@
-"""Artifacts that are built in the background, so that each user waits only for its own.
+"""Build artifacts in the background, so that each build unit waits only for the artifacts that it needs.
 
-The images are one artifact, for which `containerd` waits, so all is built before the first pod starts. A variant, and a
-lab that runs, wait for all artifacts first. A unit's wait counts neither for its gate nor, while no other unit works,
-for `timeouts.bootstrap`.
+All images form one artifact, which the `containerd` unit waits for, so everything is built before the first pod
+starts. Variants and already running labs wait for all artifacts first. Waiting for an artifact does not count against
+the unit's readiness timeout, nor against `timeouts.bootstrap` while no other unit is working.
 """
 
 from __future__ import annotations
@@ -20,14 +20,14 @@ _LOOK = 1.0
 
 
 class Supply:
-    """The state of the artifacts with these names; safe for several threads."""
+    """Tracks which of the named artifacts are ready. Thread-safe."""
 
     def __init__(self, names: Sequence[str], progress: Progress) -> None:
         self.names = tuple(names)
         self.lanes = Lanes(progress)
         self.failure: BaseException | None = None
-        """The first error of a build; it has ended all others."""
-        self._there: set[str] = set()
+        """The first build error, which cancelled all other builds."""
+        self._ready: set[str] = set()
         self._changed = threading.Condition()
 
     def job(self, name: str, obtain: Callable[[Task], object]) -> Callable[[], None]:
@@ -36,19 +36,19 @@ class Supply:
         def run() -> None:
             obtain(Task(self.lanes.progress, name, self.names.index(name) + 1, len(self.names)))
             with self._changed:
-                self._there.add(name)
+                self._ready.add(name)
                 self._changed.notify_all()
 
         return run
 
     @contextlib.contextmanager
     def running(self, *lanes: Sequence[Callable[[], object]], niceness: int = 0) -> Generator[None]:
-        """Run the lanes during this block. It ends when they have; after an error, it ends them."""
+        """Run the build sequences during this block. On exit, wait for them, or cancel them after an error."""
 
         def run() -> None:
             try:
                 if niceness:
-                    os.nice(niceness)  # on Linux, of this thread and of all that it starts
+                    os.nice(niceness)  # on Linux, this affects only this thread and its children
                 self.lanes.run(*lanes)
             except BaseException as error:  # noqa: BLE001 - raised in each thread that waits
                 with self._changed:
@@ -67,17 +67,17 @@ class Supply:
             thread.join()
 
     def lacking(self, names: Iterable[str]) -> tuple[str, ...]:
-        """Return those that are not there within a second. Raises the error of any failed build."""
+        """Wait up to a second and return the artifacts that are still not ready. Raises the error of a failed build."""
         wanted = set(names)
         if unknown := wanted.difference(self.names):
             raise LookupError(f"no artifact is called {', '.join(sorted(unknown))}")
         with self._changed:
-            self._changed.wait_for(lambda: self.failure or wanted <= self._there, _LOOK)
+            self._changed.wait_for(lambda: self.failure or wanted <= self._ready, _LOOK)
             if self.failure:
                 raise self.failure
-            return tuple(sorted(wanted - self._there))
+            return tuple(sorted(wanted - self._ready))
 
     def wait(self, names: Sequence[str], tick: Callable[[], None] = lambda: None) -> None:
-        """Return when these are there. Raises as `lacking`; ``tick`` is called about every second."""
+        """Wait until these artifacts are ready, calling ``tick`` about every second. Raises a failed build's error."""
         while self.lacking(names):
             tick()

@@ -1,10 +1,11 @@
-"""The lab's own Debian 12: a folder in the cache, from which machines, images, builders and tools take their files.
+"""The lab's Debian 12 root file system, a cached folder that supplies machines, images, builders and tools.
 
-Machines mount its `/usr` read-only. Its other programs run in a private mount namespace, in which its `/usr` and `/etc`
-cover the host's. The host's mirrors, proxy and credentials do not stay in it, and it is not in a saved cache.
+Lab machines mount the system's `/usr` read-only. Outside the machines, its programs run in a private mount namespace
+in which its `/usr` and `/etc` hide the host's. The host's mirrors, proxy and credentials are removed after
+installation, and saved caches omit the system.
 
-A function that takes the folder of a system also takes `HOST`, this machine's own. A path inside a system is
-a `SystemPath`, which only `file` turns into one that can be opened.
+Every function that takes a system folder also accepts `HOST`, the host's root. A path inside a system is a
+`SystemPath`; `file` converts it to a host path that can be opened.
 """
 
 from __future__ import annotations
@@ -38,14 +39,14 @@ _OF_THIS_MACHINE = (
     *("dev/*", "etc/apt/apt.conf.d/99mmdebstrap", "etc/apt/sources.list", "etc/apt/sources.list.d/*"),
     *("etc/ssh/ssh_host_*", "var/log/*"),
 )
-"""What an installation takes from the machine that makes it, or generates for one machine."""
+"""Files that the installer copies from the build host, or generates for one specific machine."""
 _FONT_CACHE = "var/cache/fontconfig"
 _DOWNLOADS = "downloads"
 """The folder in which a smaller lab's system keeps its .deb files for the next, larger system."""
 
 
 def packages(pins: Pins) -> list[str]:
-    """Return the pinned packages, plus a smaller lab's own list or debian-packages.txt without its level host."""
+    """Return the pinned packages, plus a smaller lab's own list or debian-packages.txt without its `host` level."""
     level, listed = "", {pin.package for pin in pins.packages}
     if pins.system_packages:
         return sorted({*listed, *pins.system_packages})
@@ -68,7 +69,7 @@ def folder_of(pins: Pins, place: Place) -> Path:
 
 
 def obtain(pins: Pins, place: Place, task: Task) -> Path:
-    """Return the folder of the system, from the cache or installed now; needs root. Problem if that fails."""
+    """Return the folder of the system, from the cache or installed now; needs root. Raises Problem on failure."""
 
     def make(folder: Path) -> None:
         _install(packages(pins), folder, place.log(NAME), task, _download_options(pins, place, folder))
@@ -99,7 +100,7 @@ def _install(names: Iterable[str], folder: Path, log: Path, task: Task, options:
 
     def tick() -> None:
         steps = [line for line in log.read_text(errors="replace").splitlines() if line.startswith("I: ")]
-        task.says(State.BUILDING, steps[-1][3:].rstrip(".")[:60] if steps else "asking apt")
+        task.says(State.BUILDING, steps[-1][3:].rstrip(".")[:60] if steps else "querying apt")
 
     scratch = folder / "scratch"
     scratch.mkdir()
@@ -136,7 +137,7 @@ def _finish(root: Path) -> None:
     for name in ("hostname", "hosts", "machine-id", "resolv.conf"):
         (root / "etc" / name).unlink(missing_ok=True)
         (root / "etc" / name).touch()
-    # No security update reaches these programs, so none may give this machine's users the rights of another.
+    # These programs get no security updates, so remove setuid and setgid bits to prevent privilege escalation.
     for path in map(root.joinpath, cache.walk(root)):
         mode = path.lstat().st_mode
         if stat.S_ISREG(mode) and mode & (stat.S_ISUID | stat.S_ISGID):
@@ -161,7 +162,7 @@ def file(system: Path, path: SystemPath | PurePath | str) -> Path:
             found = system if found == system else found.parent
         elif (found / name).is_symlink():
             if (links := links + 1) > _MOST_LINKS:
-                raise Problem(f"{path} is a loop of links in {system}", "name another file")
+                raise Problem(f"{path} is a symlink loop in {system}", "name another file")
             ahead[:0] = (found / name).readlink().parts
         else:
             found /= name
@@ -169,7 +170,7 @@ def file(system: Path, path: SystemPath | PurePath | str) -> Path:
 
 
 def followed(system: Path, path: Path) -> Path:
-    """Return where a file in the folder of a system leads: a link leads to the system's file, not to this machine's."""
+    """Resolve a host path below a system's folder, following symlinks inside the system and not on the host."""
     return file(system, inner(system, path))
 
 
@@ -186,7 +187,7 @@ def command(system: Path, argv: Sequence[str]) -> list[str]:
 def launcher(system: Path, program: SystemPath | str, enter: Path = ENTER) -> str:
     """Return a script that runs one program of a system, by its path there."""
     if PurePath(str(program)).name == "ip":
-        # It mounts the namespaces that it creates, and that must happen in this machine's mount namespace.
+        # `ip` mounts the namespaces that it creates, and that must happen in this machine's mount namespace.
         libraries = system / "usr/lib/x86_64-linux-gnu"
         loader = [libraries / "ld-linux-x86-64.so.2", "--inhibit-cache", "--library-path", libraries]
         words = [*loader, file(system, program)]

@@ -1,4 +1,4 @@
-"""A path of the lab's Debian system, which this machine cannot open by mistake."""
+"""A path type for files in the lab's Debian system, which cannot be opened on the host by mistake."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 class SystemPath:
     """An absolute path as the programs of the system see it; `system.file` returns where it is on this machine.
 
-    It is no `os.PathLike` on purpose: this machine may have a file of that name too, and the next one may not.
+    Deliberately not an `os.PathLike`: opening the path would work only on hosts that happen to have the same file.
     """
 
     text: str
@@ -25,9 +25,9 @@ class SystemPath:
 
     @property
     def name(self) -> str:
-        """Its last part."""
+        """The last component of the path."""
         return self.text.rpartition("/")[2]
 
     def copy_in(self, root: Path) -> Path:
-        """Return the place of its copy in the folder of a new root file system, such as an image's."""
+        """Return the corresponding path below a new root file system, such as an image's."""
         return root / self.text.lstrip("/")

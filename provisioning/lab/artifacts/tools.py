@@ -42,14 +42,14 @@ def provide(system: Path, root: Path, *, is_partial: bool = False) -> None:
         and all((folder(root) / name).exists() for name in PROGRAMS)
     ):
         return
-    # Every run imports this module, and only a build needs that one.
+    # Import lazily: every run imports this module, but only builds need `system`.
     from clusterspec.provisioning.lab.artifacts import system as systems  # noqa: PLC0415
 
     def make(entry: Path) -> None:
         (entry / "bin").mkdir()
         (entry / _SYSTEM).symlink_to(system)
         shutil.copy(systems.ENTER, entry)
-        # It is static, and a link to it may have the name of any of its programs.
+        # BusyBox is statically linked, and selects its applet by the name of the symlink, so it needs no launcher.
         (entry / "bin/busybox").symlink_to(systems.file(system, SystemPath("/bin/busybox")))
         for name, text in launchers.items():
             (entry / "bin" / name).write_text(text)
@@ -72,20 +72,20 @@ def provide(system: Path, root: Path, *, is_partial: bool = False) -> None:
 
 
 def system() -> Path:
-    """The system whose programs `use` puts on PATH; this machine's own if there is none."""
+    """Return the system whose programs `use` puts on PATH, or the host's root if there is none."""
     link = folder().with_name(_SYSTEM)
     return link.resolve() if _may_mount() and link.exists() else Path("/")
 
 
 def use() -> None:
-    """Let this process and its children prefer the lab's programs to this machine's, from when they are built."""
+    """Prepend the lab's programs to PATH for this process and its children. Takes effect once they are built."""
     if _may_mount():
         others = [entry for entry in os.environ.get("PATH", "").split(os.pathsep) if entry != str(folder())]
         os.environ["PATH"] = os.pathsep.join([str(folder()), *others])
 
 
 def offer() -> None:
-    """Let this process find the lab's programs where this machine has none, as in a run that attaches to a lab."""
+    """Append the lab's programs to PATH as a fallback for the host's, as when attaching to a running lab."""
     search = os.environ.get("PATH", "")
     if _may_mount() and folder().is_dir() and str(folder()) not in search.split(os.pathsep):
         os.environ["PATH"] = f"{search}{os.pathsep}{folder()}"

@@ -1,4 +1,4 @@
-"""Folders that images contain: of a module's source, of a Python application, of an unpacked archive."""
+"""Directory trees for images, built from Go sources, Python applications, Maven archives or Debian packages."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class Tree:
 
 
 def of(pins: Pins, go: Go, packages: Mapping[str, str], system: Path = systems.HOST) -> tuple[Tree, ...]:
-    """Every folder in the pins; ``packages`` are the versions of the Debian packages of ``system``."""
+    """Return every tree in the pins; ``packages`` are the versions of the Debian packages of ``system``."""
     return (
         *(_of_module(module, go) for module in pins.modules if module.folders),
         *(_of_python(tree, packages[pythons.INTERPRETER], system) for tree in pins.pythons),

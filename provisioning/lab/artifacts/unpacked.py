@@ -1,6 +1,7 @@
-"""Debian packages as a folder for an image. They are not installed, so the lab's system does not grow by them.
+"""Unpack Debian packages into a folder for an image, without installing them in the lab's Debian system.
 
-apt verifies them by its signed lists. Debian replaces a release by its security update, so only the series is pinned.
+apt verifies the packages against its signed lists. Debian replaces a release with its security update, so only the
+release series is pinned.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ def key(tree: DebianTree) -> str:
 
 
 def build(tree: DebianTree, into: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
-    """Fill ``into`` as an image's root. Problem if apt fails, or serves another series."""
+    """Fill ``into`` as an image's root. Raises Problem if apt fails, or serves another series."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     with tempfile.TemporaryDirectory(dir=into) as downloads:
@@ -44,7 +45,7 @@ def unpack(tree: DebianTree, files: Iterable[Path], into: Path, log: Path) -> No
         if file.name.startswith(f"{tree.packages[0]}_"):
             _check_series(tree, file)
         processes.run(("dpkg-deb", "--extract", str(file), str(into)), log=log)
-    # First: through an absolute link, a pattern would reach this machine's own files.
+    # Remove links first: a pattern could otherwise match host files through an absolute symlink.
     _remove_stray_links(into)
     for pattern in tree.without:
         for path in sorted(into.glob(pattern), reverse=True):

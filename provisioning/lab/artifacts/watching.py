@@ -1,4 +1,4 @@
-"""The build of the artifacts on a display, and its durations for the reference."""
+"""Show artifact builds on the progress display, and record their durations for future time estimates."""
 
 from __future__ import annotations
 
@@ -26,14 +26,14 @@ _STEPS = 20
 
 
 def measured(root: Path) -> Path:
-    """The file in the cache with the durations of the last build of most artifacts."""
+    """Return the cache file with the durations of the last run that built most of the artifacts."""
     return root / "logs" / "durations.json"
 
 
 @dataclass(slots=True)
 class _Building:
     seconds: float = 0.0
-    """Its share of the time so far."""
+    """This build's share of the elapsed time, which is divided among concurrent builds."""
     packages: list[tuple[float, int]] = field(default_factory=list[tuple[float, int]])
 
     def at(self, seconds: float) -> int:
@@ -41,7 +41,7 @@ class _Building:
         return max((number for moment, number in self.packages if moment <= seconds), default=0)
 
     def done(self, known: Artifact, stretch: float) -> float:
-        """The finished share: by the time, within the bounds that the number of compiled packages sets."""
+        """Estimate the completed fraction from the elapsed time, bounded by the number of compiled packages."""
         lowest, highest = 0.0, 1.0
         if known.packages:
             number, steps = self.packages[-1][1] if self.packages else 0, len(known.packages) - 1
@@ -52,7 +52,7 @@ class _Building:
 
 
 class Artifacts:
-    """The stage in which artifacts are built. missing: the expected build of each that the cache lacks."""
+    """The progress stage that builds artifacts. ``missing`` has the reference timing of each uncached artifact."""
 
     name = "building the artifacts"
     idle = 0.1
@@ -65,12 +65,12 @@ class Artifacts:
 
     @property
     def expected(self) -> float:
-        """Seconds of all that have to be built."""
+        """The expected total build time, in seconds."""
         return sum(each.seconds for each in self._missing.values())
 
     @property
     def count(self) -> str:
-        """The artifacts that are there."""
+        """The number of ready artifacts, as text."""
         return f"{len(self._ended)} of {self._total} ready"
 
     @property
@@ -79,7 +79,7 @@ class Artifacts:
         return len(self._ended) >= self._total
 
     def rest(self, elapsed: float, stretch: float) -> float:
-        """Seconds of what is not built yet."""
+        """Estimate the remaining build time, in seconds."""
         del elapsed
         self._advance()
         return sum(
@@ -89,7 +89,7 @@ class Artifacts:
         )
 
     def hear(self, tick: Tick) -> Artifact | None:
-        """Take a tick into account; return the measured build of an artifact that it has completed."""
+        """Record a progress update. If it completes a build, return that build's measured timing."""
         self._advance()
         self._total = tick.total
         if not tick.state.final:
@@ -113,7 +113,7 @@ class Artifacts:
 
 
 class Watch:
-    """Shows ticks, from any thread: a line for each artifact that was built, and none if all are cached."""
+    """A thread-safe progress callback that prints a line for each built artifact, and none for cached ones."""
 
     def __init__(self, display: Display, stage: Callable[[], Artifacts], root: Path) -> None:
         self._display, self._make, self._root = display, stage, root
@@ -146,7 +146,7 @@ class Watch:
                     display.note(progress.line(tick))
             if built is not None:
                 self._built[tick.name] = built
-                # Go's build cache makes the build of a few artifacts unlike their first one.
+                # Record only mostly cold builds: Go's build cache makes partial rebuilds unrepresentative.
                 if len(self._built) > max(tick.total / 2, 1):
                     _remember(measured(self._root), self._built)
 
@@ -156,7 +156,7 @@ class Watch:
             self.stage.hear(each)
         outlook = self._display.outlook
         if outlook.stage is not None:
-            # The build of the lab. Its first units run meanwhile, but most of it needs the last artifact.
+            # Suspend the lab build stage. Its first units keep running, but most need the last artifact.
             self._interrupted = outlook.stage
             outlook.ahead.insert(0, outlook.stage)
         self._display.stage(self.stage)
@@ -172,7 +172,7 @@ class Watch:
 
 
 def to_build(cached: Iterable[str], factor: float = 1.0) -> Artifacts:
-    """The stage for all artifacts but these, each ``factor`` times as long as in the reference."""
+    """Return the stage for all uncached artifacts, with the reference durations multiplied by ``factor``."""
     known, there = reference.load().artifacts, set(cached)
     return Artifacts(
         {
@@ -214,7 +214,7 @@ def shown(only: str | None = None) -> Generator[Progress]:
 
 
 def emptied(name: str) -> Path:
-    """A file for the details of a display, among the logs of the cache."""
+    """Create or truncate a detailed progress log in the cache's log folder, and return its path."""
     file = cache.default_root() / "logs" / name
     with contextlib.suppress(OSError):
         file.parent.mkdir(parents=True, exist_ok=True)

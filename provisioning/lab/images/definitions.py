@@ -25,7 +25,7 @@ _HERE = Path(__file__).parent
 REGISTRY = "clusterspec.lab"
 _PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 _FOR_GO = ("GOMAXPROCS=1", "GOGC=200")
-"""All pods share a few processors: a Go program spends less of them with one thread and fewer garbage collections."""
+"""All pods share a few CPUs, and Go programs use less CPU with one thread and fewer garbage collections."""
 _SOURCES = ("program", "host", "text", "base64")
 _TREE_SOURCES = ("artifact", "host")
 _KEYS = {
@@ -41,7 +41,7 @@ class File:
     to: PurePosixPath
     kind: str
     source: str
-    mode: int | None  # None: that of the source
+    mode: int | None  # None keeps the mode of the source
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,7 +77,7 @@ class Image:
 
 
 def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...]:
-    """All images, each after its base, otherwise by name. Problem names an invalid file."""
+    """Load all images, ordered by name with base images first. Raises Problem for an invalid definition."""
     folders = (folder, *having(variants, _HERE.name))
     images = {path.stem: _read(path) for one in folders for path in sorted(one.glob("*.toml"))}
     for variant, name in taken(variants):
