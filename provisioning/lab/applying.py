@@ -21,15 +21,15 @@ _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 def plain(manifest: str) -> list[JsonObject]:
     """Parse a manifest that has only ConfigMaps and Secrets with explicit namespaces; otherwise return []."""
-    found: list[JsonObject] = []
+    objects: list[JsonObject] = []
     try:
-        for each in filter(None, yaml.load_all(manifest, _LOADER)):
-            if each.get("kind") not in _KINDS or "namespace" not in part(each, "metadata"):
+        for document in filter(None, yaml.load_all(manifest, _LOADER)):
+            if document.get("kind") not in _KINDS or "namespace" not in part(document, "metadata"):
                 return []
-            found.append(each)
+            objects.append(document)
     except yaml.YAMLError:  # the error would quote the line, which may contain a secret
         return []
-    return found
+    return objects
 
 
 def apply(api: Api, item: JsonObject) -> str:
@@ -40,18 +40,18 @@ def apply(api: Api, item: JsonObject) -> str:
 
     """
     kind, metadata = str(item["kind"]).lower(), part(item, "metadata")
-    what = f"{kind}/{metadata['name']}"
+    object_name = f"{kind}/{metadata['name']}"
     path = f"/api/v1/namespaces/{metadata['namespace']}/{kind}s/{metadata['name']}"
     reply = api.unrecorded().request(
         "PATCH",
         f"{path}?fieldManager={MANAGER}&force=true&fieldValidation=Strict",
-        what=what,
+        what=object_name,
         body=item,
         kind="application/apply-patch+yaml",
     )
     if isinstance(reply, NetworkFailure):
-        raise ConnectionError(f"{what} could not be applied: {reply}")
+        raise ConnectionError(f"{object_name} could not be applied: {reply}")
     if reply.status not in {HTTPStatus.OK, HTTPStatus.CREATED}:
-        said = f"{what} could not be applied: {refusal(reply)}"
-        raise ConnectionError(said) if "etcdserver:" in said else OSError(said)
-    return f"{what} serverside-applied"
+        message = f"{object_name} could not be applied: {refusal(reply)}"
+        raise ConnectionError(message) if "etcdserver:" in message else OSError(message)
+    return f"{object_name} serverside-applied"

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 Key = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
 VALID = dt.timedelta(days=365)
-_EARLIER = dt.timedelta(minutes=5)
+_BACKDATE = dt.timedelta(minutes=5)
 """How long before its creation a certificate is already valid."""
 
 
@@ -33,7 +33,7 @@ def authority(base: Path, name: str) -> None:
     builder = (
         begun(subject, subject, key)
         .add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
-        .add_extension(x509.KeyUsage(**{**dict.fromkeys(_USES, False), **usage}), critical=True)
+        .add_extension(x509.KeyUsage(**{**dict.fromkeys(_KEY_USAGES, False), **usage}), critical=True)
     )
     write(base, builder.sign(key, hashes.SHA256()), key)
 
@@ -50,8 +50,8 @@ def name_the_lab(base: Path, lab: str) -> None:
     )
     builder = x509.CertificateBuilder(subject, subject, old.public_key(), x509.random_serial_number())
     builder = builder.not_valid_before(old.not_valid_before_utc).not_valid_after(old.not_valid_after_utc)
-    for each in old.extensions:
-        builder = builder.add_extension(each.value, critical=each.critical)
+    for extension in old.extensions:
+        builder = builder.add_extension(extension.value, critical=extension.critical)
     signer = private_key(base.with_suffix(".key").read_bytes())
     new = builder.sign(signer, hashes.SHA256())  # type: ignore[arg-type]
     base.with_suffix(".crt").write_bytes(new.public_bytes(serialization.Encoding.PEM))
@@ -75,12 +75,12 @@ def sign(
         x509.ExtendedKeyUsage([use]), critical=False
     )
     if serves:
-        alternatives = x509.SubjectAlternativeName([_general_name(one) for one in serves])
+        alternatives = x509.SubjectAlternativeName([_general_name(host) for host in serves])
         builder = builder.add_extension(alternatives, critical=False)
     write(target, builder.sign(signer, hashes.SHA256()), key)  # type: ignore[arg-type]
 
 
-_USES = (
+_KEY_USAGES = (
     "digital_signature",
     "content_commitment",
     "key_encipherment",
@@ -109,7 +109,7 @@ def begun(
         .issuer_name(issuer)
         .public_key(key.public_key())
         .serial_number(x509.random_serial_number())
-        .not_valid_before(now - _EARLIER)
+        .not_valid_before(now - _BACKDATE)
         .not_valid_after(now + valid)
     )
 

@@ -13,28 +13,30 @@ DESCRIBED = REPOSITORY.parent / "inventories/lab.toml"
 
 def check(inventory: Inventory) -> None:
     """Raise a Problem that names the keys in which an inventory contradicts the repository or the pins."""
-    given = _fixed(inventory)
+    actual = _fixed_values(inventory)
     versions = [
-        one.version
-        for one in pins.load(variants=inventory.cluster.variants).condas
-        if one.name == "kubernetes"
+        pin.version
+        for pin in pins.load(variants=inventory.cluster.variants).condas
+        if pin.name == "kubernetes"
     ]
     if inventory.cluster.kubernetes_version not in versions:
         raise Problem(
             f"the lab has no Kubernetes {inventory.cluster.kubernetes_version}",
             f"set cluster.kubernetes_version to one of {', '.join(versions)}",
         )
-    described = _fixed(load(composition.inventory(inventory.cluster.variants, DESCRIBED)))
-    if wrong := [f"{key} must be {value}" for key, value in described.items() if given.get(key) != value]:
+    expected = _fixed_values(load(composition.inventory(inventory.cluster.variants, DESCRIBED)))
+    if mismatches := [
+        f"{key} must be {value}" for key, value in expected.items() if actual.get(key) != value
+    ]:
         raise Problem(
-            f"the lab is built from platform/k8s, so {'; '.join(wrong)}",
+            f"the lab is built from platform/k8s, so {'; '.join(mismatches)}",
             "correct the inventory, or change platform/k8s together with inventories/lab.toml",
         )
 
 
-def _fixed(inventory: Inventory) -> dict[str, object]:
+def _fixed_values(inventory: Inventory) -> dict[str, object]:
     return {
-        **{f"services.{name}.namespace": one.namespace for name, one in inventory.services.items()},
+        **{f"services.{name}.namespace": service.namespace for name, service in inventory.services.items()},
         **{f"auto_assign of the pool {pool.name}": str(pool.auto_assign).lower() for pool in inventory.pools},
         **{f"the pool {pool.name}": ", ".join(map(str, pool.addresses)) for pool in inventory.pools},
         "acme.issuer": inventory.acme and inventory.acme.issuer,

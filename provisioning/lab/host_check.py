@@ -69,12 +69,16 @@ def _unshare() -> str:
     """Try to create the namespaces that a lab machine needs. Return the error text, or "" on success."""
     kinds = ("--cgroup", "--ipc", "--mount", "--net", "--pid", "--uts")
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             ["unshare", *kinds, "--fork", "--mount-proc", "true"], capture_output=True, text=True, check=False
         )
     except OSError as error:
         return str(error)
-    return (done.stderr.strip() or f"unshare exited with status {done.returncode}") if done.returncode else ""
+    return (
+        (process.stderr.strip() or f"unshare exited with status {process.returncode}")
+        if process.returncode
+        else ""
+    )
 
 
 @dataclass(frozen=True)
@@ -100,8 +104,8 @@ class System:
 
     def value(self, path: str, key: str) -> str:
         """The value in a file of lines like `key: value` or `key="value"`; empty if it has none."""
-        found = re.search(rf"^{key}[:=][ \t]*(.*)$", self.read(path), re.MULTILINE)
-        return found[1].strip().strip("\"'") if found else ""
+        match = re.search(rf"^{key}[:=][ \t]*(.*)$", self.read(path), re.MULTILINE)
+        return match[1].strip().strip("\"'") if match else ""
 
     def mount(self, place: Path) -> _Mount:
         """The mount that contains a path."""
@@ -127,17 +131,17 @@ def obstacles(system: System, state: Path, cache: Path, *, minimal: bool = False
     if system.read("proc/sys/kernel/osrelease").endswith("-Microsoft"):
         return [Obstacle("WSL 1 has no Linux kernel", _VIRTUAL_MACHINE)]
     return [
-        *_distribution(system, cache),
-        *_rights(system),
-        *_modules(system),
-        *_cgroups(system),
-        *_settings(system),
-        *_memory(system, minimal=minimal),
-        *_disks(system, state, cache, minimal=minimal),
+        *_check_distribution(system, cache),
+        *_check_privileges(system),
+        *_check_kernel_modules(system),
+        *_check_cgroups(system),
+        *_check_kernel_settings(system),
+        *_check_memory(system, minimal=minimal),
+        *_check_disks(system, state, cache, minimal=minimal),
     ]
 
 
-def _distribution(system: System, cache: Path) -> Iterator[Obstacle]:
+def _check_distribution(system: System, cache: Path) -> Iterator[Obstacle]:
     if system.architecture != "x86_64":
         yield Obstacle(
             f"the lab's programs are for x86-64, and this is {system.architecture}", _VIRTUAL_MACHINE
@@ -155,7 +159,7 @@ def _distribution(system: System, cache: Path) -> Iterator[Obstacle]:
         )
 
 
-def _rights(system: System) -> Iterator[Obstacle]:
+def _check_privileges(system: System) -> Iterator[Obstacle]:
     def status(key: str) -> str:
         return system.value("proc/self/status", key)
 
@@ -184,16 +188,18 @@ def _rights(system: System) -> Iterator[Obstacle]:
             )
 
 
-def _modules(system: System) -> Iterator[Obstacle]:
+def _check_kernel_modules(system: System) -> Iterator[Obstacle]:
     folder = f"lib/modules/{system.read('proc/sys/kernel/osrelease')}"
     index = system.read(f"{folder}/modules.dep")
     files = "" if system.read("proc/sys/kernel/modules_disabled") == "1" else index
-    known = set(re.findall(r"(\w+)\.ko\b", files + system.read(f"{folder}/modules.builtin")))
-    missing = [] if system.has(BRIDGE_FILTER) or "br_netfilter" in known else ["br_netfilter"]
+    available_modules = set(re.findall(r"(\w+)\.ko\b", files + system.read(f"{folder}/modules.builtin")))
+    missing = [] if system.has(BRIDGE_FILTER) or "br_netfilter" in available_modules else ["br_netfilter"]
     # Without an index, as in a container, nothing tells which modules the kernel would load by itself.
     if index:
         missing += [
-            name for name in _AUTOLOADED if name not in known and not system.has(f"sys/module/{name}")
+            name
+            for name in _AUTOLOADED
+            if name not in available_modules and not system.has(f"sys/module/{name}")
         ]
     if missing:
         yield Obstacle(
@@ -202,7 +208,7 @@ def _modules(system: System) -> Iterator[Obstacle]:
         )
 
 
-def _cgroups(system: System) -> Iterator[Obstacle]:
+def _check_cgroups(system: System) -> Iterator[Obstacle]:
     top = "sys/fs/cgroup"
     unified = system.has(f"{top}/cgroup.controllers")
     offered = system.read(f"{top}/cgroup.controllers").split()
@@ -226,16 +232,18 @@ def _cgroups(system: System) -> Iterator[Obstacle]:
 def low_limits(system: System) -> dict[str, int]:
     """Return the entries of `LIMITS` that are currently too low. Some limits are not visible in a container."""
     return {
-        name: least for name, least in LIMITS.items() if int(system.read(f"proc/sys/{name}") or least) < least
+        name: minimum
+        for name, minimum in LIMITS.items()
+        if int(system.read(f"proc/sys/{name}") or minimum) < minimum
     }
 
 
-def _settings(system: System) -> Iterator[Obstacle]:
+def _check_kernel_settings(system: System) -> Iterator[Obstacle]:
     if "ro" in system.mount(Path("/proc/sys/net")).options:
         yield Obstacle("/proc/sys/net is read-only", _PRIVILEGED)
     low = low_limits(system)
-    if fixed := [name for name in low if "ro" in system.mount(Path("/proc/sys", name)).options]:
-        settings = " ".join(f"{name.replace('/', '.')}={low[name]}" for name in fixed)
+    if read_only_limits := [name for name in low if "ro" in system.mount(Path("/proc/sys", name)).options]:
+        settings = " ".join(f"{name.replace('/', '.')}={low[name]}" for name in read_only_limits)
         yield Obstacle(
             "kernel limits are too low and cannot be raised from here", f"run `sysctl {settings}` on the host"
         )
@@ -243,7 +251,7 @@ def _settings(system: System) -> Iterator[Obstacle]:
         yield Obstacle("/dev/kmsg is missing, and the kubelet cannot start without it", _PRIVILEGED)
 
 
-def _memory(system: System, *, minimal: bool) -> Iterator[Obstacle]:
+def _check_memory(system: System, *, minimal: bool) -> Iterator[Obstacle]:
     sizes = [int(system.value("proc/meminfo", "MemTotal").split()[0]) * 1024]
     limits = (system.read(f"sys/fs/cgroup/{name}") for name in ("memory.max", "memory/memory.limit_in_bytes"))
     sizes += [int(limit) for limit in limits if limit.isdigit()]
@@ -253,39 +261,40 @@ def _memory(system: System, *, minimal: bool) -> Iterator[Obstacle]:
         )
 
 
-def _disks(system: System, state: Path, cache: Path, *, minimal: bool) -> Iterator[Obstacle]:
+def _check_disks(system: System, state: Path, cache: Path, *, minimal: bool) -> Iterator[Obstacle]:
     artifacts = system.root / cache.relative_to("/") / "artifacts"
     # Both labs have images, but only the full lab has compiled programs such as flannel.
     built = any(artifacts.glob("image-seed-*")) and (minimal or any(artifacts.glob("flannel-*")))
     room_to_build = MINIMAL_ROOM_TO_BUILD if minimal else ROOM_TO_BUILD
     needed: dict[Path, int] = {}
-    for folder, room, other in (
+    for folder, required_bytes, advice in (
         (state, ROOM, f"mount a volume with ext4, XFS or Btrfs at {HOME}"),
         (cache, 0 if built else room_to_build, "set CLUSTERSPEC_CACHE to a folder on ext4, XFS or Btrfs"),
     ):
         mount = system.mount(Path(os.path.realpath(folder)))
-        needed[mount.point] = needed.get(mount.point, 0) + room
+        needed[mount.point] = needed.get(mount.point, 0) + required_bytes
         if _NO_LAYERS.fullmatch(mount.kind):
-            yield Obstacle(f"{folder} is on {mount.kind}, which cannot hold container image layers", other)
+            yield Obstacle(f"{folder} is on {mount.kind}, which cannot hold container image layers", advice)
         elif "noexec" in mount.options:
-            yield Obstacle(f"{folder} is on a file system that is mounted noexec", other)
-    for point, room in needed.items():
-        if (free := system.free(point)) < room:
+            yield Obstacle(f"{folder} is on a file system that is mounted noexec", advice)
+    for point, required_bytes in needed.items():
+        if (free := system.free(point)) < required_bytes:
             yield Obstacle(
-                f"{point} has {free // 2**20} MiB free", f"free some space: {room // 2**20} MiB are needed"
+                f"{point} has {free // 2**20} MiB free",
+                f"free some space: {required_bytes // 2**20} MiB are needed",
             )
 
 
-def report(found: list[Obstacle]) -> str:
+def report(host_obstacles: list[Obstacle]) -> str:
     """Format the obstacles as an error message, grouping the ones that share the same advice."""
     lines = ["error: the lab cannot run on this machine"]
-    for change in dict.fromkeys(each.change for each in found):
-        lines += [f"* {each.says}" for each in found if each.change == change]
-        lines.append(f"  to do: {change}")
+    for advice in dict.fromkeys(obstacle.change for obstacle in host_obstacles):
+        lines += [f"* {obstacle.says}" for obstacle in host_obstacles if obstacle.change == advice]
+        lines.append(f"  to do: {advice}")
     lines.append("Testing your own cluster needs none of this: docs/your-cluster.md")
     return "\n".join(lines)
 
 
 if __name__ == "__main__":
-    _found = obstacles(System(), HOME, default_cache(), minimal="--minimal" in sys.argv)
-    sys.exit(report(_found) if _found else 0)
+    _obstacles = obstacles(System(), HOME, default_cache(), minimal="--minimal" in sys.argv)
+    sys.exit(report(_obstacles) if _obstacles else 0)

@@ -12,15 +12,15 @@ from clusterspec.provisioning.lab import host_check
 def prepare() -> None:
     """Raise the limits that are too low, and load the one module that the kernel does not load on demand."""
     system = host_check.System()
-    for name, least in host_check.low_limits(system).items():
-        Path("/proc/sys", name).write_text(str(least))
+    for name, minimum in host_check.low_limits(system).items():
+        Path("/proc/sys", name).write_text(str(minimum))
     if not system.has(host_check.BRIDGE_FILTER):
         _load_bridge_filter()
 
 
 def _load_bridge_filter() -> None:
     # Use a shell, so that a missing modprobe is also reported on stderr.
-    done = subprocess.run(
+    process = subprocess.run(
         ["sh", "-c", "PATH=$PATH:/usr/sbin:/sbin modprobe br_netfilter"],
         capture_output=True,
         text=True,
@@ -28,9 +28,9 @@ def _load_bridge_filter() -> None:
     )
     if not (setting := Path("/", host_check.BRIDGE_FILTER)).exists():
         raise Problem(
-            f"the kernel module br_netfilter cannot be loaded: {done.stderr.strip() or 'it is disabled'}",
+            f"the kernel module br_netfilter cannot be loaded: {process.stderr.strip() or 'it is disabled'}",
             "install kmod, allow it in /etc/modprobe.d, or load it outside the container",
         )
     # The module would send the frames of this machine's own bridges through its firewall, which may drop them.
-    for each in setting.parent.glob("bridge-nf-call-*"):
-        each.write_text("0")
+    for sysctl_file in setting.parent.glob("bridge-nf-call-*"):
+        sysctl_file.write_text("0")

@@ -29,39 +29,41 @@ def main(arguments: Sequence[str] | None = None) -> int:
     choice.add_argument(
         "--system", action="store_true", help="build the lab's Debian system, unless it is cached"
     )
-    chosen = parser.parse_args(arguments)
+    args = parser.parse_args(arguments)
     try:
-        if chosen.list:
-            _say("\n".join(map(str, build.status())))
-        elif chosen.only:
-            with watching.shown(chosen.only) as progress:
-                folder = build.only(chosen.only, progress)
-            _say(str(folder))
-        elif chosen.source:
-            _say(str(build.laid_out(chosen.source)))
-        elif chosen.system:
+        if args.list:
+            _print_line("\n".join(map(str, build.status())))
+        elif args.only:
+            with watching.shown(args.only) as progress:
+                folder = build.only(args.only, progress)
+            _print_line(str(folder))
+        elif args.source:
+            _print_line(str(build.laid_out(args.source)))
+        elif args.system:
             with watching.shown(system.NAME) as progress:
                 build.debian_system(progress)
-        elif chosen.tools:
-            _tools(chosen.tools)
+        elif args.tools:
+            _install_tools(args.tools)
         else:
             with watching.shown() as progress:
-                made = build.ensure(progress)
-            _say(f"programs in {made.bin}")
+                artifacts = build.ensure(progress)
+            _print_line(f"programs in {artifacts.bin}")
     except Problem as problem:
         sys.stderr.write(f"error: {problem}\n")
         return 1
     return 0
 
 
-def _tools(folder: Path) -> None:
+def _install_tools(folder: Path) -> None:
     if conda.is_served():
         conda.install(_TOOLS, folder)
     else:
-        _say(f"{', '.join(_TOOLS)} are pinned for Linux on x86-64; on this machine they are taken from PATH")
+        _print_line(
+            f"{', '.join(_TOOLS)} are pinned for Linux on x86-64; on this machine they are taken from PATH"
+        )
 
 
-def _say(line: str) -> None:
+def _print_line(line: str) -> None:
     sys.stdout.write(line + "\n")
 
 

@@ -85,54 +85,57 @@ class Store:
         propagate, and then there is no entry.
         """
         entry = self.entry(name, digest)
-        with self._locked(entry.name, waiting):
-            if self._sound(name, digest):
+        with self._lock_entry(entry.name, waiting):
+            if self._is_valid(name, digest):
                 return entry
             unfinished = self.root / ".unfinished" / entry.name
             remove(unfinished)  # left by a killed build, whose lock is free
             unfinished.mkdir(parents=True)
             make(unfinished)
-            made = time.monotonic()
+            built_at = time.monotonic()
             manifest = {"name": name, "key": digest, "files": describe(unfinished)}
             (unfinished / MANIFEST).write_text(json.dumps(manifest, indent=1, sort_keys=True))
             remove(entry)
             unfinished.rename(entry)
-            if time.monotonic() - made > _TICK:  # its files have just been read, for the manifest
-                self._verified(entry).write_text(_state(entry, digest))
+            if time.monotonic() - built_at > _TICK:  # its files have just been read, for the manifest
+                self._verification_marker(entry).write_text(_metadata_hash(entry, digest))
         return entry
 
-    def _sound(self, name: str, digest: str) -> bool:
+    def _is_valid(self, name: str, digest: str) -> bool:
         """Return whether an entry is undamaged. File contents are hashed only once a day, or after a file changes."""
         entry = self.entry(name, digest)
         if not self.holds(name, digest):
             return False
-        state, verified = _state(entry, digest), self._verified(entry)
+        state, verified = _metadata_hash(entry, digest), self._verification_marker(entry)
         if not verified.exists() or verified.read_text() != state:
             if self.damage(name, digest) is not None:
                 return False
             verified.write_text(state)
         return True
 
-    def _verified(self, entry: Path) -> Path:
+    def _verification_marker(self, entry: Path) -> Path:
         return self.root / ".locks" / f"{entry.name}.verified"
 
     @contextmanager
-    def _locked(self, name: str, waiting: Waiting) -> Generator[None]:
+    def _lock_entry(self, name: str, waiting: Waiting) -> Generator[None]:
         locks = self.root / ".locks"
         locks.mkdir(parents=True, exist_ok=True)
         with (locks / name).open("w") as lock:
             # The lock is awaited in a thread, so that the caller can show progress.
-            taken = threading.Thread(target=fcntl.flock, args=(lock, fcntl.LOCK_EX), daemon=True)
-            taken.start()
-            while taken.join(_POLL) or taken.is_alive():
+            lock_thread = threading.Thread(target=fcntl.flock, args=(lock, fcntl.LOCK_EX), daemon=True)
+            lock_thread.start()
+            while lock_thread.join(_POLL) or lock_thread.is_alive():
                 waiting()
             yield
 
 
-def _state(entry: Path, digest: str) -> str:
+def _metadata_hash(entry: Path, digest: str) -> str:
     """Hash today's date and the metadata of an entry's files, without reading their contents."""
-    found = {path: os.lstat(f"{entry}/{path}") for path in (MANIFEST, *walk(entry))}
-    files = [(path, one.st_ino, one.st_mode, one.st_size, one.st_mtime_ns) for path, one in found.items()]
+    stats = {path: os.lstat(f"{entry}/{path}") for path in (MANIFEST, *walk(entry))}
+    files = [
+        (path, status.st_ino, status.st_mode, status.st_size, status.st_mtime_ns)
+        for path, status in stats.items()
+    ]
     return hashlib.sha256(repr((digest, time.strftime("%F"), sorted(files))).encode()).hexdigest()
 
 
@@ -152,9 +155,9 @@ def walk(folder: Path) -> Iterator[str]:
     """Every path below ``folder`` except the manifest; links are not followed."""
     for parent, directories, files in os.walk(folder):
         # Join strings, which is faster than Path objects: every build walks 60,000 paths.
-        below = "".join(f"{name}/" for name in Path(parent).relative_to(folder).parts)
+        prefix = "".join(f"{name}/" for name in Path(parent).relative_to(folder).parts)
         for name in (*directories, *files):
-            if (path := below + name) != MANIFEST:
+            if (path := prefix + name) != MANIFEST:
                 yield path
 
 
@@ -171,8 +174,8 @@ def _facts(path: Path) -> dict[str, Any]:
 
 def difference(expected: Mapping[str, Mapping[str, Any]], folder: Path) -> str | None:
     """Return the first difference between a folder and its description, or None."""
-    found = set(walk(folder))
-    for path in sorted(expected.keys() ^ found):
+    actual_paths = set(walk(folder))
+    for path in sorted(expected.keys() ^ actual_paths):
         return f"{path} is {'missing' if path in expected else 'not in the manifest'}"
     for path, facts in expected.items():
         if _facts(folder / path) != facts:
@@ -206,9 +209,9 @@ def remove(path: Path) -> None:
     Raises Problem, and removes nothing, if it has a mount.
     """
     if path.exists():
-        doomed = path.parent / f".removing-{path.name}"
+        renamed = path.parent / f".removing-{path.name}"
         refuse_mounts(path)
-        refuse_mounts(doomed)
-        shutil.rmtree(doomed, ignore_errors=True)
-        path.rename(doomed)
-        shutil.rmtree(doomed)
+        refuse_mounts(renamed)
+        shutil.rmtree(renamed, ignore_errors=True)
+        path.rename(renamed)
+        shutil.rmtree(renamed)

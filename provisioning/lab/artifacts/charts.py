@@ -16,9 +16,9 @@ from clusterspec.provisioning.lab.artifacts.pins import Chart
 Files = Mapping[str, bytes]
 """The files of a chart, by their paths in it."""
 INDEX = "index.yaml"
-_UNUSED = ("ci", "tests")
+_EXCLUDED_FOLDERS = ("ci", "tests")
 """Helm would store these folders with every revision of a release."""
-_OF_HELM = (
+_INDEX_KEYS = (
     *(
         "annotations",
         "apiVersion",
@@ -41,12 +41,14 @@ def read(chart: Chart, source: Path, version: str) -> Files:
     paths = (
         file.relative_to(folder) for file in folder.rglob("*") if file.is_file() and file.suffix != ".md"
     )
-    files = {str(path): (folder / path).read_bytes() for path in paths if path.parts[0] not in _UNUSED}
+    files = {
+        str(path): (folder / path).read_bytes() for path in paths if path.parts[0] not in _EXCLUDED_FOLDERS
+    }
     for pattern, to in chart.added.items():
         files |= {f"{to}/{file.name}": file.read_bytes() for file in source.glob(pattern)}
     if template := files.pop("Chart.template.yaml", None):
-        about = yaml.safe_load(template) | {"version": version, "appVersion": version}
-        files["Chart.yaml"] = yaml.safe_dump(about).encode()
+        metadata = yaml.safe_load(template) | {"version": version, "appVersion": version}
+        files["Chart.yaml"] = yaml.safe_dump(metadata).encode()
     return files
 
 
@@ -55,15 +57,17 @@ def publish(charts: Iterable[Files], folder: Path) -> None:
     folder.mkdir()
     entries: dict[str, object] = {}
     for files in charts:
-        about = yaml.safe_load(files["Chart.yaml"])
-        name, archive = f"{about['name']}-{about['version']}.tgz", _packed(about["name"], files)
+        metadata = yaml.safe_load(files["Chart.yaml"])
+        name, archive = f"{metadata['name']}-{metadata['version']}.tgz", _pack_chart(metadata["name"], files)
         (folder / name).write_bytes(archive)
-        known = {key: value for key, value in about.items() if key in _OF_HELM}
-        entries[about["name"]] = [known | {"urls": [name], "digest": hashlib.sha256(archive).hexdigest()}]
+        index_entry = {key: value for key, value in metadata.items() if key in _INDEX_KEYS}
+        entries[metadata["name"]] = [
+            index_entry | {"urls": [name], "digest": hashlib.sha256(archive).hexdigest()}
+        ]
     (folder / INDEX).write_text(yaml.safe_dump({"apiVersion": "v1", "entries": entries}))
 
 
-def _packed(name: str, files: Files) -> bytes:
+def _pack_chart(name: str, files: Files) -> bytes:
     """Return an archive without times and owners, so that the same files have the same digest."""
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w") as archive:

@@ -49,18 +49,19 @@ def key(pin: CondaPrograms) -> str:
 def obtain(pin: CondaPrograms, place: Place, task: Task) -> Path:
     """Return the folder with the programs of ``pin``, from the cache or downloaded now."""
     return places.obtain(
-        pin.name, key(pin), lambda into: _take(pin, into, place.log(pin.name), task), place, task
+        pin.name, key(pin), lambda into: _download_programs(pin, into, place.log(pin.name), task), place, task
     )
 
 
-def _take(pin: CondaPrograms, into: Path, log: Path, task: Task) -> None:
+def _download_programs(pin: CondaPrograms, into: Path, log: Path, task: Task) -> None:
     """Download and extract only the programs. They need no dependency other than the host's C library."""
-    by_hand = f"install {', '.join(pin.programs)} yourself"
+    manual_advice = f"install {', '.join(pin.programs)} yourself"
     if not is_served():
-        raise Problem(f"{pin.name} is pinned for Linux on x86-64 only", by_hand)
+        raise Problem(f"{pin.name} is pinned for Linux on x86-64 only", manual_advice)
     if importlib.util.find_spec("rattler") is None:
         raise Problem(
-            f"{pin.name} cannot be downloaded without py-rattler", f"pip install py-rattler, or {by_hand}"
+            f"{pin.name} cannot be downloaded without py-rattler",
+            f"pip install py-rattler, or {manual_advice}",
         )
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
@@ -72,12 +73,12 @@ def _take(pin: CondaPrograms, into: Path, log: Path, task: Task) -> None:
         tick=lambda: task.says(State.BUILDING, "downloading"),
     )
     for program in pin.programs:
-        found = next(unpacked.glob(f"*/bin/{program}"), None)
-        if found is None:
+        program_path = next(unpacked.glob(f"*/bin/{program}"), None)
+        if program_path is None:
             raise Problem(
                 f"no package of {pin.name} {pin.version} has {program}", "correct `programs` in pins.toml"
             )
-        found.resolve().rename(into / program)
+        program_path.resolve().rename(into / program)
         (into / program).chmod(0o755)
     shutil.rmtree(unpacked)
     gobuild.verify(pin.check, into)

@@ -20,26 +20,27 @@ def versions(packages: Sequence[DebianPackage], system: Path = systems.HOST) -> 
     """
     names = [package.package for package in packages]
     query = systems.command(system, [*_QUERY, f"--admindir={system / 'var/lib/dpkg'}", *names])
-    anew = f"remove {system.parent} while no lab runs, and run the command again"
-    is_own = system != systems.HOST
+    rebuild_advice = f"remove {system.parent} while no lab runs, and run the command again"
+    is_lab_system = system != systems.HOST
     try:
-        answer = subprocess.run(query, capture_output=True, text=True, timeout=30, check=False)
+        process = subprocess.run(query, capture_output=True, text=True, timeout=30, check=False)
     except OSError as error:
         raise Problem(f"dpkg-query cannot be run: {error}", "run `make setup-lab`") from error
-    if answer.returncode > 1 or (answer.returncode and not answer.stdout and is_own):
-        says = f"the programs of {system} do not run: {answer.stderr.strip()}"
-        raise Problem(says, anew if is_own else "run `make setup-lab`")
+    if process.returncode > 1 or (process.returncode and not process.stdout and is_lab_system):
+        message = f"the programs of {system} do not run: {process.stderr.strip()}"
+        raise Problem(message, rebuild_advice if is_lab_system else "run `make setup-lab`")
     installed = {
         name: upstream(version)
-        for name, status, version in (line.split(" ", 2) for line in answer.stdout.splitlines())
+        for name, status, version in (line.split(" ", 2) for line in process.stdout.splitlines())
         if status == "installed"
     }
     if missing := [name for name in names if name not in installed]:
-        change = anew if is_own else f"apt-get install {' '.join(missing)}"
-        raise Problem(f"Debian packages are missing: {', '.join(missing)}", change)
-    if wrong := list(_wrong(packages, installed, system)):
+        advice = rebuild_advice if is_lab_system else f"apt-get install {' '.join(missing)}"
+        raise Problem(f"Debian packages are missing: {', '.join(missing)}", advice)
+    if mismatches := list(_find_mismatches(packages, installed, system)):
         raise Problem(
-            f"the packages in {system} differ from pins.toml:\n  " + "\n  ".join(wrong), "correct pins.toml"
+            f"the packages in {system} differ from pins.toml:\n  " + "\n  ".join(mismatches),
+            "correct pins.toml",
         )
     return installed
 
@@ -49,11 +50,13 @@ def upstream(version: str) -> str:
     return version.split(":", 1)[-1].rsplit("-", 1)[0].split("~", 1)[0].split("+", 1)[0]
 
 
-def _wrong(packages: Iterable[DebianPackage], installed: Mapping[str, str], system: Path) -> Iterable[str]:
+def _find_mismatches(
+    packages: Iterable[DebianPackage], installed: Mapping[str, str], system: Path
+) -> Iterable[str]:
     for package in packages:
-        found = installed[package.package]
-        if not f"{found}.".startswith(f"{package.series}."):
-            yield f"{package.package} is {found}, but {package.series} is pinned"
+        installed_version = installed[package.package]
+        if not f"{installed_version}.".startswith(f"{package.series}."):
+            yield f"{package.package} is {installed_version}, but {package.series} is pinned"
         yield from (
             f"{package.package} has no {path}"
             for path in package.programs

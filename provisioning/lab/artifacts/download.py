@@ -20,11 +20,11 @@ async def _unpack(folder: Path, file: str, sha256: str) -> None:
     channel = Channel("conda-forge", ChannelConfig(channel_alias=mirror) if mirror else None)
     url = f"{channel.base_url.rstrip('/')}/linux-64/{file}"
     try:
-        found, _ = await download_and_extract(Client.default_client(), url, folder / file)
+        actual_digest, _ = await download_and_extract(Client.default_client(), url, folder / file)
     except Exception as error:  # rattler raises several, with no base class of their own
         raise OSError(f"{file} cannot be downloaded: {error}") from error
-    if bytes(found).hex() != sha256:
-        raise OSError(f"{file} has sha256 {bytes(found).hex()}, but {sha256} is pinned")
+    if bytes(actual_digest).hex() != sha256:
+        raise OSError(f"{file} has sha256 {bytes(actual_digest).hex()}, but {sha256} is pinned")
 
 
 async def _main(folder: str, *packages: str) -> None:

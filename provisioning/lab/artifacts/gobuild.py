@@ -39,7 +39,7 @@ def build(module: GoModule, go: Go, into: Path, *, build_cache: Path, log: Path,
         "build",
         "-v",
         "-p",
-        str(_jobs()),
+        str(_compiler_count()),
         *settings.flags,
         "-ldflags",
         " ".join(settings.ldflags),
@@ -50,14 +50,14 @@ def build(module: GoModule, go: Go, into: Path, *, build_cache: Path, log: Path,
             log=log,
             cwd=folder,
             environment=toolchain.environment(settings, build_cache),
-            tick=lambda: task.says(State.BUILDING, _detail(log)),
+            tick=lambda: task.says(State.BUILDING, _describe_progress(log)),
         )
     _rename(module.binaries, into)
     if module.check:
         verify(module.check, into)
 
 
-def _jobs() -> int:
+def _compiler_count() -> int:
     """Return the number of parallel compiler processes, which does not affect the build output."""
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     return max(2, min(len(os.sched_getaffinity(0)), memory // _MEMORY_OF_A_JOB))
@@ -79,11 +79,13 @@ def download(
     """
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
-    alike: dict[object, list[GoModule]] = {}
+    modules_by_settings: dict[object, list[GoModule]] = {}
     for pin in (module, *more):
-        alike.setdefault((pin.settings.flags, *sorted(pin.settings.environment.items())), []).append(pin)
+        modules_by_settings.setdefault(
+            (pin.settings.flags, *sorted(pin.settings.environment.items())), []
+        ).append(pin)
     with using(build_cache), prepared(module, go, build_cache) as folder:
-        for pins in alike.values():
+        for pins in modules_by_settings.values():
             settings = pins[0].settings
             packages = [package for pin in pins for package in pin.binaries.values()]
             argv = [str(go.program), "list", *settings.flags, "-deps", "-f", "{{if false}}{{end}}", *packages]
@@ -122,15 +124,15 @@ def _rename(binaries: Mapping[str, str], folder: Path) -> None:
 def verify(check: Check, folder: Path) -> None:
     """Run the version check of the programs in ``folder``. Raises Problem if the expected text is not printed."""
     program, *arguments = check.command
-    printed = processes.output([str(folder / program), *arguments])
-    if check.prints not in printed:
+    output = processes.output([str(folder / program), *arguments])
+    if check.prints not in output:
         raise Problem(
-            f"`{' '.join(check.command)}` prints {printed[:200]!r}, not {check.prints!r}",
+            f"`{' '.join(check.command)}` prints {output[:200]!r}, not {check.prints!r}",
             "correct `check` or `ldflags` in pins.toml",
         )
 
 
-def _detail(log: Path) -> str:
+def _describe_progress(log: Path) -> str:
     """Summarize the build's progress from its log, which has a line per compiled package and downloaded module."""
     lines = log.read_text(errors="replace").splitlines()
     compiled = [line for line in lines if not line.startswith(("go: ", "#", " "))]

@@ -13,13 +13,13 @@ from xml.sax.saxutils import escape
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import NoEncryption, pkcs12
 
-_OF_ANOTHER_JAVA = ("JAVA_HOME", "M2_HOME", "MAVEN_HOME")
+_HOST_JAVA_VARIABLES = ("JAVA_HOME", "M2_HOME", "MAVEN_HOME")
 
 
 def environment() -> dict[str, str]:
     """Return this process's environment without the variables that point to the host's Java."""
-    kept = {name: value for name, value in os.environ.items() if name not in _OF_ANOTHER_JAVA}
-    return kept | {"MAVEN_SKIP_RC": "1"}
+    variables = {name: value for name, value in os.environ.items() if name not in _HOST_JAVA_VARIABLES}
+    return variables | {"MAVEN_SKIP_RC": "1"}
 
 
 def trusting(folder: Path) -> str:
@@ -30,11 +30,13 @@ def trusting(folder: Path) -> str:
         roots = map(
             x509.load_der_x509_certificate, ssl.create_default_context().get_ca_certs(binary_form=True)
         )
-        named = [pkcs12.PKCS12Certificate(root, str(number).encode()) for number, root in enumerate(roots)]
-    if not named:
+        trusted_certificates = [
+            pkcs12.PKCS12Certificate(root, str(number).encode()) for number, root in enumerate(roots)
+        ]
+    if not trusted_certificates:
         return ""
     store = folder / "authorities.p12"
-    store.write_bytes(pkcs12.serialize_java_truststore(named, NoEncryption()))
+    store.write_bytes(pkcs12.serialize_java_truststore(trusted_certificates, NoEncryption()))
     return f"-Djavax.net.ssl.trustStore={store} -Djavax.net.ssl.trustStoreType=PKCS12"
 
 
@@ -44,7 +46,7 @@ def settings(folder: Path) -> list[str]:
     if not (address := proxies.get("https")):
         return []
     proxy = urlsplit(address if "//" in address else f"//{address}")
-    direct = (name.strip().lstrip("*.") for name in proxies.get("no", "").split(","))
+    no_proxy_hosts = (name.strip().lstrip("*.") for name in proxies.get("no", "").split(","))
     values = {
         "id": "environment",
         "protocol": "https",
@@ -52,7 +54,7 @@ def settings(folder: Path) -> list[str]:
         "port": str(proxy.port or 80),
         "username": unquote(proxy.username or ""),
         "password": unquote(proxy.password or ""),
-        "nonProxyHosts": "|".join(f"{name}|*.{name}" for name in direct if name),
+        "nonProxyHosts": "|".join(f"{name}|*.{name}" for name in no_proxy_hosts if name),
     }
     fields = "".join(f"<{name}>{escape(value)}</{name}>" for name, value in values.items() if value)
     file = folder / "settings.xml"

@@ -9,7 +9,7 @@ from concurrent.futures import FIRST_EXCEPTION, ThreadPoolExecutor, wait
 from clusterspec.provisioning.lab.artifacts.progress import Progress, Tick
 
 
-class _Ended(BaseException):
+class _Cancelled(BaseException):
     """Another lane has failed, or nobody waits for the builds any more."""
 
 
@@ -32,19 +32,19 @@ class Lanes:
     def go_on(self) -> None:
         """Raise if the builds were cancelled."""
         if self._cancelled.is_set():
-            raise _Ended
+            raise _Cancelled
 
     def run(self, *lanes: Sequence[Callable[[], object]]) -> None:
         """Run each sequence in a thread; raise the first error when all have ended."""
 
-        def through(lane: Sequence[Callable[[], object]]) -> None:
+        def run_lane(lane: Sequence[Callable[[], object]]) -> None:
             for job in lane:
                 self.go_on()
                 job()
 
         with ThreadPoolExecutor(len(lanes)) as pool:
             try:
-                done, _ = wait([pool.submit(through, lane) for lane in lanes], return_when=FIRST_EXCEPTION)
+                done, _ = wait([pool.submit(run_lane, lane) for lane in lanes], return_when=FIRST_EXCEPTION)
                 for finished in done:
                     finished.result()
             except BaseException:

@@ -19,28 +19,28 @@ _RECIPE = b"4"  # increase it when the output changes for the same inputs
 
 def key(pins: Pins) -> str:
     """The cache key: the files and charts, with their modules' versions."""
-    modules = {module.name: _pinned(module) for module in _with_manifests(pins)}
+    modules = {module.name: _serialize_pin(module) for module in _modules_with_manifests(pins)}
     return cache.key({"recipe": _RECIPE} | modules)
 
 
-def _pinned(module: GoModule) -> bytes:
+def _serialize_pin(module: GoModule) -> bytes:
     packed = [asdict(chart) for chart in module.charts]
     pin = [module.module, module.version, module.go_sum, module.manifests, packed]
     return json.dumps(pin, sort_keys=True).encode()
 
 
-def _with_manifests(pins: Pins) -> tuple[GoModule, ...]:
+def _modules_with_manifests(pins: Pins) -> tuple[GoModule, ...]:
     return tuple(module for module in (*pins.modules, *pins.libraries) if module.manifests or module.charts)
 
 
 def export(pins: Pins, go: Go, into: Path, *, build_cache: Path) -> None:
     """Write each module's manifest files to the folder of its name below ``into``, and all charts to `CHARTS`."""
-    found: list[charts.Files] = []
-    for module in _with_manifests(pins):
+    chart_files: list[charts.Files] = []
+    for module in _modules_with_manifests(pins):
         source = original(module, go, build_cache)
         for pattern in module.manifests:
             (into / module.name).mkdir(exist_ok=True)
             for file in source.glob(pattern):
                 shutil.copyfile(file, into / module.name / file.name)
-        found += [charts.read(chart, source, module.version) for chart in module.charts]
-    charts.publish(found, into / CHARTS)
+        chart_files += [charts.read(chart, source, module.version) for chart in module.charts]
+    charts.publish(chart_files, into / CHARTS)

@@ -47,7 +47,7 @@ def build(tree: MavenTree, into: Path, log: Path, task: Task, system: Path = sys
                 environment=java.environment(),
                 tick=lambda: task.says(State.BUILDING, "preparing"),
             )
-        shutil.copytree(folder, into, dirs_exist_ok=True, ignore=_ignoring(tree, folder))
+        shutil.copytree(folder, into, dirs_exist_ok=True, ignore=_make_ignore_filter(tree, folder))
 
 
 def _download(tree: MavenTree, scratch: Path, log: Path, task: Task, system: Path) -> Path:
@@ -67,18 +67,18 @@ def _download(tree: MavenTree, scratch: Path, log: Path, task: Task, system: Pat
     )
     archive = local.joinpath(*group.split("."), name, tree.version, f"{name}-{tree.version}.{tree.type}")
     with archive.open("rb") as file:
-        found = hashlib.file_digest(file, "sha256").hexdigest()
-    if found != tree.sha256:
+        actual_digest = hashlib.file_digest(file, "sha256").hexdigest()
+    if actual_digest != tree.sha256:
         raise Problem(
-            f"{tree.artifact}:{tree.version} has sha256 {found}, but {tree.sha256} is pinned",
+            f"{tree.artifact}:{tree.version} has sha256 {actual_digest}, but {tree.sha256} is pinned",
             "compare it with the published hash, and correct pins.toml if that is right",
         )
     return archive
 
 
-def _ignoring(tree: MavenTree, folder: Path):  # noqa: ANN202 - a private type of shutil
-    def ignored(parent: str, names: list[str]) -> set[str]:
+def _make_ignore_filter(tree: MavenTree, folder: Path):  # noqa: ANN202 - a private type of shutil
+    def select_ignored(parent: str, names: list[str]) -> set[str]:
         paths = {name: Path(parent, name).relative_to(folder).as_posix() for name in names}
         return {name for name, path in paths.items() if any(fnmatch.fnmatch(path, p) for p in tree.without)}
 
-    return ignored
+    return select_ignored

@@ -53,7 +53,7 @@ def prepare(scratch: Path, log: Path, tick: Callable[[], None], suite: str = SUI
     if shutil.which("mmdebstrap") and "mmdebstrap" in missing:
         missing.remove("mmdebstrap")
     lists: list[str] = []
-    if missing or not _repositories(lists):
+    if missing or not _list_repositories(lists):
         # The host's package lists may be missing or outdated. Download private ones and leave the host's alone.
         (scratch / "lists/partial").mkdir(parents=True)
         lists = [
@@ -71,11 +71,13 @@ def prepare(scratch: Path, log: Path, tick: Callable[[], None], suite: str = SUI
     search = os.pathsep.join([str(scratch / "usr/bin"), os.environ["PATH"], str(Path(sys.executable).parent)])
     program = ("env", f"PATH={search}", f"TMPDIR={scratch}", "mmdebstrap")
     keyring = (scratch if "debian-archive-keyring" in missing else Path("/")) / _KEYRING
-    options = _private(scratch / "apt.conf", connection(_printed(["apt-config", "dump"])) + _CREDENTIALS)
-    lines = sources(_repositories(lists), os.environ.get(MIRROR_VARIABLE, ""), suite)
+    options = _write_private_file(
+        scratch / "apt.conf", connection(_command_output(["apt-config", "dump"])) + _CREDENTIALS
+    )
+    lines = sources(_list_repositories(lists), os.environ.get(MIRROR_VARIABLE, ""), suite)
     return Source(
         (*program, f"--keyring={keyring}", f"--aptopt={options}"),
-        (str(_private(scratch / "mirrors.list", lines)),) if lines else (),
+        (str(_write_private_file(scratch / "mirrors.list", lines)),) if lines else (),
     )
 
 
@@ -116,18 +118,18 @@ def sources(repositories: Sequence[tuple[str, str]], chosen: str = "", suite: st
     )
 
 
-def _repositories(options: Sequence[str]) -> list[tuple[str, str]]:
-    listed = _printed(
+def _list_repositories(options: Sequence[str]) -> list[tuple[str, str]]:
+    output = _command_output(
         ["apt-get", *options, "indextargets", "--format=$(LABEL) $(REPO_URI)", "Origin: Debian"]
     )
-    return [(line.rpartition(" ")[0], line.rpartition(" ")[2]) for line in listed.splitlines()]
+    return [(line.rpartition(" ")[0], line.rpartition(" ")[2]) for line in output.splitlines()]
 
 
-def _printed(argv: Sequence[str]) -> str:
+def _command_output(argv: Sequence[str]) -> str:
     return subprocess.run(argv, capture_output=True, text=True, check=False).stdout
 
 
-def _private(file: Path, text: str) -> Path:
+def _write_private_file(file: Path, text: str) -> Path:
     file.touch(0o600)
     file.write_text(text)
     return file

@@ -133,21 +133,23 @@ class GoModule:
     @property
     def changed(self) -> tuple[GoModule, ...]:
         """Every changed module of the go.mod, by name."""
-        every = (replace(self, beside=()), *self.beside)
-        return tuple(sorted((one for one in every if one.changes_product), key=lambda one: one.name))
+        modules = (replace(self, beside=()), *self.beside)
+        return tuple(
+            sorted((module for module in modules if module.changes_product), key=lambda module: module.name)
+        )
 
     def changes(self) -> bytes:
         """Return the patches to all modules of the go.mod, as canonical JSON."""
-        found = {
-            one.name: [
-                dict(one.instead),
-                [asdict(edit) for edit in one.edits],
-                one.without,
-                dict(one.unimported),
+        patches = {
+            module.name: [
+                dict(module.instead),
+                [asdict(edit) for edit in module.edits],
+                module.without,
+                dict(module.unimported),
             ]
-            for one in self.changed
+            for module in self.changed
         }
-        return json.dumps(found, sort_keys=True).encode()
+        return json.dumps(patches, sort_keys=True).encode()
 
     def source(self) -> dict[str, bytes]:
         """Each file of the go.mod folder by relative path: the inputs of a build besides the module cache."""
@@ -277,19 +279,19 @@ class Pins:
 
     def conda(self, name: str, version: str | None = None) -> CondaPrograms:
         """Return the conda-forge pin with this name, by default its first version. Raises Problem if there is none."""
-        every = (*self.condas, *self.tools)
-        if not (named := [one for one in every if one.name == name]):
-            names = ", ".join(dict.fromkeys(one.name for one in every))
+        all_pins = (*self.condas, *self.tools)
+        if not (matching_pins := [pin for pin in all_pins if pin.name == name]):
+            names = ", ".join(dict.fromkeys(pin.name for pin in all_pins))
             raise Problem(f"no conda-forge artifact is called {name!r}", f"use one of: {names}")
-        for one in named:
-            if version in (None, one.version):
-                return one
-        versions = ", ".join(one.version for one in named)
+        for pin in matching_pins:
+            if version in (None, pin.version):
+                return pin
+        versions = ", ".join(pin.version for pin in matching_pins)
         raise Problem(f"the lab has no {name} {version}", f"use one of: {versions}")
 
     def installed(self, kubernetes: str | None = None) -> tuple[CondaPrograms, ...]:
         """Return the conda-forge programs that a lab with this Kubernetes version installs."""
-        names = dict.fromkeys(one.name for one in self.condas)
+        names = dict.fromkeys(pin.name for pin in self.condas)
         return tuple(self.conda(name, kubernetes if name == "kubernetes" else None) for name in names)
 
     def module(self, name: str) -> GoModule:
@@ -297,7 +299,7 @@ class Pins:
         for module in self.modules:
             if module.name == name:
                 return module
-        names = ", ".join(one.name for one in (*self.installed(), *self.modules))
+        names = ", ".join(pin.name for pin in (*self.installed(), *self.modules))
         raise Problem(f"no artifact is called {name!r}", f"use one of: {names}")
 
 
@@ -312,7 +314,7 @@ def load(path: Path = PINS, modules: Path = MODULES, variants: Sequence[str] = (
     for file in having(variants, PINS.name):
         pins = _load(file, file.with_name(MODULES.name), pins)
     for variant, name in taken(variants):
-        pins = _with(pins, name, load(path, modules, [variant]))
+        pins = _copy_pin(pins, name, load(path, modules, [variant]))
     return pins
 
 
@@ -329,19 +331,22 @@ def _select_subset(pins: Pins, subset: Subset) -> Pins:
     )
 
 
-def _with(pins: Pins, name: str, of: Pins) -> Pins:
+def _copy_pin(pins: Pins, name: str, variant_pins: Pins) -> Pins:
     """Return ``pins`` with the named pin copied from a variant's pins, unless it is already present."""
     for table in ("modules", "condas", "tools", "wheels", "pythons", "mavens", "unpacked"):
-        had = getattr(pins, table)
-        if all(one.name != name for one in had):
-            pins = replace(pins, **{table: (*had, *(one for one in getattr(of, table) if one.name == name))})
+        existing = getattr(pins, table)
+        if all(pin.name != name for pin in existing):
+            pins = replace(
+                pins,
+                **{table: (*existing, *(pin for pin in getattr(variant_pins, table) if pin.name == name))},
+            )
     return pins
 
 
-def _load(path: Path, modules: Path, before: Pins | None) -> Pins:
+def _load(path: Path, modules: Path, base_pins: Pins | None) -> Pins:
     try:
         data = tomllib.loads(path.read_text())
-        pins = _parse(data, modules) if before is None else _added(before, data, modules)
+        pins = _parse(data, modules) if base_pins is None else _merge_variant_pins(base_pins, data, modules)
     except (OSError, tomllib.TOMLDecodeError, KeyError, TypeError, AttributeError) as error:
         raise Problem(
             f"{path} cannot be read: {type(error).__name__}: {error}", "correct that file"
@@ -354,40 +359,45 @@ def _load(path: Path, modules: Path, before: Pins | None) -> Pins:
     return pins
 
 
-def _added(before: Pins, data: Mapping[str, Any], modules: Path) -> Pins:
+def _merge_variant_pins(base_pins: Pins, data: Mapping[str, Any], modules: Path) -> Pins:
     """Add a variant's pins to the existing ones. Variants share the lab's toolchain and build settings."""
     common = tomllib.loads(PINS.read_text())
-    more = _parse(
+    variant_pins = _parse(
         {"wheel": (), "debian": (), **{key: common[key] for key in ("toolchain", "build")}, **data}, modules
     )
-    tables = (one.name for one in fields(Pins) if one.name != "toolchain")
-    return replace(before, **{name: getattr(before, name) + getattr(more, name) for name in tables})
+    tables = (table.name for table in fields(Pins) if table.name != "toolchain")
+    return replace(
+        base_pins, **{name: getattr(base_pins, name) + getattr(variant_pins, name) for name in tables}
+    )
 
 
 def _parse(data: Mapping[str, Any], modules: Path) -> Pins:
     programs, libraries = (
-        tuple(_go(entry, data, modules) for entry in data.get(table, ())) for table in ("go", "library")
+        tuple(_parse_go_module(entry, data, modules) for entry in data.get(table, ()))
+        for table in ("go", "library")
     )
-    changed = [one for one in (*programs, *libraries) if one.changes_product]
+    changed = [module for module in (*programs, *libraries) if module.changes_product]
     return Pins(
         toolchain=Toolchain(**data["toolchain"]),
         modules=tuple(
             replace(
-                one,
-                beside=tuple(other for other in changed if other.folder == one.folder and other is not one),
+                module,
+                beside=tuple(
+                    other for other in changed if other.folder == module.folder and other is not module
+                ),
             )
-            for one in programs
+            for module in programs
         ),
         libraries=libraries,
-        condas=tuple(_conda(entry) for entry in data.get("conda", ())),
-        tools=tuple(_conda(entry) for entry in data.get("tool", ())),
-        wheels=tuple(_wheel(entry) for entry in data["wheel"]),
+        condas=tuple(_parse_conda(entry) for entry in data.get("conda", ())),
+        tools=tuple(_parse_conda(entry) for entry in data.get("tool", ())),
+        wheels=tuple(_parse_wheel(entry) for entry in data["wheel"]),
         packages=tuple(
             DebianPackage(entry["package"], entry["series"], tuple(map(SystemPath, entry["programs"])))
             for entry in data["debian"]
         ),
-        pythons=tuple(_python(entry) for entry in data.get("python", ())),
-        mavens=tuple(_maven(entry) for entry in data.get("maven", ())),
+        pythons=tuple(_parse_python(entry) for entry in data.get("python", ())),
+        mavens=tuple(_parse_maven(entry) for entry in data.get("maven", ())),
         unpacked=tuple(
             DebianTree(entry["name"], entry["version"], tuple(entry["packages"]), tuple(entry["without"]))
             for entry in data.get("unpacked", ())
@@ -395,7 +405,7 @@ def _parse(data: Mapping[str, Any], modules: Path) -> Pins:
     )
 
 
-def _go(entry: Mapping[str, Any], data: Mapping[str, Any], modules: Path) -> GoModule:
+def _parse_go_module(entry: Mapping[str, Any], data: Mapping[str, Any], modules: Path) -> GoModule:
     common, folder = data["build"], entry.get("folder", entry["name"])
     ldflags = [flag.replace("{version}", entry["version"]) for flag in entry.get("ldflags", ())]
     # The last -gcflags that matches a package replaces the earlier ones.
@@ -411,7 +421,7 @@ def _go(entry: Mapping[str, Any], data: Mapping[str, Any], modules: Path) -> GoM
             ldflags=(*common["ldflags"], *ldflags),
             environment={**common["environment"], **entry.get("environment", {})},
         ),
-        check=_check(entry["check"]) if "check" in entry else None,
+        check=_parse_check(entry["check"]) if "check" in entry else None,
         folder=modules / folder,
         manifests=tuple(entry.get("manifests", ())),
         charts=tuple(Chart(**chart) for chart in entry.get("charts", ())),
@@ -424,34 +434,34 @@ def _go(entry: Mapping[str, Any], data: Mapping[str, Any], modules: Path) -> GoM
     )
 
 
-def _check(entry: Mapping[str, Any]) -> Check:
+def _parse_check(entry: Mapping[str, Any]) -> Check:
     return Check(tuple(entry["command"]), entry["prints"])
 
 
-def _conda(entry: Mapping[str, Any]) -> CondaPrograms:
+def _parse_conda(entry: Mapping[str, Any]) -> CondaPrograms:
     return CondaPrograms(
         name=entry["name"],
         version=entry["version"],
         build=entry["build"],
         packages=dict(entry["packages"]),
         programs=tuple(entry["programs"]),
-        check=_check(entry["check"]),
+        check=_parse_check(entry["check"]),
         archive=entry.get("archive", "conda"),
     )
 
 
-def _wheel(entry: Mapping[str, Any]) -> Wheel:
+def _parse_wheel(entry: Mapping[str, Any]) -> Wheel:
     return Wheel(
         name=entry["name"],
         package=entry["package"],
         version=entry["version"],
         programs=tuple(entry["programs"]),
-        check=_check(entry["check"]),
+        check=_parse_check(entry["check"]),
         within=entry.get("within"),
     )
 
 
-def _python(entry: Mapping[str, Any]) -> PythonTree:
+def _parse_python(entry: Mapping[str, Any]) -> PythonTree:
     return PythonTree(
         name=entry["name"],
         package=entry["package"],
@@ -461,7 +471,7 @@ def _python(entry: Mapping[str, Any]) -> PythonTree:
     )
 
 
-def _maven(entry: Mapping[str, Any]) -> MavenTree:
+def _parse_maven(entry: Mapping[str, Any]) -> MavenTree:
     return MavenTree(
         name=entry["name"],
         artifact=entry["artifact"],
@@ -487,30 +497,31 @@ def _unknown_keys(data: Mapping[str, Any]) -> list[str]:
         ("unpacked", _UNPACKED_KEYS, "name"),
     )
     allowed = {"schema", "toolchain", "go_sums", "build", *(table for table, _, _ in tables)}
-    found = [f"unknown table {key!r}" for key in data.keys() - allowed]
+    errors = [f"unknown table {key!r}" for key in data.keys() - allowed]
     for table, keys, title in tables:
         for entry in data.get(table, ()):
-            found += [f"{table} {entry[title]!r}: unknown key {key!r}" for key in entry.keys() - keys]
-    return sorted(found)
+            errors += [f"{table} {entry[title]!r}: unknown key {key!r}" for key in entry.keys() - keys]
+    return sorted(errors)
 
 
 def _inconsistencies(pins: Pins) -> list[str]:
     mistakes: list[str] = []
-    carried = (*pins.installed(), *pins.wheels)
-    names = [pin.name for pin in (*carried, *pins.tools, *pins.modules, *pins.pythons, *pins.mavens)]
+    prebuilt = (*pins.installed(), *pins.wheels)
+    names = [pin.name for pin in (*prebuilt, *pins.tools, *pins.modules, *pins.pythons, *pins.mavens)]
     binaries = [binary for module in pins.modules for binary in module.binaries]
-    binaries += [program for one in carried for program in one.programs]
+    binaries += [program for pin in prebuilt for program in pin.programs]
     packages = [package.package for package in pins.packages]
-    for kind, given in (("artifact", names), ("binary", binaries), ("package", packages)):
+    for kind, pinned_names in (("artifact", names), ("binary", binaries), ("package", packages)):
         mistakes += [
-            f"{kind} {name!r} is pinned twice" for name in sorted({n for n in given if given.count(n) > 1})
+            f"{kind} {name!r} is pinned twice"
+            for name in sorted({n for n in pinned_names if pinned_names.count(n) > 1})
         ]
     for module in (*pins.modules, *pins.libraries):
-        mistakes += [f"go {module.name!r}: {mistake}" for mistake in _against_folder(module)]
+        mistakes += [f"go {module.name!r}: {mistake}" for mistake in _check_module_folder(module)]
     mistakes += [
-        f"conda {one.name!r}: check runs {one.check.command[0]!r}, which is not among its programs"
-        for one in (*pins.condas, *pins.tools)
-        if one.check.command[0] not in one.programs
+        f"conda {pin.name!r}: check runs {pin.check.command[0]!r}, which is not among its programs"
+        for pin in (*pins.condas, *pins.tools)
+        if pin.check.command[0] not in pin.programs
     ]
     for tree in pins.pythons:
         if not tree.lock.is_file():
@@ -520,15 +531,15 @@ def _inconsistencies(pins: Pins) -> list[str]:
     return mistakes
 
 
-def _against_folder(module: GoModule) -> list[str]:
+def _check_module_folder(module: GoModule) -> list[str]:
     try:
         go_mod = (module.folder / "go.mod").read_text()
         go_sum = (module.folder / "go.sum").read_bytes()
     except OSError as error:
         return [f"{error.filename} cannot be read"]
     mistakes: list[str] = []
-    if (found := hashlib.sha256(go_sum).hexdigest()) != module.go_sum:
-        mistakes.append(f"go_sum is {module.go_sum}, but {module.folder / 'go.sum'} has {found}")
+    if (actual_digest := hashlib.sha256(go_sum).hexdigest()) != module.go_sum:
+        mistakes.append(f"go_sum is {module.go_sum}, but {module.folder / 'go.sum'} has {actual_digest}")
     lines = [line.strip().removeprefix("require ").removeprefix("tool ") for line in go_mod.splitlines()]
     if f"{module.module} {module.version}" not in lines:
         mistakes.append(f"go.mod does not require {module.module} {module.version}")
@@ -540,8 +551,8 @@ def _against_folder(module: GoModule) -> list[str]:
     if module.changes_product and f"replace {module.module} => ./{module.copy}" not in lines:
         mistakes.append(f"the product is changed, and go.mod does not replace it by ./{module.copy}")
     mistakes += [
-        f"{ours}, to be used instead of {path}, is missing"
-        for path, ours in module.instead.items()
-        if not (module.folder / ours).is_file()
+        f"{replacement}, to be used instead of {path}, is missing"
+        for path, replacement in module.instead.items()
+        if not (module.folder / replacement).is_file()
     ]
     return mistakes

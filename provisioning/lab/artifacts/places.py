@@ -33,11 +33,11 @@ class Place:
 
 def obtain(name: str, key: str, make: cache.Make, place: Place, task: Task) -> Path:
     """Return a cache entry, built if necessary; the task shows whether it is cached, awaited or being built."""
-    made = False
+    was_built = False
 
     def build(folder: Path) -> None:
-        nonlocal made
-        made = True
+        nonlocal was_built
+        was_built = True
         damage = place.store.damage(name, key)
         task.says(State.BUILDING, "" if damage == "missing" else f"the cache entry is damaged: {damage}")
         make(folder)
@@ -45,11 +45,11 @@ def obtain(name: str, key: str, make: cache.Make, place: Place, task: Task) -> P
     try:
         entry = place.store.obtain(name, key, build, task.waiting)
     except BaseException as error:
-        task.says(State.FAILED, _cause(error))
+        task.says(State.FAILED, _summarize_error(error))
         raise
-    task.says(State.BUILT if made else State.CACHED, str(entry))
+    task.says(State.BUILT if was_built else State.CACHED, str(entry))
     return entry
 
 
-def _cause(error: BaseException) -> str:
+def _summarize_error(error: BaseException) -> str:
     return error.says.splitlines()[0] if isinstance(error, Problem) else type(error).__name__

@@ -48,7 +48,9 @@ def run(
     if code != 0:
         # Skip enter.sh and the system folder, which do not identify the program.
         words = argv[2:] if Path(argv[0]).name == "enter.sh" else argv
-        raise Problem(f"{called or ' '.join(words[:2])} exited with status {code}:\n{tail(log)}", f"read {log}")
+        raise Problem(
+            f"{called or ' '.join(words[:2])} exited with status {code}:\n{tail(log)}", f"read {log}"
+        )
 
 
 def _wait(command: subprocess.Popen[bytes]) -> int | None:
@@ -61,7 +63,7 @@ def _wait(command: subprocess.Popen[bytes]) -> int | None:
 def output(argv: Sequence[str], environment: Mapping[str, str] | None = None, *, seconds: float = 30) -> str:
     """Return the combined stdout and stderr of a short command, stripped. Raises Problem on failure or timeout."""
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             argv,
             check=True,
             timeout=seconds,
@@ -77,7 +79,7 @@ def output(argv: Sequence[str], environment: Mapping[str, str] | None = None, *,
         ) from error
     except (OSError, subprocess.TimeoutExpired) as error:
         raise Problem(f"{' '.join(argv)} failed: {error}", "") from error
-    return done.stdout.strip()
+    return process.stdout.strip()
 
 
 def tail(log: Path, lines: int = _TAIL) -> str:

@@ -99,14 +99,14 @@ class Console:
         with self._printing:
             if self.stream.isatty():
                 self.stream.write("\r\x1b[K" + line(tick) + ("\n" if tick.state.final else ""))
-            elif self._is_news(tick):
+            elif self._should_print(tick):
                 self.stream.write(line(tick) + "\n")
             else:
                 return
             self.stream.flush()
             self._last[tick.name] = tick
 
-    def _is_news(self, tick: Tick) -> bool:
+    def _should_print(self, tick: Tick) -> bool:
         last = self._last.get(tick.name)
         return last is None or last.state is not tick.state or tick.elapsed - last.elapsed >= self.every
 

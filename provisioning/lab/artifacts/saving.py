@@ -49,37 +49,39 @@ def restore(file: Path, store: cache.Store, sha256: str | None = None) -> list[s
     damaged; the complete entries before the damage stay in the cache.
     """
     try:
-        if sha256 is not None and (found := _sha256(file)) != sha256.strip().lower():
+        if sha256 is not None and (actual_digest := _sha256(file)) != sha256.strip().lower():
             raise Problem(
-                f"{file} has sha256 {found}, not {sha256}", "copy the file again, or correct the hash"
+                f"{file} has sha256 {actual_digest}, not {sha256}", "copy the file again, or correct the hash"
             )
         with tarfile.open(file, "r|gz") as archive:
             entries = itertools.groupby(archive, lambda member: member.name.partition("/")[0])
-            return [_restore(archive, members, store) for _, members in entries]
+            return [_restore_entry(archive, members, store) for _, members in entries]
     except (tarfile.TarError, zlib.error, EOFError, ValueError) as error:
-        raise Problem(f"{file} is damaged, or is not a saved cache: {error}", "save the cache again") from error
+        raise Problem(
+            f"{file} is damaged, or is not a saved cache: {error}", "save the cache again"
+        ) from error
     except OSError as error:
         raise Problem(f"{file} cannot be restored: {error}", "") from error
 
 
-def _restore(archive: tarfile.TarFile, members: Iterator[tarfile.TarInfo], store: cache.Store) -> str:
+def _restore_entry(archive: tarfile.TarFile, members: Iterator[tarfile.TarInfo], store: cache.Store) -> str:
     first = next(members)
     if first.name.partition("/")[2] != cache.MANIFEST or not first.isreg() or first.size > _LARGEST_MANIFEST:
         raise ValueError(f"{first.name!r} is not the manifest of an artifact")
     try:
         manifest = json.load(archive.extractfile(first))  # pyright: ignore[reportArgumentType] - a regular file
         name, key, files = manifest["name"], manifest["key"], dict(manifest["files"])
-        named = _NAME.fullmatch(name) and _KEY.fullmatch(key)
+        is_valid = _NAME.fullmatch(name) and _KEY.fullmatch(key)
     except (KeyError, TypeError) as error:
         raise ValueError(f"{first.name!r} is incomplete") from error
-    if not named:
+    if not is_valid:
         raise ValueError(f"{first.name!r} has an invalid artifact name or key")
 
     def make(folder: Path) -> None:
         for member in members:
             _extract(archive, member, folder)
-        if wrong := cache.difference(files, folder):
-            raise ValueError(f"in {name}, {wrong}")
+        if difference := cache.difference(files, folder):
+            raise ValueError(f"in {name}, {difference}")
 
     store.obtain(name, key, make)
     return name
@@ -97,8 +99,8 @@ def _extract(archive: tarfile.TarFile, member: tarfile.TarInfo, folder: Path) ->
     if member.isdir():
         path.mkdir()
     elif member.isreg() and (content := archive.extractfile(member)):
-        with path.open("xb") as written:
-            shutil.copyfileobj(content, written, 1 << 20)
+        with path.open("xb") as target:
+            shutil.copyfileobj(content, target, 1 << 20)
     else:
         raise ValueError(f"{member.name!r} is not a file, folder or link")
     path.chmod(member.mode & 0o1777)

@@ -23,27 +23,27 @@ def original(module: GoModule, go: Go, build_cache: Path) -> Path:
 
     Raises Problem if go.sum lacks its hash or has a different hash.
     """
-    named = f"{module.module} {module.version} h1:"
+    line_prefix = f"{module.module} {module.version} h1:"
     go_sum = module.folder / "go.sum"
     # Without a line in go.sum, Go would ask a checksum server for the hash.
-    if not any(line.startswith(named) for line in go_sum.read_text().splitlines()):
+    if not any(line.startswith(line_prefix) for line in go_sum.read_text().splitlines()):
         raise Problem(f"{go_sum} has no hash of {module.module} {module.version}", "add the line")
     # In the pinned folder Go would look for the changed copies, which do not exist yet.
     with TemporaryDirectory(prefix="go-sum-") as folder:
         Path(folder, "go.mod").write_text("module download\n")
         shutil.copyfile(go_sum, Path(folder, "go.sum"))
-        printed = processes.output(
+        output = processes.output(
             [str(go.program), "-C", folder, "mod", "download", "-json", f"{module.module}@{module.version}"],
             toolchain.environment(module.settings, build_cache),
             seconds=600,
         )
-    return Path(json.loads(printed)["Dir"])
+    return Path(json.loads(output)["Dir"])
 
 
 def lay_out(module: GoModule, go: Go, build_cache: Path, folder: Path) -> Path:
     """Create ``folder`` as the module's go.mod folder, with all its changed modules."""
-    for one in module.changed:
-        changed(one, original(one, go, build_cache), folder)
+    for patched_module in module.changed:
+        changed(patched_module, original(patched_module, go, build_cache), folder)
     return folder
 
 
@@ -63,35 +63,35 @@ def changed(module: GoModule, product: Path, folder: Path) -> Path:
     shutil.copytree(product, copy, copy_function=shutil.copyfile, ignore=_NOT_COMPILED)
     for parent, _, _ in os.walk(copy):
         Path(parent).chmod(0o755)
-    _change(module, copy)
+    _apply_patches(module, copy)
     return folder
 
 
-def _change(module: GoModule, copy: Path) -> None:
+def _apply_patches(module: GoModule, copy: Path) -> None:
     for pattern in module.without:
         for path in _files(module, copy, pattern, "without"):
             path.unlink()
-    for replaced, ours in module.instead.items():
+    for replaced, replacement in module.instead.items():
         for path in _files(module, copy, replaced, "instead"):
-            shutil.copyfile(module.folder / ours, path)
+            shutil.copyfile(module.folder / replacement, path)
     for file, imports in module.unimported.items():
         for path in _files(module, copy, file, "unimported"):
-            path.write_text(_unimported(module, file, path.read_text(), imports))
+            path.write_text(_remove_imports(module, file, path.read_text(), imports))
     for edit in module.edits:
         path = copy / edit.file
-        path.write_text(_edited(module, edit, path.read_text() if path.is_file() else ""))
+        path.write_text(_apply_edit(module, edit, path.read_text() if path.is_file() else ""))
 
 
 def _files(module: GoModule, copy: Path, pattern: str, key: str) -> list[Path]:
-    if not (found := sorted(copy.glob(pattern))):
+    if not (matching_paths := sorted(copy.glob(pattern))):
         raise Problem(f"{module.module} {module.version} has no {pattern}", f"correct `{key}` in pins.toml")
-    return found
+    return matching_paths
 
 
-def _unimported(module: GoModule, file: str, text: str, imports: Iterable[str]) -> str:
+def _remove_imports(module: GoModule, file: str, text: str, imports: Iterable[str]) -> str:
     for package in imports:
-        text, found = re.subn(rf'(?m)^\t(?:\w+ )?"{re.escape(package)}".*\n', "", text)
-        if not found:
+        text, removed_count = re.subn(rf'(?m)^\t(?:\w+ )?"{re.escape(package)}".*\n', "", text)
+        if not removed_count:
             raise Problem(
                 f"{file} of {module.module} {module.version} does not import {package}",
                 "correct `unimported` in pins.toml",
@@ -99,14 +99,14 @@ def _unimported(module: GoModule, file: str, text: str, imports: Iterable[str]) 
     return text
 
 
-def _edited(module: GoModule, edit: Edit, text: str) -> str:
-    where, cure = f"{edit.file} of {module.module} {module.version}", "correct `edits` in pins.toml"
+def _apply_edit(module: GoModule, edit: Edit, text: str) -> str:
+    location, advice = f"{edit.file} of {module.module} {module.version}", "correct `edits` in pins.toml"
     if text.count(edit.text) != 1:
-        raise Problem(f"{where} has {edit.text!r} {text.count(edit.text)} times", cure)
+        raise Problem(f"{location} has {edit.text!r} {text.count(edit.text)} times", advice)
     before, _, after = text.partition(edit.text)
     if edit.until is not None:
         if edit.until not in after:
-            raise Problem(f"{where} has no {edit.until!r} after {edit.text!r}", cure)
+            raise Problem(f"{location} has no {edit.until!r} after {edit.text!r}", advice)
         after = after[after.index(edit.until) :] if edit.until else ""
     return before + edit.by + after
 

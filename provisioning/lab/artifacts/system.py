@@ -29,13 +29,13 @@ NAME = "debian"
 HOST = Path("/")
 ENTER = Path(__file__).parents[1] / "scripts" / "enter.sh"
 _RECIPE = b"1"  # increase it when this module's output changes for the same inputs
-_MOST_LINKS = 40
+_MAX_SYMLINKS = 40
 _DPKG_OPTIONS = (
     "force-unsafe-io",
     *(f"path-exclude=/usr/share/{name}/*" for name in ("doc", "info", "locale", "man")),
     "path-include=/usr/share/man/man[0-9]",  # Java's package makes links there
 )
-_OF_THIS_MACHINE = (
+_HOST_SPECIFIC_FILES = (
     *("dev/*", "etc/apt/apt.conf.d/99mmdebstrap", "etc/apt/sources.list", "etc/apt/sources.list.d/*"),
     *("etc/ssh/ssh_host_*", "var/log/*"),
 )
@@ -47,15 +47,15 @@ _DOWNLOADS = "downloads"
 
 def packages(pins: Pins) -> list[str]:
     """Return the pinned packages, plus a smaller lab's own list or debian-packages.txt without its `host` level."""
-    level, listed = "", {pin.package for pin in pins.packages}
+    level, names = "", {pin.package for pin in pins.packages}
     if pins.system_packages:
-        return sorted({*listed, *pins.system_packages})
+        return sorted({*names, *pins.system_packages})
     for line in (paths.ROOT / "debian-packages.txt").read_text().splitlines():
         if line.startswith("# level "):
             level = line.split()[2].rstrip(":")
         elif line.strip() and not line.startswith("#") and level != "host":
-            listed.add(line.strip())
-    return sorted(listed)
+            names.add(line.strip())
+    return sorted(names)
 
 
 def key(pins: Pins) -> str:
@@ -73,7 +73,7 @@ def obtain(pins: Pins, place: Place, task: Task) -> Path:
 
     def make(folder: Path) -> None:
         _install(packages(pins), folder, place.log(NAME), task, _download_options(pins, place, folder))
-        _finish(folder / "root")
+        _finalize_root(folder / "root")
 
     places.obtain(NAME, key(pins), make, place, task)
     return folder_of(pins, place)
@@ -130,9 +130,9 @@ def _install(names: Iterable[str], folder: Path, log: Path, task: Task, options:
     cache.remove(scratch)
 
 
-def _finish(root: Path) -> None:
+def _finalize_root(root: Path) -> None:
     """Remove what belongs to this machine, and add what programs cannot create in a read-only system."""
-    for path in [path for pattern in _OF_THIS_MACHINE for path in root.glob(pattern)]:
+    for path in [path for pattern in _HOST_SPECIFIC_FILES for path in root.glob(pattern)]:
         cache.remove(path) if path.is_dir() and not path.is_symlink() else path.unlink()
     for name in ("hostname", "hosts", "machine-id", "resolv.conf"):
         (root / "etc" / name).unlink(missing_ok=True)
@@ -153,20 +153,20 @@ def _finish(root: Path) -> None:
 
 def file(system: Path, path: SystemPath | PurePath | str) -> Path:
     """Return where an absolute path of a system is on this machine; every link is followed inside the system."""
-    found, ahead, links = system, list(PurePath(str(path)).parts), 0
-    while ahead:
-        name = ahead.pop(0)
+    resolved, remaining_parts, links = system, list(PurePath(str(path)).parts), 0
+    while remaining_parts:
+        name = remaining_parts.pop(0)
         if name == "/":
-            found = system
+            resolved = system
         elif name == "..":
-            found = system if found == system else found.parent
-        elif (found / name).is_symlink():
-            if (links := links + 1) > _MOST_LINKS:
+            resolved = system if resolved == system else resolved.parent
+        elif (resolved / name).is_symlink():
+            if (links := links + 1) > _MAX_SYMLINKS:
                 raise Problem(f"{path} is a symlink loop in {system}", "name another file")
-            ahead[:0] = (found / name).readlink().parts
+            remaining_parts[:0] = (resolved / name).readlink().parts
         else:
-            found /= name
-    return found
+            resolved /= name
+    return resolved
 
 
 def followed(system: Path, path: Path) -> Path:

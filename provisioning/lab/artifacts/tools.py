@@ -57,11 +57,11 @@ def provide(system: Path, root: Path, *, is_partial: bool = False) -> None:
 
     # With a copy of the script, the folder outlives the checkout that has made it.
     enter = root / _LINK / systems.ENTER.name
-    places = (SystemPath(f"/usr/{part}/{name}") for name in PROGRAMS for part in ("sbin", "bin"))
+    program_paths = (SystemPath(f"/usr/{part}/{name}") for name in PROGRAMS for part in ("sbin", "bin"))
     launchers = {
-        place.name: systems.launcher(system, place, enter)
-        for place in places
-        if systems.file(system, place).is_file()
+        program_path.name: systems.launcher(system, program_path, enter)
+        for program_path in program_paths
+        if systems.file(system, program_path).is_file()
     }
     key = cache.key({"enter": systems.ENTER.read_bytes(), "launchers": repr(launchers).encode()})
     entry = cache.Store(root / "artifacts").obtain(_LINK, key, make)
@@ -74,12 +74,12 @@ def provide(system: Path, root: Path, *, is_partial: bool = False) -> None:
 def system() -> Path:
     """Return the system whose programs `use` puts on PATH, or the host's root if there is none."""
     link = folder().with_name(_SYSTEM)
-    return link.resolve() if _may_mount() and link.exists() else Path("/")
+    return link.resolve() if _can_mount() and link.exists() else Path("/")
 
 
 def use() -> None:
     """Prepend the lab's programs to PATH for this process and its children. Takes effect once they are built."""
-    if _may_mount():
+    if _can_mount():
         others = [entry for entry in os.environ.get("PATH", "").split(os.pathsep) if entry != str(folder())]
         os.environ["PATH"] = os.pathsep.join([str(folder()), *others])
 
@@ -87,9 +87,9 @@ def use() -> None:
 def offer() -> None:
     """Append the lab's programs to PATH as a fallback for the host's, as when attaching to a running lab."""
     search = os.environ.get("PATH", "")
-    if _may_mount() and folder().is_dir() and str(folder()) not in search.split(os.pathsep):
+    if _can_mount() and folder().is_dir() and str(folder()) not in search.split(os.pathsep):
         os.environ["PATH"] = f"{search}{os.pathsep}{folder()}"
 
 
-def _may_mount() -> bool:
+def _can_mount() -> bool:
     return sys.platform == "linux" and os.geteuid() == 0

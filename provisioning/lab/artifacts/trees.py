@@ -33,35 +33,35 @@ class Tree:
 def of(pins: Pins, go: Go, packages: Mapping[str, str], system: Path = systems.HOST) -> tuple[Tree, ...]:
     """Return every tree in the pins; ``packages`` are the versions of the Debian packages of ``system``."""
     return (
-        *(_of_module(module, go) for module in pins.modules if module.folders),
-        *(_of_python(tree, packages[pythons.INTERPRETER], system) for tree in pins.pythons),
-        *(_of_maven(tree, system) for tree in pins.mavens),
-        *(_of_debian(tree, system) for tree in pins.unpacked),
+        *(_go_source_tree(module, go) for module in pins.modules if module.folders),
+        *(_python_tree(tree, packages[pythons.INTERPRETER], system) for tree in pins.pythons),
+        *(_maven_tree(tree, system) for tree in pins.mavens),
+        *(_debian_tree(tree, system) for tree in pins.unpacked),
     )
 
 
-def _of_module(module: GoModule, go: Go) -> Tree:
+def _go_source_tree(module: GoModule, go: Go) -> Tree:
     def make(place: Place, folder: Path, _: Task) -> None:
         source.export(module.folders, source.original(module, go, place.build_cache), folder)
 
     return Tree(f"{module.name}-folders", module.version, source.key(module), make)
 
 
-def _of_python(tree: PythonTree, interpreter: str, system: Path) -> Tree:
+def _python_tree(tree: PythonTree, interpreter: str, system: Path) -> Tree:
     def make(place: Place, folder: Path, task: Task) -> None:
         pythons.build(tree, folder, place.log(tree.name), task, system)
 
     return Tree(tree.name, tree.version, pythons.key(tree, interpreter), make)
 
 
-def _of_maven(tree: MavenTree, system: Path) -> Tree:
+def _maven_tree(tree: MavenTree, system: Path) -> Tree:
     def make(place: Place, folder: Path, task: Task) -> None:
         maven.build(tree, folder, place.log(tree.name), task, system)
 
     return Tree(tree.name, tree.version, maven.key(tree), make)
 
 
-def _of_debian(tree: DebianTree, system: Path) -> Tree:
+def _debian_tree(tree: DebianTree, system: Path) -> Tree:
     def make(place: Place, folder: Path, task: Task) -> None:
         unpacked.build(tree, folder, place.log(tree.name), task, system)
 

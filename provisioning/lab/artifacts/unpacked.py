@@ -54,9 +54,11 @@ def unpack(tree: DebianTree, files: Iterable[Path], into: Path, log: Path) -> No
 
 
 def _check_series(tree: DebianTree, file: Path) -> None:
-    found = debian.upstream(processes.output(("dpkg-deb", "--field", str(file), "Version")))
-    if not f"{found}.".startswith(f"{tree.version}."):
-        raise Problem(f"{tree.packages[0]} is {found}, but {tree.version} is pinned", "correct pins.toml")
+    actual_version = debian.upstream(processes.output(("dpkg-deb", "--field", str(file), "Version")))
+    if not f"{actual_version}.".startswith(f"{tree.version}."):
+        raise Problem(
+            f"{tree.packages[0]} is {actual_version}, but {tree.version} is pinned", "correct pins.toml"
+        )
 
 
 def _remove_stray_links(root: Path) -> None:

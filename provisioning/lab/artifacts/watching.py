@@ -31,7 +31,7 @@ def measured(root: Path) -> Path:
 
 
 @dataclass(slots=True)
-class _Building:
+class _BuildProgress:
     seconds: float = 0.0
     """This build's share of the elapsed time, which is divided among concurrent builds."""
     packages: list[tuple[float, int]] = field(default_factory=list[tuple[float, int]])
@@ -40,14 +40,14 @@ class _Building:
         """The number of compiled packages at this moment."""
         return max((number for moment, number in self.packages if moment <= seconds), default=0)
 
-    def done(self, known: Artifact, stretch: float) -> float:
+    def done(self, timing: Artifact, stretch: float) -> float:
         """Estimate the completed fraction from the elapsed time, bounded by the number of compiled packages."""
         lowest, highest = 0.0, 1.0
-        if known.packages:
-            number, steps = self.packages[-1][1] if self.packages else 0, len(known.packages) - 1
-            lowest = max(bisect.bisect_left(known.packages, number) - 1, 0) / steps
-            highest = bisect.bisect_right(known.packages, number) / steps
-        by_time = self.seconds / stretch / known.seconds if known.seconds else 1.0
+        if timing.packages:
+            number, steps = self.packages[-1][1] if self.packages else 0, len(timing.packages) - 1
+            lowest = max(bisect.bisect_left(timing.packages, number) - 1, 0) / steps
+            highest = bisect.bisect_right(timing.packages, number) / steps
+        by_time = self.seconds / stretch / timing.seconds if timing.seconds else 1.0
         return min(max(by_time, lowest), highest, 1.0)
 
 
@@ -59,14 +59,14 @@ class Artifacts:
 
     def __init__(self, missing: Mapping[str, Artifact], clock: Callable[[], float] = time.monotonic) -> None:
         self._missing, self._clock, self._at = dict(missing), clock, clock()
-        self._building: dict[str, _Building] = {}
+        self._building: dict[str, _BuildProgress] = {}
         self._ended: set[str] = set()
         self._total = 0
 
     @property
     def expected(self) -> float:
         """The expected total build time, in seconds."""
-        return sum(each.seconds for each in self._missing.values())
+        return sum(timing.seconds for timing in self._missing.values())
 
     @property
     def count(self) -> str:
@@ -83,8 +83,9 @@ class Artifacts:
         del elapsed
         self._advance()
         return sum(
-            known.seconds * (1 - (self._building[name].done(known, stretch) if name in self._building else 0))
-            for name, known in self._missing.items()
+            timing.seconds
+            * (1 - (self._building[name].done(timing, stretch) if name in self._building else 0))
+            for name, timing in self._missing.items()
             if name not in self._ended
         )
 
@@ -93,9 +94,9 @@ class Artifacts:
         self._advance()
         self._total = tick.total
         if not tick.state.final:
-            building = self._building.setdefault(tick.name, _Building())
-            if found := _PACKAGES.match(tick.detail):
-                building.packages.append((building.seconds, int(found[1])))
+            building = self._building.setdefault(tick.name, _BuildProgress())
+            if match := _PACKAGES.match(tick.detail):
+                building.packages.append((building.seconds, int(match[1])))
             return None
         self._ended.add(tick.name)
         built = self._building.pop(tick.name, None)
@@ -108,8 +109,8 @@ class Artifacts:
 
     def _advance(self) -> None:
         before, self._at = self._at, self._clock()
-        for each in self._building.values():
-            each.seconds += (self._at - before) / len(self._building)
+        for building in self._building.values():
+            building.seconds += (self._at - before) / len(self._building)
 
 
 class Watch:
@@ -131,10 +132,10 @@ class Watch:
             if self.stage is None and tick.state is State.CACHED:
                 self._cached.append(tick)
                 return
-            built = (self.stage or self._begin(tick)).hear(tick)
+            built = (self.stage or self._start_stage(tick)).hear(tick)
             if tick.state.final:
                 display.ends(tick.name)
-                self._ended(tick)
+                self._report_finished(tick)
                 if self._interrupted and self.stage and self.stage.is_over:
                     display.stage(self._interrupted)
             else:
@@ -148,12 +149,12 @@ class Watch:
                 self._built[tick.name] = built
                 # Record only mostly cold builds: Go's build cache makes partial rebuilds unrepresentative.
                 if len(self._built) > max(tick.total / 2, 1):
-                    _remember(measured(self._root), self._built)
+                    _save_durations(measured(self._root), self._built)
 
-    def _begin(self, first: Tick) -> Artifacts:
+    def _start_stage(self, first: Tick) -> Artifacts:
         self.stage = self._make()
-        for each in (*self._cached, first):
-            self.stage.hear(each)
+        for tick in (*self._cached, first):
+            self.stage.hear(tick)
         outlook = self._display.outlook
         if outlook.stage is not None:
             # Suspend the lab build stage. Its first units keep running, but most need the last artifact.
@@ -162,7 +163,7 @@ class Watch:
         self._display.stage(self.stage)
         return self.stage
 
-    def _ended(self, tick: Tick) -> None:
+    def _report_finished(self, tick: Tick) -> None:
         self._display.note(progress.line(tick))
         line = f"  {tick.name:<30} {tick.state.value:<9} {minutes(tick.elapsed):>6}"
         if tick.state is State.FAILED:
@@ -173,12 +174,12 @@ class Watch:
 
 def to_build(cached: Iterable[str], factor: float = 1.0) -> Artifacts:
     """Return the stage for all uncached artifacts, with the reference durations multiplied by ``factor``."""
-    known, there = reference.load().artifacts, set(cached)
+    timings, cached_names = reference.load().artifacts, set(cached)
     return Artifacts(
         {
-            name: Artifact(each.seconds * factor, each.packages)
-            for name, each in known.items()
-            if name not in there
+            name: Artifact(timing.seconds * factor, timing.packages)
+            for name, timing in timings.items()
+            if name not in cached_names
         }
     )
 
@@ -188,13 +189,16 @@ def on(
 ) -> contextlib.AbstractContextManager[None]:
     """Show on this display the artifacts that a build of the lab obtains by itself."""
     return progress.redirected(
-        Watch(display, lambda: to_build(_cached(variants), factor), cache.default_root())
+        Watch(display, lambda: to_build(_artifacts_to_skip(variants), factor), cache.default_root())
     )
 
 
-def _cached(variants: Sequence[str] = ()) -> list[str]:
+def _artifacts_to_skip(variants: Sequence[str] = ()) -> list[str]:
     """Return the artifacts of the reference that take no time: they are cached, or this lab does not have them."""
-    missing = {build.IMAGES, *(each.name for each in build.status(variants=variants) if not each.cached)}
+    missing = {
+        build.IMAGES,
+        *(status.name for status in build.status(variants=variants) if not status.cached),
+    }
     if not system.folder_of(pins.load(variants=variants), Place(cache.default_root())).exists():
         missing.add(system.NAME)
     return [name for name in reference.load().artifacts if name not in missing]
@@ -203,10 +207,12 @@ def _cached(variants: Sequence[str] = ()) -> list[str]:
 @contextlib.contextmanager
 def shown(only: str | None = None) -> Generator[Progress]:
     """Show the build of all artifacts, or of one, on the standard error."""
-    root, known = cache.default_root(), reference.load()
+    root, timings = cache.default_root(), reference.load()
     details = emptied("progress.log")
     display = Display(sys.stderr, Outlook([], reference.slowness()), details=details)
-    watch = Watch(display, lambda: to_build(known.artifacts.keys() - {only} if only else _cached()), root)
+    watch = Watch(
+        display, lambda: to_build(timings.artifacts.keys() - {only} if only else _artifacts_to_skip()), root
+    )
     with display:
         yield watch
     if watch.stage is not None:
@@ -223,7 +229,7 @@ def emptied(name: str) -> Path:
     return file
 
 
-def _remember(file: Path, built: Mapping[str, Artifact]) -> None:
+def _save_durations(file: Path, built: Mapping[str, Artifact]) -> None:
     with contextlib.suppress(OSError):  # durations are optional
         file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_text(json.dumps({name: asdict(each) for name, each in built.items()}))
+        file.write_text(json.dumps({name: asdict(timing) for name, timing in built.items()}))

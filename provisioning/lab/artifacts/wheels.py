@@ -23,18 +23,18 @@ def key(wheel: Wheel) -> str:
 
 def copy(wheel: Wheel, into: Path) -> None:
     """Copy a wheel's programs from this Python environment. Raises Problem unless the pinned version is installed."""
-    change = f"run `make setup`, or install the Python package {wheel.package}=={wheel.version}"
+    advice = f"run `make setup`, or install the Python package {wheel.package}=={wheel.version}"
     try:
-        found = importlib.metadata.version(wheel.package)
+        installed_version = importlib.metadata.version(wheel.package)
     except importlib.metadata.PackageNotFoundError as error:
-        raise Problem(f"the Python package {wheel.package} is not installed", change) from error
-    if found != wheel.version:
-        raise Problem(f"{wheel.package} is {found}, but {wheel.version} is pinned", change)
+        raise Problem(f"the Python package {wheel.package} is not installed", advice) from error
+    if installed_version != wheel.version:
+        raise Problem(f"{wheel.package} is {installed_version}, but {wheel.version} is pinned", advice)
     folder = Path(sysconfig.get_path("purelib"), wheel.within) if wheel.within else Path(sys.prefix, "bin")
     for program in wheel.programs:
         installed = folder / program
         if not installed.is_file():
-            raise Problem(f"{wheel.package} has no {installed}", change)
+            raise Problem(f"{wheel.package} has no {installed}", advice)
         shutil.copyfile(installed, into / program)
         (into / program).chmod(0o755)
     gobuild.verify(wheel.check, into)

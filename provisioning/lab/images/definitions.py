@@ -24,7 +24,7 @@ from clusterspec.provisioning.lab.variants import find_subset, having, standalon
 _HERE = Path(__file__).parent
 REGISTRY = "clusterspec.lab"
 _PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-_FOR_GO = ("GOMAXPROCS=1", "GOGC=200")
+_GO_ENVIRONMENT = ("GOMAXPROCS=1", "GOGC=200")
 """All pods share a few CPUs, and Go programs use less CPU with one thread and fewer garbage collections."""
 _SOURCES = ("program", "host", "text", "base64")
 _TREE_SOURCES = ("artifact", "host")
@@ -79,16 +79,25 @@ class Image:
 def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...]:
     """Load all images, ordered by name with base images first. Raises Problem for an invalid definition."""
     folders = (folder, *having(variants, _HERE.name))
-    images = {path.stem: _read(path) for one in folders for path in sorted(one.glob("*.toml"))}
+    images = {
+        path.stem: _read_image(path)
+        for image_folder in folders
+        for path in sorted(image_folder.glob("*.toml"))
+    }
     for variant, name in taken(variants):
-        files = (one / f"{name}.toml" for one in having([variant], _HERE.name))
-        images |= {file.stem: _read(file) for file in files if file.exists()}
-    if other := standalone(variants) or find_subset(variants):
-        wanted = {*other.images, *(path.stem for one in folders[1:] for path in one.glob("*.toml"))}
+        files = (image_folder / f"{name}.toml" for image_folder in having([variant], _HERE.name))
+        images |= {file.stem: _read_image(file) for file in files if file.exists()}
+    if selection := standalone(variants) or find_subset(variants):
+        wanted = {
+            *selection.images,
+            *(path.stem for image_folder in folders[1:] for path in image_folder.glob("*.toml")),
+        }
         images = {name: image for name, image in images.items() if name in wanted}
     bases = {name: image.base for name, image in images.items() if image.base}
-    if lost := [f"{name}.toml: {base}" for name, base in bases.items() if base not in images]:
-        raise Problem(f"an image's base is missing: {', '.join(lost)}", f"use one of: {', '.join(images)}")
+    if missing_bases := [f"{name}.toml: {base}" for name, base in bases.items() if base not in images]:
+        raise Problem(
+            f"an image's base is missing: {', '.join(missing_bases)}", f"use one of: {', '.join(images)}"
+        )
     needs: dict[str, set[str]] = {name: {bases[name]} if name in bases else set() for name in images}
     try:
         return tuple(images[name] for name in TopologicalSorter(needs).static_order())
@@ -96,10 +105,10 @@ def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...
         raise Problem(f"the bases of images form a cycle: {error.args[1]}", "correct `base`") from error
 
 
-def _read(path: Path) -> Image:
+def _read_image(path: Path) -> Image:
     try:
         data = tomllib.loads(path.read_text())
-        _only(data, _KEYS)
+        _reject_unknown_keys(data, _KEYS)
         return Image(
             name=path.stem,
             description=data["description"],
@@ -107,10 +116,10 @@ def _read(path: Path) -> Image:
             base=data.get("base"),
             entrypoint=tuple(data.get("entrypoint", ())),
             command=tuple(data.get("command", ())),
-            environment=(_PATH, *_FOR_GO, *data.get("environment", ())),
+            environment=(_PATH, *_GO_ENVIRONMENT, *data.get("environment", ())),
             directories={PurePosixPath(at): int(mode, 8) for at, mode in data.get("directories", {}).items()},
-            files=tuple(_files(data.get("files", ()))),
-            trees=tuple(_trees(data.get("trees", ()))),
+            files=tuple(_parse_files(data.get("files", ()))),
+            trees=tuple(_parse_trees(data.get("trees", ()))),
             applets=PurePosixPath(data["applets"]) if "applets" in data else None,
             user=data.get("user", ""),
         )
@@ -118,29 +127,29 @@ def _read(path: Path) -> Image:
         raise Problem(f"{path}: {type(error).__name__}: {error}", "correct that file") from error
 
 
-def _only(table: Mapping[str, Any], allowed: Collection[str]) -> None:
+def _reject_unknown_keys(table: Mapping[str, Any], allowed: Collection[str]) -> None:
     for key in table:
         if key not in allowed:
             raise ValueError(f"unknown key {key!r}, allowed are {', '.join(sorted(allowed))}")
 
 
-def _files(entries: Iterable[Mapping[str, Any]]) -> Iterable[File]:
+def _parse_files(entries: Iterable[Mapping[str, Any]]) -> Iterable[File]:
     for entry in entries:
-        _only(entry, {*_SOURCES, "to", "mode"})
-        kind = _kind("file", entry, _SOURCES)
+        _reject_unknown_keys(entry, {*_SOURCES, "to", "mode"})
+        kind = _source_kind("file", entry, _SOURCES)
         mode = int(entry["mode"], 8) if "mode" in entry else None
         yield File(PurePosixPath(entry["to"]), kind, entry[kind], mode)
 
 
-def _trees(entries: Iterable[Mapping[str, Any]]) -> Iterable[Tree]:
+def _parse_trees(entries: Iterable[Mapping[str, Any]]) -> Iterable[Tree]:
     for entry in entries:
-        _only(entry, {*_TREE_SOURCES, "to", "without"})
-        kind = _kind("tree", entry, _TREE_SOURCES)
+        _reject_unknown_keys(entry, {*_TREE_SOURCES, "to", "without"})
+        kind = _source_kind("tree", entry, _TREE_SOURCES)
         yield Tree(PurePosixPath(entry["to"]), kind, entry[kind], tuple(entry.get("without", ())))
 
 
-def _kind(what: str, entry: Mapping[str, Any], sources: tuple[str, ...]) -> str:
+def _source_kind(entry_type: str, entry: Mapping[str, Any], sources: tuple[str, ...]) -> str:
     kinds = [kind for kind in sources if kind in entry]
     if len(kinds) != 1:
-        raise ValueError(f"{what} {entry.get('to')!r} needs exactly one of {', '.join(sources)}")
+        raise ValueError(f"{entry_type} {entry.get('to')!r} needs exactly one of {', '.join(sources)}")
     return kinds[0]
