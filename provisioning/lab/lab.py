@@ -1,4 +1,4 @@
-"""The context of the lab's units: its paths, and access to its machines and its API."""
+"""The `Lab` context that every bootstrap unit receives: paths, and access to the machines and Kubernetes API."""
 
 from __future__ import annotations
 
@@ -33,16 +33,16 @@ HOME = Path("/var/lib/clusterspec")
 WORKSPACE = "workspace"
 MANIFESTS = Path(__file__).parent / "manifests"
 REPOSITORY = paths.PLATFORM
-"""The platform's repository, from which Flux makes what is on the cluster."""
+"""The platform's GitOps repository, which Flux applies to the cluster."""
 _UNANSWERED = re.compile(
     "connection refused|connection reset|connection lost|i/o timeout|TLS handshake timeout|EOF|etcdserver:"
 )
 """Errors of kubectl that mean that the API did not answer."""
 _USUAL_NODES = 5
 MEMORY = 6000 * 2**20
-"""For the default lab. Its processes need about 4.2 GiB; the page cache would grow with its logs and volumes."""
+"""The default lab's memory limit. Its processes need about 4.2 GiB; the limit keeps the page cache from growing."""
 CRASH_LOOP = 3
-"""A program that crashed this often since boot ends the wait of a gate."""
+"""A readiness gate fails early once a program has crashed this many times since boot."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,27 +68,30 @@ class Lab:
 
     @property
     def workspace(self) -> Path:
-        """The folder of what a rebuild keeps and a sweep removes: the repository, its checkout and the states."""
+        """The folder with the Git repository, its checkout and the Terraform states.
+
+        A rebuild keeps this folder; `clusterspec lab down` removes it.
+        """
         return self.persistent / WORKSPACE
 
     @property
     def variants(self) -> tuple[str, ...]:
-        """The names of its variants."""
+        """The names of the lab's variants."""
         return self.inventory.cluster.variants
 
     @property
     def is_subset(self) -> bool:
-        """Whether it is a smaller lab, which has no Flux, cert-manager or other controller of the platform."""
+        """Whether this is a smaller lab, which has no Flux, cert-manager or other controller of the platform."""
         return variants.find_subset(self.variants) is not None
 
     @property
     def repository(self) -> Path:
-        """The files of the platform's repository, as its variants have changed them."""
+        """The platform's repository, with the changes of the lab's variants applied."""
         return composition.repository(self.variants)
 
     @property
     def _manifests(self) -> list[Path]:
-        """The folders of templates, the first of which overrules the others."""
+        """The template folders, in order of precedence."""
         return [*reversed(variants.having(self.variants, MANIFESTS.name)), MANIFESTS]
 
     @property
@@ -168,7 +171,7 @@ class Lab:
         return NamespaceVantage(host, network.namespace(self.name, host), nameservers, cgroup=cgroup)
 
     def api(self) -> Api:
-        """The API as cluster administrator, from the workstation by the API VIP."""
+        """Return a cluster-admin API client that connects from the workstation through the API VIP."""
         written = self.kubeconfig.stat().st_mtime_ns if self.kubeconfig.exists() else 0
         return _api(self.kubeconfig, self.vantage("workstation"), written)
 
@@ -176,7 +179,7 @@ class Lab:
         """Connect a host to its networks and boot it."""
         network.plug(self.name, self.topology, host)
         git = self.git_storage if host.role == "parent" and not self.is_subset else None
-        # One folder on all nodes stands for disks that the hypervisor can attach to any of them.
+        # One folder on all nodes simulates disks that the hypervisor can attach to any of them.
         disks = self.workspace / "disks" if host in self.nodes else None
         if host.role == "parent":
             disks = self.backup_storage
@@ -221,7 +224,7 @@ class Lab:
         return file
 
     def alive(self) -> list[str]:
-        """Return a sentence for each supervised program that keeps crashing; empty if all run."""
+        """Return a message for each supervised program that keeps crashing; empty if all run."""
         return [
             f"{name} on {host} died {crashes} times (last: {last}); "
             f"see {supervisor.log_of(self.root(host), name)}"
@@ -265,7 +268,7 @@ class Lab:
         """Run kubectl as the administrator, from the workstation.
 
         Raises:
-            OSError: it failed and `check` is set; the text contains its output.
+            OSError: kubectl failed and `check` is set; the text contains its output.
             ConnectionError: likewise, because the API did not answer.
 
         """
@@ -278,7 +281,7 @@ class Lab:
 
     def apply(self, manifest: str) -> str:
         """Apply a manifest by server-side apply as the field manager `bootstrap`; return kubectl's output."""
-        # An error is the unit's to handle: this neither ignores nor retries it.
+        # Errors propagate to the calling unit; they are neither ignored nor retried here.
         if objects := applying.plain(manifest):
             return "\n".join(applying.apply(self.api(), each) for each in objects)
         done = self.kubectl(
@@ -332,7 +335,7 @@ class Lab:
 
 @functools.lru_cache(maxsize=1)
 def _api(kubeconfig: Path, vantage: NamespaceVantage, _written: int) -> Api:
-    """Parse a kubeconfig once: for each look of each gate, that would be a third of this process's work."""
+    """Return a cached API client. Parsing the kubeconfig on every poll would take a third of the CPU time."""
     return Api(kubeconfig, vantage)
 
 
@@ -340,7 +343,7 @@ def needed(section: T | None, name: str) -> T:
     """Return a section of the inventory.
 
     Raises:
-        ValueError: it is missing, which `load` excludes for a lab.
+        ValueError: the section is missing; `load` rules this out for a lab inventory.
 
     """
     if section is None:

@@ -25,13 +25,13 @@ if TYPE_CHECKING:
 SCRIPTS = Path(__file__).parent / "scripts"
 CGROUPS = Path("/sys/fs/cgroup")
 _SHARES = 8 * 1024
-"""With cgroup v1, the weight of all labs' machines: 8 times that of any other process.
+"""The combined cgroup v1 CPU weight of all lab machines: 8 times that of any other process.
 
-By default they all together get as much processor time as one browser, and their leases expire while three run.
-With 16, a browser beside a busy lab needs 45 s to load Vault's interface.
+At the default weight, all machines together get as much CPU as one browser, and their leases expire when three
+browsers run. At 16 times, a browser needs 45 s to load the Vault UI while the lab is busy.
 """
 _WEIGHT = 130
-"""The same with cgroup v2, where the run and its browsers, about 6 of those units, are one slice of weight 100."""
+"""The equivalent cgroup v2 weight. There, the test run and its browsers (about 6 processes) share weight 100."""
 _PASSED_ON = ("cpu", "cpuset", "hugetlb", "io", "memory", "pids")
 MARK = "CLUSTERSPEC_LAB"
 HOST_MARK = "CLUSTERSPEC_HOST"
@@ -40,17 +40,17 @@ _GONE = Timeouts(within=30.0, every=0.02)
 
 @dataclass(frozen=True, slots=True)
 class Running:
-    """A running machine: `pid` is its PID 1 as this machine counts it."""
+    """A running lab machine; `pid` is the host PID of the machine's init process."""
 
     host: str
     pid: int
 
 
 def hierarchies() -> tuple[Path, ...]:
-    """Return the cgroup hierarchies of this machine: one with cgroup v2, one per controller with v1.
+    """Return the host's cgroup hierarchies: one with cgroup v2, or one per controller with v1.
 
-    Beside those of v1 there is often one of v2 without controllers. A machine has a group in it too: a BPF program that
-    it attaches to its root would otherwise see every socket of this machine.
+    A v1 host often also has a v2 hierarchy without controllers. A lab machine needs a cgroup there too; otherwise a
+    BPF program attached to the machine's root cgroup would see every socket of the host.
     """
     if (CGROUPS / "cgroup.controllers").exists():
         return (CGROUPS,)
@@ -82,9 +82,9 @@ def _make_cgroup(folder: Path) -> None:
 
 
 def _make_v2_cgroup(folder: Path) -> None:
-    """A group has only the controllers that each group above it passes on; systemd's root passes on few.
+    """Create a v2 cgroup, and enable the controllers in all its ancestors, since systemd enables only a few.
 
-    systemd cannot take one back from the root while a group below uses it.
+    systemd cannot disable a controller in the root cgroup while a descendant uses it.
     """
     offered = (CGROUPS / "cgroup.controllers").read_text().split()
     wanted = " ".join(f"+{name}" for name in _PASSED_ON if name in offered)
@@ -97,7 +97,7 @@ def _make_v2_cgroup(folder: Path) -> None:
 def _make_v1_cgroup(folder: Path) -> None:
     for parent in (folder.parent.parent, folder.parent, folder):
         parent.mkdir(exist_ok=True)
-        # A cpuset accepts no process until its processors and memory nodes are set.
+        # A cpuset accepts no process until its CPUs and memory nodes are set.
         for name in ("cpuset.cpus", "cpuset.mems"):
             file = parent / name
             if file.exists() and not file.read_text().strip():
@@ -107,7 +107,7 @@ def _make_v1_cgroup(folder: Path) -> None:
 
 
 def limit_memory(lab: str, size: int) -> None:
-    """Make the kernel drop page cache of a running lab's machines before they together use more than so many bytes."""
+    """Limit the lab's machines to ``size`` bytes in total, so that the kernel reclaims their page cache."""
     for group in cgroups(lab):
         for file in (group / "memory.high", group / "memory.limit_in_bytes"):
             if file.exists():
@@ -270,7 +270,7 @@ def power_off(lab: str, host: Host) -> None:
     for machine in running(lab):
         if machine.host == host.name:
             kill([machine.pid])
-    # A machine must boot without old cgroups: a kubelet spends 3 s on each of a dead container.
+    # Remove the cgroups before the next boot: the kubelet spends 3 s on each one left by a dead container.
     remove_cgroups(lab, host.name)
     network.unplug(lab, host)
 

@@ -89,7 +89,7 @@ def plug(lab: str, topology: Topology, host: Host) -> None:
     for nic in host.nics:
         network = topology.network(nic.network)
         length = ipaddress.ip_network(network.prefix).prefixlen
-        # The same after a power cut, as a real card's: neighbours would send to the old one until their caches expire.
+        # Keep the MAC stable across power cuts, like a real NIC: neighbours cache the old one in their ARP tables.
         mac = f"02:00:{ipaddress.IPv4Address(nic.address).packed.hex(':')}"
         _ip(
             [
@@ -134,7 +134,7 @@ def unplug(lab: str, host: Host) -> None:
 def remove(space: str) -> None:
     """Remove one network namespace; the kernel removes its links, routes and rules."""
     if (NETNS / space).exists():
-        # As `ip netns delete` does, which this machine need not have once the cache is gone.
+        # Equivalent to `ip netns delete`. The host may have no `ip` once the cache is removed.
         subprocess.run(["umount", "--lazy", NETNS / space], capture_output=True, check=False)
         (NETNS / space).unlink(missing_ok=True)
 

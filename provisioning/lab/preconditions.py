@@ -19,7 +19,7 @@ TOOLS = {
     **dict.fromkeys(("mount", "umount"), "mount"),
     **dict.fromkeys(("chrt", "nsenter", "pivot_root", "setpriv", "setsid", "unshare"), "util-linux"),
 }
-"""The programs of this machine that the lab runs, with their Debian packages. All others are of its own system."""
+"""The host programs that the lab needs, with their Debian packages. All others come from the lab's Debian system."""
 PATH = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"
 
 

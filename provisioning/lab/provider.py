@@ -53,7 +53,7 @@ if TYPE_CHECKING:
 NAME_VARIABLE = "CLUSTERSPEC_LAB_NAME"
 _NAME = re.compile(r"[a-z][a-z0-9-]{1,20}")
 _NICENESS = 5
-"""Of compilers beside a bootstrap. The machines precede them anyway, by the weight of their cgroup."""
+"""The niceness of compilers during a bootstrap. The lab machines already have priority through their cgroup."""
 
 
 def lab_name() -> str:
@@ -75,7 +75,7 @@ def lab_name() -> str:
 
 @dataclass(frozen=True, slots=True)
 class LabPower:
-    """Switches the machines of one lab."""
+    """Powers the machines of one lab off and on."""
 
     lab: Lab
 
@@ -94,7 +94,7 @@ class LabPower:
             network.plug(self.lab.name, self.lab.topology, host)
 
     def is_on(self, node: str) -> bool:
-        """Return whether the machine runs; a host without processes, such as the gateway, whether it is connected."""
+        """Return whether the machine runs or, for a host without processes such as the gateway, is connected."""
         if self.lab.topology.host(node) not in self.lab.machines:
             return network.namespace(self.lab.name, node) in network.namespaces(self.lab.name)
         return any(one.host == node for one in machine.running(self.lab.name))
@@ -154,7 +154,7 @@ class LabProvider:
             self.inventory = complete(self.inventory, self.persistent / WORKSPACE)
 
     def _credentials(self, inventory: Inventory) -> dict[str, Credential]:
-        """Return what an owner has: etcd's client certificate, the sealing key pair and the keys for Git."""
+        """Return a cluster owner's credentials: the etcd client certificate, the sealing key pair and the Git keys."""
         first = HOME / self.name / "hosts" / inventory.controlplanes[0].name / "root"
         etcd = first / "etc/kubernetes/pki/etcd"
         files = {
@@ -175,12 +175,12 @@ class LabProvider:
 
     @property
     def capabilities(self) -> frozenset[str]:
-        """Every capability, and `units`: its bootstrap is the graph of units that scenarios name."""
+        """The inventory's capabilities, plus those for scenarios that inspect or repeat the lab's bootstrap."""
         return self.inventory.capabilities.granted() | {"units", "second-bootstrap"}
 
     @property
     def stand_ins(self) -> dict[str, tuple[str, str]]:
-        """The lab's stand-ins: for each the product that it stands for, and the reason."""
+        """The lab's substitutes, each with the product that it replaces and the reason."""
         return stand_ins.of(self.variants)
 
     @property
@@ -194,7 +194,7 @@ class LabProvider:
         return not (variants.standalone(self.variants) or variants.find_subset(self.variants))
 
     def units(self) -> tuple[Unit[Lab], ...]:
-        """Return the units of its bootstrap."""
+        """Return the lab's bootstrap units."""
         return discovery.discover(self.variants)
 
     @property
@@ -208,14 +208,14 @@ class LabProvider:
         fixed.check(self.inventory)
 
     def _check_variants(self) -> None:
-        """Raise Problem if the running lab has other variants: it has other machines and images then."""
+        """Raise Problem if the running lab was built with different variants, and so has other machines and images."""
         file = self.state / "variants"
         built = file.read_text().split() if file.exists() else []
         if self.generation() and built != list(self.variants):
             options = " ".join(f"--variant={name}" for name in built)
             raise Problem(
                 f"the lab {self.name} runs with {options or 'no variant'}",
-                f"choose the same, or remove it by `clusterspec lab down`, or set {NAME_VARIABLE} for another lab",
+                f"use the same variants, run `clusterspec lab down` first, or set {NAME_VARIABLE} to build a second lab",
             )
 
     def generation(self) -> str:
@@ -239,9 +239,9 @@ class LabProvider:
         return self.attach()
 
     def _bootstrap_beside_the_builds(self) -> None:
-        """Build a new lab while its artifacts are made; remove it if one of them cannot be.
+        """Bootstrap a new lab while its artifacts are being built, and remove the lab if an artifact build fails.
 
-        Only the default lab: the units of variants do not name their artifacts.
+        This works only for the default lab, because the units of variants do not declare their artifacts.
         """
         version, supply = self.inventory.cluster.kubernetes_version, None
         try:
@@ -263,20 +263,20 @@ class LabProvider:
             rebuild.destroy(say)
 
     def end_rebuild(self) -> Target:
-        """Build it again after `begin_rebuild`, as an owner's cluster is."""
+        """Recreate the lab after `begin_rebuild`, with the same command that rebuilds a real cluster."""
         with self.rehearsed() as rebuild:
             rebuild.build()
         return self.attach()
 
     @contextlib.contextmanager
     def rehearsed(self) -> Generator[rehearsal.Rehearsal]:
-        """Provide the command that rebuilds the lab."""
+        """Lock the lab and yield a `Rehearsal` that runs the rebuild command against it."""
         self._check_layers()
         with self._exclusively(), workspace.shell(self._operations()) as shell:
             yield rehearsal.Rehearsal(shell, self.options.listener)
 
     def in_layers(self, argv: Sequence[str]) -> int:
-        """Run a command beside `bootstrap.sh`, on the lab as it is, complete or not; return its status."""
+        """Run a command in the folder of `bootstrap.sh`, even if the lab is incomplete; return the exit status."""
         self._check_layers()
         builds_it = any(Path(word).name == "bootstrap.sh" for word in argv)
         if not builds_it and self.name not in sweep.labs():
@@ -289,7 +289,7 @@ class LabProvider:
         if not self.has_layers:
             raise Problem(
                 f"the variant {self.variants[0]} is not built by OpenTofu and bootstrap.sh",
-                "build it anew by `clusterspec lab down` and `clusterspec lab up`",
+                "recreate it with `clusterspec lab down` and `clusterspec lab up`",
             )
 
     def _operations(
@@ -315,7 +315,7 @@ class LabProvider:
     def _complete(self, lab: Lab, seconds: float) -> None:
         """Write the files by which the lab counts as running and can be attached to."""
         identity = kubernetes.identity(lab.api())
-        # At once each: scenarios attach while the second bootstrap runs.
+        # Write atomically, because scenarios attach while the second bootstrap runs.
         atomic.write(self._recorded, json.dumps(asdict(lab.artifacts), default=str).encode())
         atomic.write(self.state / "identity", identity.encode())
         atomic.write(self.state / "variants", " ".join(self.variants).encode())
@@ -332,7 +332,7 @@ class LabProvider:
             (self.state / "generation").write_text(uuid.uuid4().hex)
 
     def _remember(self, lab: Lab, seconds: float) -> None:
-        """Append a line about this build: its label, its duration, and the start of each supervised program."""
+        """Append this build's label, duration, peak memory and artifact versions to builds.jsonl."""
         record = {
             "build": self.options.build,
             "seconds": round(seconds, 3),
@@ -380,7 +380,7 @@ class LabProvider:
                 sweep.sweep(self.name)
 
     def is_begun(self) -> bool:
-        """Return whether a build has come as far as the networks. Before that, it may have no artifacts yet."""
+        """Return whether a build has at least created the networks. Before that, the artifacts may not exist."""
         return bool(self._artifacts or self._recorded.exists() or network.namespaces(self.name))
 
     def lab(self) -> Lab:
@@ -390,7 +390,7 @@ class LabProvider:
         return self._lab()
 
     def _lab(self, *, verified: bool = False) -> Lab:
-        """Return the context; `verified`: build or check the programs now instead of reading which the lab runs."""
+        """Return the `Lab` context. With `verified`, build or verify the artifacts instead of reading the record."""
         if verified or self._artifacts is None:
             known = not verified and self._recorded.exists()
             self._artifacts = (

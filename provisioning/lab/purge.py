@@ -1,7 +1,7 @@
-"""Remove all that labs have put on this machine: every lab, its layer 00, and the cache.
+"""Remove everything that labs have put on this machine: every lab, its layer 00 keys, and the cache.
 
-A variable names the cache's folder, which may turn out to be a checkout or, through a link, a home. So its name is no
-evidence: only what the cache has put there is removed.
+The cache folder comes from an environment variable, so it could be a checkout or a symlink to a home directory.
+Therefore only entries that the cache demonstrably created are removed.
 """
 
 from __future__ import annotations
@@ -18,22 +18,22 @@ from clusterspec.provisioning.lab.lab import HOME
 
 _STORES = re.compile(r"artifacts|corpus|variants")
 _MARKER = ".locks"
-"""Every release makes this folder in a store, before the first entry."""
+"""Every release creates this folder in a cache store before the first entry."""
 _IN_A_STORE = re.compile(r"\.locks|\.unfinished|.+-[0-9a-f]{12}")
 _TOOLS = re.compile(r"tools|\.tools-\d+")
 _OTHERS = re.compile(r"debian|durations|go|go-build|go-build\.lock|java|logs|source|\.removing-.+")
-"""Of this release and the earlier ones. A person's folders have such names too."""
+"""Other cache entries of this and earlier releases. A user's own folders could have the same names."""
 _HALF_REMOVED = ".removing-"
 _OF_A_VOLUME = "lost+found"
 
 
 def folders() -> list[Path]:
-    """Those of the labs' folders that exist."""
+    """Return the labs' state folder and the cache folder, if they exist."""
     return [folder for folder in (HOME, cache.default_root()) if folder.exists()]
 
 
 def doomed() -> list[Path]:
-    """What `purge` removes: each of `folders`, or only some of its entries."""
+    """Return the paths that `purge` removes: whole folders, or only the cache's entries in a shared folder."""
     root = cache.default_root()
     if kept():
         return [*([HOME] if HOME.exists() else []), *_of_the_cache(root)]
@@ -41,7 +41,7 @@ def doomed() -> list[Path]:
 
 
 def kept() -> list[Path]:
-    """The entries of the cache's folder that it may not have made."""
+    """Return the entries of the cache folder that may belong to the user, which `purge` keeps."""
     root = cache.default_root()
     own = _of_the_cache(root)
     return [entry for entry in _entries(root) if entry not in own and entry.name != _OF_A_VOLUME]
@@ -52,7 +52,11 @@ def _entries(folder: Path) -> list[Path]:
 
 
 def _of_the_cache(root: Path) -> list[Path]:
-    """Stores and their link prove themselves. The other names count only beside them, and with nothing unknown."""
+    """Return the entries that the cache created.
+
+    Stores and the tools symlink are recognized by their contents. Entries with generic names count only if a store or
+    that symlink is present and the folder has no unknown entries.
+    """
     entries = [entry for entry in _entries(root) if entry.name != _OF_A_VOLUME]
     proven = [entry for entry in entries if _is_store(entry) or _is_link_to_tools(entry)]
     others = [entry for entry in entries if entry not in proven]
@@ -82,7 +86,7 @@ def _is_link_to_tools(entry: Path) -> bool:
 
 
 def purge() -> None:
-    """Remove every lab, and what is `doomed`.
+    """Remove every lab, and the cache's own files.
 
     Raises, before anything is removed:
         Problem: something is mounted below a folder.
@@ -104,13 +108,13 @@ def purge() -> None:
                 ) from None
     for lab in sweep.labs():
         sweep.sweep(lab)
-    # The evidence last, so that a purge that was interrupted can be repeated.
+    # Remove the stores last. They identify the cache, so an interrupted purge can be repeated.
     for entry in (*_entries(HOME), *sorted(own, key=_is_store)):
         if entry.is_symlink() or entry.is_file():
             entry.unlink()
         else:
             cache.remove(entry)
     for folder in folders():
-        # A volume that is mounted there, or a link to one, is the machine's own.
+        # A mount point or a symlink at this path belongs to the host and stays.
         with contextlib.suppress(OSError):
             folder.rmdir()

@@ -1,4 +1,4 @@
-"""What the lab has in place of the real products."""
+"""The substitutes and simulators (`StandIn`) that the lab runs instead of the platform's real products."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _OF_THE_DEFAULT_LAB = (
     StandIn("a plain link of MTU 1280", "Tailscale", "it runs only in a variant", IMITATION),
     StandIn("flannel and kube-proxy", "Cilium", "it is heavier, and runs only in a variant", PRODUCT),
     StandIn("keepalived", "Talos' virtual IP", "it is a part of Talos", PRODUCT),
-    StandIn("Pebble", "Let's Encrypt", "a public authority signs no certificate for a lab", PRODUCT),
+    StandIn("Pebble", "Let's Encrypt", "a public CA does not issue certificates for a lab", PRODUCT),
     StandIn(
         "a PowerDNS with the zones above the cluster's",
         "the registry and Route 53",
@@ -132,7 +132,7 @@ _OF_THE_DEFAULT_LAB = (
 
 
 def of(chosen: Sequence[str]) -> dict[str, tuple[str, str]]:
-    """The stand-ins of a lab with these variants: for each the product that it stands for, and the reason."""
+    """Return the substitutes of a lab with these variants, each with the product it replaces and the reason."""
     defaults = () if variants.standalone(chosen) else _OF_THE_DEFAULT_LAB
     found = {stand_in.name: (stand_in.stands_for, stand_in.why) for stand_in in defaults}
     if subset := variants.find_subset(chosen):

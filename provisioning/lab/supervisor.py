@@ -23,7 +23,7 @@ _IN_ORDER = ("exitcode 0", "signal SIGTERM")
 
 @dataclass(frozen=True, slots=True)
 class Program:
-    """A supervised program: `argv` with absolute or PATH names of the machine; additional environment variables."""
+    """A supervised program, with its command line on the lab machine and its additional environment variables."""
 
     name: str
     argv: tuple[str, ...]
@@ -98,7 +98,10 @@ def order(root: Path, name: str, *flags: str) -> None:
 
 
 def states(root: Path, *, died: bool = False) -> tuple[State, ...]:
-    """Return the state of every declared program; empty if the machine is off. died: only of those that have."""
+    """Return the state of every declared program; empty if the machine is off.
+
+    died: include only programs that have exited at least once.
+    """
     live = root / "run/service"
     if not (live / ".s6-svscan").exists():
         return ()
@@ -107,7 +110,7 @@ def states(root: Path, *, died: bool = False) -> tuple[State, ...]:
 
 
 def _has_died(folder: Path) -> bool:
-    """Whether s6 has recorded an exit. Gates ask for every program every few seconds, so this starts no process."""
+    """Return whether s6 has recorded an exit. Starts no process, because gates poll every program frequently."""
     try:
         return (folder / "supervise/death_tally").stat().st_size > 0
     except FileNotFoundError:

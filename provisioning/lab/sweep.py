@@ -19,7 +19,7 @@ def sweep(lab: str) -> None:
     """Remove everything of `lab` except layer 00.
 
     Raises:
-        OSError: something could not be removed; it names it.
+        OSError: something could not be removed; the error has the path.
         CannotObserve: a killed process did not end.
 
     """
@@ -27,15 +27,15 @@ def sweep(lab: str) -> None:
     (HOME / lab / "generation").unlink(missing_ok=True)
     # PID 1 of each machine first: the kernel then kills the rest of the machine.
     machine.kill([one.pid for one in machine.running(lab)])
-    # Then the lab's processes outside the machines. The launcher of a machine ends by itself. A process with our marker
-    # that the user exported would be this process or one of its parents. The script of a killed build may start another
-    # process meanwhile.
+    # Then kill the lab's processes outside the machines; a machine's launcher exits by itself. Skip this process and
+    # its ancestors, in case the user exported the marker variable. Repeat, because the script of a killed build may
+    # start another process meanwhile.
     while left := [pid for pid in machine.processes(lab) if pid not in _ancestors()]:
         machine.kill(left)
     for space in network.namespaces(lab):
         network.remove(space)
     machine.remove_cgroups(lab)
-    # Each node has 12,000 files. Side by side, `rm` takes a quarter of the time; what it leaves is named below.
+    # Each node has 12,000 files, and parallel `rm` processes are four times faster. rmtree reports any leftovers.
     disks = [["rm", "-rf", "--one-file-system", each] for each in (HOME / lab).glob("hosts/*")]
     for removal in [subprocess.Popen(each, stderr=subprocess.DEVNULL) for each in disks]:
         removal.wait()

@@ -35,7 +35,7 @@ class Network:
 class Nic:
     """One interface of a host: `device` on segment `network` with `address` (without prefix length).
 
-    `ipv6`: a further address, in a network of 64 bits.
+    `ipv6`: an additional IPv6 address in a /64.
     """
 
     device: str
@@ -61,7 +61,7 @@ class Host:
     """One machine. `role`: a role of the inventory's nodes, or `gateway`, `vps`, `internet`, `parent`, `workstation`.
 
     `hides_behind`: the interface on which the host masquerades (NAT); it accepts no new connection there, except
-    at its own `open_ports` of TCP. The role `router` is a gateway that runs programs.
+    on the TCP ports in `open_ports`. The role `router` is a gateway that runs programs.
     """
 
     name: str
@@ -117,14 +117,14 @@ class Topology:
                 yield host, nic
 
     def host(self, name: str) -> Host:
-        """Return the host called `name`; KeyError names it."""
+        """Return the host called `name`, or raise KeyError."""
         for host in self.hosts:
             if host.name == name:
                 return host
         raise KeyError(name)
 
     def network(self, name: str) -> Network:
-        """Return the network called `name`; KeyError names it."""
+        """Return the network called `name`, or raise KeyError."""
         for network in self.networks:
             if network.name == name:
                 return network
@@ -201,7 +201,7 @@ def from_inventory(inventory: Inventory) -> Topology:
 
 
 def _without_link(linked: Topology) -> Topology:
-    """With Tailscale, the nodes reach the VPS only through the gateway's NAT, and the VPS has no way back."""
+    """Remove the simulated tailnet link. With real Tailscale, nodes reach the VPS only through the gateway's NAT."""
     hosts = (
         replace(
             host,

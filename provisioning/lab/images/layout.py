@@ -29,14 +29,15 @@ _Descriptor = dict[str, Any]
 
 
 def tar(folder: Path) -> Path:
-    """The archive in the folder of ``build``."""
+    """Return the path of the image archive that ``build`` writes into ``folder``."""
     return folder / "images.tar"
 
 
 def key(images: Sequence[Image], made: Made, versions: Mapping[str, str]) -> str:
-    """The cache key: definitions, the images' references, the sources of their files, this recipe.
+    """Return the cache key, which covers the image definitions, references, file sources and recipe version.
 
-    Of the sources, only the system has to exist: the folders of the others have the hash of their inputs in the name.
+    Only the Debian system has to exist yet. The other sources are identified by their folder names, which contain the
+    hash of their inputs.
     """
     inputs: dict[str, bytes] = {"recipe": _RECIPE, "system": _of_system(images, made)}
     for image in images:
@@ -52,7 +53,7 @@ def _folders(image: Image, made: Made) -> Iterator[str]:
 
 
 def _of_system(images: Sequence[Image], made: Made) -> bytes:
-    """The manifest of a system in the cache; of any other, the content of each file that an image takes from it."""
+    """Identify the Debian system by its cache manifest or, if it has none, by the files that images copy from it."""
     manifest = made.system.parent / cache.MANIFEST
     if made.system != systems.HOST and manifest.exists():
         return manifest.read_bytes()

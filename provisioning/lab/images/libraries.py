@@ -19,9 +19,9 @@ _STATIC = ("statically linked", "not a dynamic executable")
 
 @functools.cache
 def needed(program: Path, system: Path) -> tuple[SystemPath, ...]:
-    """The paths of the libraries of ``program`` in ``system``, with the loader; () if it is static or no program.
+    """Return the shared libraries and loader that a program needs; empty for static programs and other files.
 
-    Plug-ins that a program loads while it runs are not included. Problem if a library is missing.
+    Plugins that the program loads at run time are not included. Raises Problem if a library is missing.
     """
     with program.open("rb") as file:
         head = file.read(_HEAD)
@@ -30,7 +30,7 @@ def needed(program: Path, system: Path) -> tuple[SystemPath, ...]:
     ldd = systems.command(system, ["ldd", str(systems.inner(system, program))])
     answer = subprocess.run(ldd, capture_output=True, text=True, timeout=30, check=False)
     if any(word in answer.stdout + answer.stderr for word in _STATIC):
-        # ldd says so too of a position-independent program that has no library, but is started by the loader.
+        # ldd also reports this for a position-independent program that needs the loader but no libraries.
         loader = _LOADER.search(head)
         return (SystemPath(loader[0].decode()),) if loader else ()
     if answer.returncode or "not found" in answer.stdout:

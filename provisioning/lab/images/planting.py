@@ -20,7 +20,7 @@ def plant(seed: Path, into: Path) -> None:
     into.mkdir(parents=True, exist_ok=True)
     if any(into.iterdir()):
         raise FileExistsError(errno.EEXIST, "a containerd root is already there", str(into))
-    # By cp: beside other threads, Python needs seconds for these 12,000 files.
+    # Use cp: while other threads run, Python needs seconds for these 12,000 files.
     try:
         _copy("--link", f"{seed}/.", into)
     except OSError:

@@ -53,7 +53,7 @@ def publish(folder: Path, name: str, tag: str, busybox: bytes) -> bool:
 
 
 def copy(folder: Path, name: str, tag: str, layout: Path) -> None:
-    """Write the only image of an OCI layout."""
+    """Copy the single image of an OCI layout into the registry's storage folder."""
     (image,) = json.loads((layout / "index.json").read_bytes())["manifests"]
 
     def blob(digest: str) -> bytes:

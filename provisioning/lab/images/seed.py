@@ -13,7 +13,7 @@ SCRIPT = Path(__file__).with_name("seed.sh")
 
 
 def root(folder: Path) -> Path:
-    """The containerd root in the folder of ``prepare``."""
+    """Return the containerd root that ``prepare`` creates in ``folder``."""
     return folder / "root"
 
 
@@ -29,13 +29,13 @@ def key_of(images: bytes, versions: Mapping[str, str]) -> str:
 
 
 def prepare(tar: Path, folder: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
-    """Import ``tar`` with a separate containerd; needs root. Problem if that fails."""
+    """Import ``tar`` with a separate containerd; needs root. Raises Problem on failure."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     root(folder).mkdir(mode=0o711)
     alone = ["unshare", "--mount", "--pid", "--net", "--fork", "--kill-child", "--mount-proc"]
     processes.run(
-        # As a text: the system covers a checkout below /usr.
+        # Pass the script's text, not its path: the Debian system would hide a checkout below /usr.
         systems.command(
             system, [*alone, "sh", "-c", SCRIPT.read_text(), SCRIPT.name, str(root(folder)), str(tar)]
         ),

@@ -20,7 +20,7 @@ from clusterspec.provisioning.lab.images.definitions import Image, Tree
 
 @dataclass(frozen=True, slots=True)
 class Copy:
-    """A file to copy to ``to``; ``known``: a hash of its inputs, which replaces that of its content."""
+    """A file to copy into an image at ``to``. If set, ``known`` identifies the content, so it need not be hashed."""
 
     source: Path
     to: PurePosixPath
@@ -33,7 +33,7 @@ Copies = Mapping[str, tuple[Copy, ...]]
 
 @dataclass(frozen=True, slots=True)
 class Made:
-    """The sources of images: a folder of programs, folders of files by name, and the Debian system of `host`."""
+    """The sources of image files: the built programs, the built trees by name, and the Debian system."""
 
     binaries: Path
     trees: Mapping[str, Path]
@@ -41,7 +41,7 @@ class Made:
 
 
 def plan(images: Sequence[Image], made_here: Made) -> Copies:
-    """The files to copy for each image, by its name; bases precede the images on them."""
+    """Return the files to copy, by image name. ``images`` must list each base before the images built on it."""
     made: dict[str, tuple[Copy, ...]] = {}
     beneath: dict[str, frozenset[PurePosixPath]] = {}
     for image in images:
@@ -78,7 +78,10 @@ def _copies(image: Image, made: Made) -> Iterator[Copy]:
 
 
 def _of_tree(tree: Tree, trees: Mapping[str, Path], system: Path) -> Iterator[Copy]:
-    """Links to files are resolved, since their targets may be outside the tree. A link to a folder is a Problem."""
+    """Yield the files of a tree. Raises Problem for a symlink that does not point to a file.
+
+    Symlinks are resolved, because their targets may be outside the tree.
+    """
     made = tree.kind == "artifact"
     if made and tree.source not in trees:
         raise Problem(f"no artifact creates the folder {tree.source!r}", f"use one of: {', '.join(trees)}")
@@ -93,7 +96,7 @@ def _of_tree(tree: Tree, trees: Mapping[str, Path], system: Path) -> Iterator[Co
             known = f"{root.name}/{path}" if made else None
             yield Copy(target, tree.to / path, known=known)
         elif source.is_symlink():
-            raise Problem(f"{source} does not lead to a file", "omit it by `without`")
+            raise Problem(f"{source} does not lead to a file", "add it to `without`")
 
 
 def _left_out(path: str, patterns: Collection[str]) -> bool:

@@ -1,8 +1,10 @@
-"""The lab as `platform/bootstrap.sh` and its Terraform layers see it.
+"""Expose the lab to `platform/bootstrap.sh` and its Terraform layers.
 
-The layers have one provider, which calls `api`; the script and OpenTofu have no network. Creating a resource runs the
-unit that makes all of its type, and adopts what exists. After each apply, the script has the layer's other units run.
+The layers use a single Terraform provider, which calls the `api` module; the script and OpenTofu have no network
+access. Creating a resource runs the bootstrap unit that creates all resources of that type, and adopts existing ones.
+After each apply, the script requests a run of the layer's remaining units.
 
-The checkout with the states, `bootstrap.log` and the Git server's storage are in `workspace/` beside the keys of layer
-00. They survive a rebuild, as GitHub and the owner's checkout do. `down` needs no state, and removes them too.
+The checkout with the Terraform states, `bootstrap.log` and the Git server's storage are in `workspace/`, next to the
+layer 00 keys. They survive a rebuild, as GitHub and the owner's checkout do. `clusterspec lab down` needs no
+Terraform state, and removes them too.
 """

@@ -1,7 +1,7 @@
-"""The lab's API, which is to the layers what the hypervisor's is to the owner's: HTTP on a Unix socket.
+"""The HTTP API, on a Unix socket, that the lab's Terraform provider calls instead of a hypervisor API.
 
-`POST /METHOD/ARGUMENT/…` calls a method of `Operations`. Requests are answered one at a time in the thread that serves,
-so that an interrupt reaches the units, and no work outlives this process.
+`POST /METHOD/ARGUMENT/…` calls a method of `Operations`. The serving thread handles one request at a time, so that an
+interrupt reaches the bootstrap units and no work outlives this process.
 """
 
 from __future__ import annotations
@@ -32,13 +32,15 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True)
 class Operations:
-    """What the provider and the script ask of the lab.
+    """The operations that the Terraform provider and `bootstrap.sh` can request.
 
-    units: by name. complete: called when the last layer has converged.
-    ready: the units that ran for this apply; each runs once, however many resources it makes.
+    units: the bootstrap units, by name.
+    complete: called when the last layer has converged.
+    ready: the units that have run during this apply; each runs once, however many resources it creates.
     failure: the first error of this apply.
-    hurried: the script does not wait for the last layer. owed: it has asked for that, and not got it yet.
-    lacking: tells the units which of their artifacts are still being built.
+    hurried: the script does not wait for the last layer to converge.
+    owed: the script requested convergence of the last layer, and that work was deferred.
+    lacking: returns which of a unit's artifacts are still being built.
     """
 
     lab: Lab
@@ -53,22 +55,22 @@ class Operations:
     lacking: Lacking = all_there
 
     def hurry(self) -> None:
-        """Let the script end while Flux still works: the last gate answers at once."""
+        """Let the script exit while Flux is still reconciling, by deferring the last layer's convergence."""
         self.hurried = True
 
     def catch_up(self) -> None:
-        """Converge the last layer, if a hurried script has left that."""
+        """Converge the last layer if `hurry` deferred it."""
         if self.owed:
             self.owed = self.hurried = False
             self.converge(str(max(Layer)))
 
     def begin(self) -> None:
-        """A plan or an apply begins."""
+        """Reset the per-apply state at the start of a Terraform plan or apply."""
         self.ready.clear()
         self.failure = None
 
     def create(self, kind: str, name: str) -> str:
-        """Make an object, or adopt the existing one; return its id."""
+        """Create an object, or adopt the existing one; return its id."""
         self._unless_failed()
         self.lab.state.mkdir(parents=True, exist_ok=True, mode=0o700)
         how = KINDS[kind]
@@ -79,7 +81,7 @@ class Operations:
             whole = how.whole_layer and not (self.hurried and unit.layer is max(Layer))
             self._run(unit.layer, None if whole else self._with_needs(unit))
         if not (made := self.read(kind, name)):
-            raise ProvisioningFailed(unit, f"it has not made the {kind} {name}")
+            raise ProvisioningFailed(unit, f"it did not create the {kind} {name}")
         return made
 
     def read(self, kind: str, name: str) -> str:
@@ -99,11 +101,11 @@ class Operations:
             raise ProvisioningFailed(self.units[KINDS[kind].unit], str(error)) from error
 
     def delete(self, kind: str, name: str, planned: str) -> None:
-        """Delete an object if it exists, but not one with another id than the plan has."""
+        """Delete an object if it exists. Raises Problem if its id differs from the id in the plan."""
         if not (found := self.read(kind, name)):
             return
         if found != planned:
-            raise Problem(f"the {kind} {name} is {found}, and no longer {planned}", "make a new plan")
+            raise Problem(f"the {kind} {name} has id {found}, but the plan expects {planned}", "make a new plan")
         self.ready.clear()
         (self.lab.state / "generation").unlink(missing_ok=True)
         KINDS[kind].delete(self.lab, name)
@@ -129,7 +131,7 @@ class Operations:
             self.converge(str(layer))
 
     def _unless_failed(self) -> None:
-        # Otherwise each of the resources that wait for their turn would use up the timeouts again.
+        # Fail fast. Otherwise every queued resource would wait for the full timeout again.
         if self.failure:
             raise self.failure
 
@@ -161,9 +163,9 @@ class Operations:
         self.ready |= names
 
     def _connections(self, layer: Layer) -> contextlib.AbstractContextManager[None]:
-        """Let the gates share connections to an API that is up: a handshake costs both sides more than a look."""
+        """Share API connections among readiness gates, because a TLS handshake costs more than a poll."""
         if layer > Layer.INFRASTRUCTURE:
-            with contextlib.suppress(CannotObserve):  # each unit says so
+            with contextlib.suppress(CannotObserve):  # each unit reports the error itself
                 return self.lab.api().burst
         return contextlib.nullcontext()
 
@@ -175,7 +177,7 @@ class _Server(socketserver.UnixStreamServer):
 
 
 def server(socket: Path, operations: Operations) -> socketserver.UnixStreamServer:
-    """Listen. `handle_request` answers one request, or returns after a moment without one."""
+    """Create the listening server. Its `handle_request` serves one request, or times out after a moment."""
     offered = (
         operations.begin,
         operations.create,
@@ -202,7 +204,7 @@ def server(socket: Path, operations: Operations) -> socketserver.UnixStreamServe
                 self.end_headers()
                 self.wfile.write(text.encode())
 
-        def log_message(self, format: str, *args: Any) -> None:  # noqa: A002 - as the base class has it
-            """Nothing: the units have events of their own."""
+        def log_message(self, format: str, *args: Any) -> None:  # noqa: A002 - the base class uses this name
+            """Suppress request logging, because the units emit their own events."""
 
     return _Server(str(socket), Handler)

@@ -1,6 +1,6 @@
-"""Rebuild the lab as an owner's cluster is rebuilt: by `python -m provisioning.rebuild`, unchanged, in the checkout.
+"""Rehearse a cluster rebuild on the lab, by running the real rebuild command in the lab's checkout.
 
-Every rehearsal kills that command once, in the middle of layer 01, and resumes it.
+Every rehearsal kills the command once, in the middle of layer 01, and then resumes it.
 """
 
 from __future__ import annotations
@@ -26,13 +26,13 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.layers.workspace import Shell
 
 NAME = "rebuild"
-"""The name of its log, and the label of the events after the destroy."""
+"""The name of the rebuild's log, and the label of the events after the destroy."""
 Say = Callable[[str], None]
-"""Tells a person who watches what the rehearsal does in the owner's place."""
+"""A callback that tells the user which step the rehearsal takes on the cluster owner's behalf."""
 
 
 def unsaid(_text: str) -> None:
-    """Nobody watches."""
+    """Discard a progress message."""
 
 
 def describe(lab: Lab) -> Path:
@@ -58,7 +58,7 @@ class Rehearsal:
         return Journal.below(self._lab.workspace / "state")[-1]
 
     def plan(self, say: Say = unsaid) -> str:
-        """Plan the destroy, as an owner's first command does; return the option that agrees to it."""
+        """Run the dry run that plans the destroy, and return the option that approves that plan."""
         describe(self._lab)
         ended = self.command()
         found = re.search(rf"{PLAN_OPTION}=[0-9a-f]{{64}}", ended[1])
@@ -69,18 +69,18 @@ class Rehearsal:
     def destroy(self, say: Say = unsaid) -> None:
         """Destroy the ephemeral layers."""
         agreed = self.plan(say)
-        say("The rehearsal agrees to this plan. It will kill the command once, in the middle of layer 01.")
+        say("The rehearsal approves this plan. It will kill the command once, in the middle of layer 01.")
         self._do(agreed, "--destroy-only", kill=lambda: not self._lab.kubeconfig.exists())
-        say("The command was killed. The rehearsal waits for its tool, and goes on by --resume.")
+        say("The command was killed. The rehearsal waits for OpenTofu to exit, then continues with --resume.")
         self.settle()
         self._do(agreed, "--destroy-only", "--resume")
 
     def build(self) -> None:
-        """Build them again, and judge the rebuild."""
+        """Resume the rebuild, which recreates the destroyed layers and verifies the result."""
         self._do(f"{PLAN_OPTION}={(self.journal.last('consent') or {})['plan']}", "--resume")
 
     def settle(self) -> None:
-        """Wait for the tool that a killed command has left, as an owner is asked to."""
+        """Wait for the OpenTofu process that a killed rebuild left running, as a real operator must."""
         journal = self.journal
         self.shell.serve(lambda: journal.working)
 
@@ -99,7 +99,7 @@ class Rehearsal:
         return self.shell.script(NAME, (*program, *named, *options), kill=kill)
 
     def _do(self, *options: str, kill: Callable[[], bool] | None = None) -> None:
-        """Run the command to its end or its kill, and pass its events on."""
+        """Run the rebuild command until it exits or is killed, and forward its events to the listener."""
         known = len(events.read(self.journal.phases))
         # In one timeline, a resource's deletion and its creation would share a row.
         label = "destroy" if "--destroy-only" in options else NAME

@@ -1,4 +1,4 @@
-"""The types of resources of the lab's Terraform provider: what makes, observes and deletes each."""
+"""The resource types of the lab's Terraform provider, and how each is created, read and deleted."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Kind:
-    """One type of resource. Its functions take the resource's name.
+    """A Terraform resource type. Each function takes the lab and the resource's name.
 
-    unit: makes all resources of this type, after the units that it needs.
-    read: returns the id, which is never a secret; "" if there is no such object. Raises if that is not known.
-    create: makes one resource in place of the unit.
-    whole_layer: all other units of the layer run beside the unit.
+    unit: the bootstrap unit that creates all resources of this type, after its dependencies.
+    read: returns the id, which is never a secret, or "" if the object does not exist. Raises if that is unknown.
+    create: if set, creates a single resource instead of running the unit.
+    whole_layer: run all other units of the layer concurrently with the unit.
     """
 
     unit: str
@@ -42,7 +42,7 @@ def _fingerprint(file: Path) -> str:
 
 
 def _persistent(unit: str, public: str, *private: str) -> Kind:
-    """Files of layer 00, by their suffixes; the id is the fingerprint of the public one."""
+    """Return a resource type for layer 00 files with these suffixes. The id is the public file's fingerprint."""
 
     def files(lab: Lab, name: str) -> list[Path]:
         return [lab.persistent / f"{name}{suffix}" for suffix in (public, *private)]
@@ -59,7 +59,7 @@ def _persistent(unit: str, public: str, *private: str) -> Kind:
 
 
 def _network(lab: Lab, _name: str) -> str:
-    """The namespaces of the segments, and of the hosts that are no machines."""
+    """Return the existing namespaces of the network segments and of the hosts that run no processes."""
     parts = (*lab.topology.networks, *(host for host in lab.topology.hosts if host not in lab.machines))
     wanted = {network.namespace(lab.name, each.name) for each in parts}
     return ",".join(sorted(wanted & set(network.namespaces(lab.name))))
@@ -71,7 +71,7 @@ def _delete_network(lab: Lab, name: str) -> None:
 
 
 def _disk(lab: Lab, name: str) -> Path:
-    # By the topology, so that no name leads to another folder.
+    # Look the name up in the topology, so that it cannot point to an arbitrary folder.
     return lab.root(lab.topology.host(name).name)
 
 
@@ -87,7 +87,7 @@ def _delete_machine(lab: Lab, name: str) -> None:
 
 
 def _cluster(lab: Lab, _name: str) -> str:
-    """The fingerprint of its authority. Not from the API: a cluster that is down must be planned to be repaired."""
+    """Return the fingerprint of the cluster CA. Read from disk, so that planning works while the API is down."""
     return _fingerprint(lab.pki / "shared/ca.crt") if lab.kubeconfig.exists() else ""
 
 
@@ -99,14 +99,14 @@ def _reset(lab: Lab, _name: str) -> None:
         if lab.root(host.name).exists():
             shutil.rmtree(lab.root(host.name))
         lab.power_on(host)
-    # The authority and the kubeconfig last: as long as they exist, a deletion that was cut is repeated.
+    # Remove the CA and the kubeconfig last: while they exist, an interrupted deletion is retried.
     for path in sorted(lab.state.iterdir(), key=lambda each: each in {lab.pki, lab.kubeconfig}):
         if path.name != "hosts":
             (shutil.rmtree if path.is_dir() else os.unlink)(path)
 
 
 def _delete_volume(lab: Lab, name: str) -> None:
-    """Remove a machine's folder, and the lab's with the last one."""
+    """Remove a machine's folder, and also the lab's folder if this was the last machine."""
     folder = _disk(lab, name).parent
     shutil.rmtree(folder)
     with contextlib.suppress(OSError):
@@ -127,7 +127,7 @@ def _flux(lab: Lab, name: str) -> str:
 
 def _uninstall_flux(lab: Lab, name: str) -> None:
     """Remove the controllers, their objects and the deploy key. As with `flux uninstall`, what they applied stays."""
-    # The controllers end first: they would prune everything.
+    # Stop the controllers first, or they would prune everything that they applied.
     lab.kubectl("delete", "deployments", "--all", f"--namespace={name}", "--cascade=foreground")
     lab.kubectl("delete", "secret", name, f"--namespace={name}", "--ignore-not-found")
     defined = lab.kubectl("get", "customresourcedefinitions", "--output=name").stdout.split()
@@ -181,4 +181,4 @@ KINDS: Mapping[str, Kind] = {
         whole_layer=True,
     ),
 }
-"""By the type's name without "lab_"; `artifacts/modules/terraform-provider-lab` has the same names."""
+"""The resource types by name, without "lab_". `artifacts/modules/terraform-provider-lab` uses the same names."""

@@ -1,6 +1,6 @@
-"""A token that is replaced whenever it is read, as by an external data source that deletes one and makes another.
+"""Simulate a Terraform data source that revokes its token and issues a new one on every read.
 
-The source is a named pipe that `terraform_remote_state` reads as a state, so that it takes no provider.
+The source is a named pipe that `terraform_remote_state` reads as a state file, so no provider is needed.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 @contextlib.contextmanager
 def rotating(source: Path) -> Generator[None]:
-    """Serve the pipe. The one token that is valid is in the file `SOURCE.valid`."""
+    """Serve tokens on the pipe during this block. The file `SOURCE.valid` holds the only valid token."""
     ended = threading.Event()
     _renew(source)
     thread = threading.Thread(target=_serve, args=(source, ended), daemon=True, name="token")
@@ -40,7 +40,7 @@ def _serve(source: Path, ended: threading.Event) -> None:
         with contextlib.suppress(BrokenPipeError), os.fdopen(os.open(source, os.O_WRONLY), "w") as reader:
             if ended.is_set():
                 return
-            # The next reader must not open the pipe of this one.
+            # Replace the pipe, so that the next reader does not share the current reader's.
             _renew(source)
             token = secrets.token_hex(16)
             source.with_suffix(".valid").write_text(token)

@@ -1,4 +1,4 @@
-"""Run commands in the operator's checkout of the lab's repository, which has the states, while the API is served."""
+"""Run commands in the lab's platform checkout, which holds the Terraform states, while serving the lab API."""
 
 from __future__ import annotations
 
@@ -28,12 +28,12 @@ if TYPE_CHECKING:
 
 _PROVIDER = "terraform-provider-lab"
 ARTIFACTS = (_PROVIDER, "opentofu", "kubernetes")
-"""What the script runs, and kubeadm and kubectl, which most units do."""
+"""The artifacts needed before `bootstrap.sh` starts: its own tools, plus kubeadm and kubectl for the units."""
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 _SAVING = 5.0
-"""Seconds in which an interrupted command must end. It only has to save a state, which a later apply can do too."""
+"""Seconds that an interrupted command has to exit. It only saves its state, which a later apply can also do."""
 _LAST = 15
-"""How many lines of a failed script's output an error has."""
+"""The number of output lines quoted in the error for a failed script."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,9 +48,9 @@ class Shell:
     def run(
         self, argv: Sequence[str], output: IO[bytes] | None = None, *, kill: Callable[[], bool] = bool
     ) -> int:
-        """Return the status of a command. If it failed after an operation had, that error is raised instead.
+        """Run a command and return its exit status. If it fails after a lab API error, raise that error instead.
 
-        kill: whether to end it by SIGKILL now. What it has started goes on.
+        kill: polled during the run; when it returns True, the command gets SIGKILL and its children keep running.
         """
         process = subprocess.Popen(
             argv,
@@ -59,7 +59,7 @@ class Shell:
             stdin=subprocess.DEVNULL if output else None,
             stdout=output,
             stderr=output,
-            # Ctrl-C reaches it only through `_end`: after a second signal, OpenTofu would not save the state.
+            # Ctrl-C reaches OpenTofu only through `_stop_process`: after a second signal it would not save its state.
             start_new_session=True,
         )
         try:
@@ -81,14 +81,14 @@ class Shell:
         return status, log.read_text(errors="replace")
 
     def require(self, name: str, ended: tuple[int, str], status: int = 0) -> None:
-        """Raise Problem, with the end of its output, unless a script has ended with this status."""
+        """Raise Problem, quoting the end of the output, unless the script exited with the expected status."""
         if ended[0] != status:
             last = "\n".join(ended[1].splitlines()[-_LAST:])
             log = self.operations.lab.workspace / f"{name}.log"
-            raise Problem(f"the {name} ended with status {ended[0]}:\n{last}", f"see {log}")
+            raise Problem(f"the {name} exited with status {ended[0]}:\n{last}", f"see {log}")
 
     def serve(self, busy: Callable[[], object]) -> None:
-        """Answer requests as long as something works."""
+        """Serve lab API requests while ``busy()`` is true."""
         while busy():
             self.server.handle_request()
             self.operations.catch_up()
@@ -96,10 +96,10 @@ class Shell:
 
 @contextlib.contextmanager
 def shell(operations: api.Operations) -> Generator[Shell]:
-    """Commit `platform/`, bring the checkout up to date, and listen."""
+    """Commit `platform/`, update the checkout, start the lab API and yield a shell in the checkout."""
     lab = operations.lab
     folder = _checkout(lab)
-    # With the PID, so that the command of a killed run cannot reach this one.
+    # Include the PID, so that a command left over from a killed run cannot reach this server.
     socket = lab.workspace / f"api-{os.getpid()}.sock"
     socket.unlink(missing_ok=True)
     try:
@@ -132,7 +132,7 @@ def _end(process: subprocess.Popen[bytes]) -> None:
 
 
 def _checkout(lab: Lab) -> Path:
-    """Return the checkout, at the newest commit. Its states remain, which Git ignores."""
+    """Reset the checkout to the newest commit and return its path. Git ignores, and so keeps, the Terraform states."""
     folder = lab.workspace / "platform"
     repository.publish(lab)
     if not folder.exists():
@@ -143,12 +143,12 @@ def _checkout(lab: Lab) -> Path:
 
 
 def _install(lab: Lab, folder: Path) -> Path:
-    """Return a configuration of OpenTofu with one source of providers: a folder that has the lab's."""
+    """Install the lab's provider in a local mirror, and return an OpenTofu configuration that uses only the mirror."""
     mirror, program = lab.workspace / "providers", (lab.artifacts.bin / _PROVIDER).resolve()
     system = f"linux_{_ARCHITECTURES.get(os.uname().machine, os.uname().machine)}"
     link = mirror / "clusterspec.lab/clusterspec/lab/0.1.0" / system / _PROVIDER
     if link.resolve() != program:
-        # These have the hash of the provider as it was built before.
+        # The lock files contain the hash of the previous provider build.
         for lock in folder.glob("terraform/*/.terraform.lock.hcl"):
             lock.unlink()
         link.parent.mkdir(parents=True, exist_ok=True)

@@ -1,6 +1,6 @@
 """Random passwords and keys, stored only in Kubernetes Secrets.
 
-On the platform a generator and a controller that copies Secrets do this. The values never appear in an argument list,
+On the platform a generator and a Secret replicator do this. The values never appear in an argument list,
 a file or a log.
 """
 
@@ -42,7 +42,7 @@ def keep(
     Missing namespaces are created, so that the Secret exists before its users.
 
     Raises:
-        OSError: the API refused it.
+        OSError: the API rejected the request.
         CannotObserve: the API did not answer.
 
     """
@@ -67,7 +67,7 @@ def add(lab: Lab, name: str, namespace: str, values: Mapping[str, Secret]) -> No
     """Set keys of an existing Secret; its other keys remain.
 
     Raises:
-        OSError: the API refused it; ConnectionError: it did not answer.
+        OSError: the API rejected the request; ConnectionError: it did not answer.
 
     """
     encoded = {key: base64.b64encode(value.reveal().encode()).decode() for key, value in values.items()}
@@ -91,7 +91,7 @@ def given(lab: Lab, name: str, key: str, namespace: str) -> Secret:
     """Return the value of a Secret's key that another component creates.
 
     Raises:
-        OSError: it does not exist.
+        OSError: the Secret or the key does not exist.
         CannotObserve: as `Api.get`.
 
     """

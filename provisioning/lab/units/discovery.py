@@ -42,7 +42,7 @@ def discover(chosen: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
 
 
 def _of_items(chosen: Sequence[str]) -> set[str]:
-    """Return the names of the units of items, with those for their Kustomizations."""
+    """Return the names of the units that backlog items add, including the units for their Kustomizations."""
     return {
         unit.name
         for item in variants.load(chosen)
@@ -57,14 +57,14 @@ def _of_items(chosen: Sequence[str]) -> set[str]:
 
 
 def declared(name: str) -> Iterator[Any]:
-    """Yield the value of a constant of each module that has it, in the same order."""
+    """Yield the named constant from every layer module that defines it, sorted by layer and module."""
     for layer in sorted(pkgutil.iter_modules(units.__path__), key=lambda found: found.name):
         if layer.ispkg and layer.name.startswith("layer_"):
             yield from _below(f"{units.__name__}.{layer.name}", name)
 
 
 def of_variants(name: str, chosen: Sequence[str]) -> Iterator[Any]:
-    """Likewise, of the modules of these variants."""
+    """Yield the named attribute from every module of these variants that defines it."""
     for variant in variants.load(chosen):
         yield from _of(variant, name)
 
@@ -82,5 +82,5 @@ def _below(package: str, name: str) -> Iterator[Any]:
     folders = importlib.import_module(package).__path__
     for found in sorted(pkgutil.iter_modules(folders), key=lambda one: one.name):
         module = importlib.import_module(f"{package}.{found.name}")
-        if hasattr(module, name) and not inspect.ismodule(getattr(module, name)):  # not one that it imports
+        if hasattr(module, name) and not inspect.ismodule(getattr(module, name)):  # skip imported modules
             yield getattr(module, name)

@@ -1,4 +1,4 @@
-"""The gate of CronJobs: starts the first run at once instead of waiting for the schedule."""
+"""A readiness gate for CronJobs, which starts the first Job immediately instead of waiting for the schedule."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def succeeded(namespace: str, name: str) -> Gate[Lab]:
 
 
 def lacking(lab: Lab, namespace: str, name: str) -> tuple[str, ...]:
-    """Return why no run has succeeded yet. Raises OSError, CannotObserve: the API refused, or did not answer."""
+    """Return why no Job has succeeded yet, starting one if needed. Raises OSError or CannotObserve on API errors."""
     base = f"/apis/batch/v1/namespaces/{namespace}"
     found = lab.api().get(f"CronJob {namespace}/{name}", f"{base}/cronjobs/{name}") or {}
     if part(found, "status").get("lastSuccessfulTime"):

@@ -1,8 +1,8 @@
-"""Units for the Flux Kustomizations of the platform's repository: Flux applies them, and the plan waits for them.
+"""Bootstrap units for the Flux Kustomizations in the platform repository. Flux applies them; the units only wait.
 
-A Kustomization needs what its `dependsOn` names, and the units whose outputs it reads. It belongs to layer 02, or to
-the one in its label `layer`. It is ready when Flux has applied the newest commit of the Git server, and its workloads
-and HelmReleases are complete now: Flux' own condition may be an hour old.
+A unit depends on its Kustomization's `dependsOn` entries and on the units whose outputs it reads. It belongs to layer
+02 unless the `layer` label says otherwise. It is ready when Flux has applied the Git server's newest commit and the
+workloads and HelmReleases are currently ready, because Flux's own condition may be an hour old.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 NAMESPACE = "flux-system"
 INVALID = "BuildFailed: "
-"""The reason of a condition that only another commit can change."""
+"""The condition reason for a failure that only a new commit can fix."""
 _LATE = timedelta(seconds=60)
 _WORKLOADS = ("DaemonSet", "Deployment", "StatefulSet")
 
@@ -41,10 +41,11 @@ def units(
     repository: Path = REPOSITORY,
     after: Mapping[str, tuple[str, ...]] | None = None,
 ) -> tuple[Unit[Lab], ...]:
-    """Return a unit for each Kustomization of the repository.
+    """Return a unit for each Kustomization of the repository. All mappings are keyed by Kustomization name.
 
-    more: for names of Kustomizations, functions that return what else they lack. timeouts: for slow ones, its name.
-    after: units that Flux does not know, and that must be ready before a gate begins.
+    more: additional readiness checks, which return the remaining problems.
+    timeouts: the name of the timeout for slow Kustomizations.
+    after: additional unit dependencies that Flux does not know about.
     """
     named = {found["metadata"]["name"]: found for found in written(repository)}
     return tuple(
@@ -107,7 +108,7 @@ def lacking(lab: Lab, name: str) -> tuple[str, ...]:
 
 
 def _is_late(found: JsonObject) -> bool:
-    """Return whether a condition has lasted long. To look at every workload sooner would slow a bootstrap down."""
+    """Return whether a condition is over a minute old. Polling every workload sooner would slow the bootstrap."""
     changes = (
         datetime.fromisoformat(one["lastTransitionTime"]) for one in parts(found, "status", "conditions")
     )
@@ -115,7 +116,7 @@ def _is_late(found: JsonObject) -> bool:
 
 
 def _incomplete(lab: Lab, found: JsonObject) -> Iterator[str]:
-    """Yield what the workloads and HelmReleases in the inventory of a Kustomization or HelmRelease lack."""
+    """Yield the problems of the workloads and HelmReleases that a Kustomization or HelmRelease manages."""
     workloads: dict[str, list[str]] = defaultdict(list)
     for entry in flux.inventory(found):
         kind, namespace, name = entry.kind, entry.namespace, entry.name

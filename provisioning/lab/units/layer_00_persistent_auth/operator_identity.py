@@ -1,6 +1,6 @@
-"""The ssh keys of the operator, of Flux (its deploy key), of the backups and of the machines outside the cluster.
+"""The SSH keys for the operator, Flux (the deploy key), backups, and the machines outside the cluster.
 
-They survive a rebuild, as those machines do.
+The keys survive a rebuild, as those machines do.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The sealing key pair, which survives a rebuild."""
+"""The Sealed Secrets key pair, which survives a rebuild."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""The ACME authorities, production and staging, each with a root of its own.
+"""The production and staging ACME servers (Pebble), each with its own root CA.
 
-They validate names by the public resolver. They generate new roots at each start, which the lab stores for the clients
-that must trust them.
+The servers validate hostnames through the public resolver. They generate new roots at each start, which the lab
+stores for the clients that must trust them.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _DNS_PORT = 53
 
 
 def environments(lab: Lab) -> Mapping[str, AcmeEnvironment]:
-    """Return both authorities, by environment."""
+    """Return the settings of both ACME servers, by environment name."""
     return {"production": lab.acme.production, "staging": lab.acme.staging}
 
 
@@ -44,7 +44,7 @@ def roots(lab: Lab, name: str) -> Path:
 
 
 def start(lab: Lab) -> None:
-    """Declare both servers."""
+    """Start both ACME servers under the supervisor."""
     names = sorted({_host(one) for one in environments(lab).values()})
     certificates.authority(lab.pki / "acme-https", "the lab's authority for ACME servers")
     if not (lab.pki / "acme-server.crt").exists():
@@ -66,10 +66,10 @@ def start(lab: Lab) -> None:
             "-dnsserver",
             f"{lab.inventory.lab.resolver}:{_DNS_PORT}",
             files={**shared, file: lab.render("public/pebble.json", port=port, management=_management(one))},
-            # By default it waits up to 15 s before it validates, and rejects valid nonces to test clients.
+            # By default Pebble waits up to 15 s before it validates, and rejects valid nonces to test clients.
             PEBBLE_VA_NOSLEEP="1",
             PEBBLE_WFE_NONCEREJECT="0",
-            # Percent. A validated name needs no new validation at renewal, as with the public authority.
+            # Reuse 100% of authorizations, so that a renewal needs no new validation, as with Let's Encrypt.
             PEBBLE_AUTHZREUSE="100",
         )
 
@@ -79,7 +79,7 @@ def _host(one: AcmeEnvironment) -> str:
 
 
 def _management(one: AcmeEnvironment) -> int:
-    """Return the port on the machine's loopback at which it publishes its root."""
+    """Return the loopback port on which Pebble serves its root certificate."""
     return (urlsplit(one.directory).port or 443) + 1
 
 

@@ -1,4 +1,4 @@
-"""A webhook outside the cluster that keeps Alertmanager's notifications. Stands for the owner's pager."""
+"""A webhook outside the cluster that stores Alertmanager's notifications, in place of the owner's pager."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def start(lab: Lab) -> None:
 
 
 def answers(lab: Lab) -> bool:
-    """Return whether a node gets the list of notifications, by the receiver's name."""
+    """Return whether a node can fetch the notifications through the receiver's hostname."""
     reply = http.get(lab.vantage(lab.nodes[-1].name), URL, timeout=5.0)
     return isinstance(reply, http.Response) and reply.status == HTTPStatus.OK
 

@@ -1,4 +1,4 @@
-"""The API VIP. Keepalived stands for the virtual IP of Talos: one ready control-plane node holds it."""
+"""The API VIP. Keepalived replaces the Talos virtual IP: one ready control-plane node holds it."""
 
 from __future__ import annotations
 

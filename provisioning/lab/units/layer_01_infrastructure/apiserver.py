@@ -56,21 +56,21 @@ def start(lab: Lab) -> None:
             "--allow-privileged=true",
             "--profiling=false",
             "--event-ttl=1h",
-            # Or each server would count the objects of every kind in etcd once a minute, for a metric.
+            # Otherwise each server would count the objects of every kind in etcd once a minute, for a metric.
             "--etcd-count-metric-poll-period=0",
             f"--audit-policy-file={AUDIT_POLICY}",
             f"--audit-log-path={AUDIT_LOG}",
             "--audit-log-maxsize=10",
             "--audit-log-maxbackup=1",
             files={AUDIT_POLICY: lab.render("audit_policy.yaml")},
-            # Unlike the machine's other programs, it has a large heap and many clients.
+            # Unlike the machine's other programs, the API server has a large heap and many clients.
             GOGC="100",
             GOMAXPROCS="2",
         )
 
 
 def unready(lab: Lab) -> tuple[ApiHealth, ...]:
-    """Return the answer of each API server that is not ready."""
+    """Return the health check result of each API server that is not ready."""
     answers = (health(lab, host.address) for host in lab.controlplanes)
     return tuple(answer for answer in answers if not answer.answering)
 

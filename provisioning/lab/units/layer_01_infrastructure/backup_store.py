@@ -1,6 +1,7 @@
-"""The SFTP server outside the cluster, which holds restic's repositories. Stands for the owner's NAS.
+"""The SFTP server outside the cluster that holds the restic repositories, in place of the owner's NAS.
 
-Each cluster has a folder of its own. So the first backup of a new, empty cluster is never the newest one of the old.
+Each cluster has its own folder, so that the first backup of a new, empty cluster never supersedes the old cluster's
+latest backup.
 """
 
 from __future__ import annotations
@@ -17,22 +18,22 @@ if TYPE_CHECKING:
 
 HOST, NAME, PORT, USER = "parent", "backups.example", 2222, "restic"
 DISK = "/var/lib/disks"
-"""Where the machine has `Lab.backup_storage`."""
+"""The mount point of `Lab.backup_storage` on the server."""
 _KEPT_CLUSTERS = 3
 
 
 def folder(lab: Lab) -> str:
-    """Return the name of this cluster's folder, after the certificate of its authority."""
+    """Return the name of this cluster's folder, derived from the cluster's CA certificate."""
     return f"cluster-{hashlib.sha256((lab.pki / 'shared/ca.crt').read_bytes()).hexdigest()[:12]}"
 
 
 def url(lab: Lab) -> str:
-    """Return this cluster's folder as restic names it."""
+    """Return the restic URL of this cluster's folder."""
     return f"sftp://{USER}@{NAME}:{PORT}//{folder(lab)}"
 
 
 def known_host(lab: Lab) -> str:
-    """Return the line by which a client recognises the server."""
+    """Return the server's known_hosts entry."""
     kind, key, _ = (lab.persistent / "backup_host.pub").read_text().split()
     return f"[{NAME}]:{PORT} {kind} {key}"
 
@@ -60,7 +61,7 @@ def start(lab: Lab) -> None:
 
 
 def listens(lab: Lab) -> bool:
-    """Return whether it accepts connections from a node, by its name."""
+    """Return whether a node can connect to the SFTP server by hostname."""
     try:
         lab.vantage(lab.nodes[-1].name).dial(NAME, PORT, timeout=2).close()
     except OSError:

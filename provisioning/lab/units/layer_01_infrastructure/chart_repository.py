@@ -1,4 +1,4 @@
-"""A Helm repository outside the cluster, with the products' own charts. Stands for their public repositories."""
+"""A Helm repository outside the cluster that serves the upstream charts, in place of their public repositories."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def start(lab: Lab) -> None:
 
 
 def offers(lab: Lab) -> bool:
-    """Return whether a node gets the index, by the repository's name."""
+    """Return whether a node can fetch the index through the repository's hostname."""
     reply = http.get(lab.vantage(lab.nodes[-1].name), f"http://{NAME}/{charts.INDEX}", timeout=5.0)
     return isinstance(reply, http.Response) and reply.status == HTTPStatus.OK
 

@@ -1,7 +1,7 @@
-"""The pod network. It belongs to the infrastructure: GitOps would manage the network that it needs itself.
+"""The CNI plugin. It is installed with the infrastructure, because Flux itself needs the pod network.
 
-Flannel in host-gateway mode stands for Cilium's native routing: routes between the nodes, no encapsulation, and
-masquerading only for destinations outside. The reference CNI plugins connect the pods.
+Flannel in host-gateway mode replaces Cilium's native routing: direct routes between nodes, no encapsulation, and
+masquerading only for external destinations. The reference CNI plugins connect the pods.
 """
 
 from __future__ import annotations

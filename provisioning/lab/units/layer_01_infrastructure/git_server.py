@@ -1,4 +1,4 @@
-"""The Git server outside the cluster, which holds the platform's repository. Stands for the owner's GitHub.
+"""The Git server outside the cluster, which holds the platform's repository, in place of GitHub.
 
 The operator may push; Flux' deploy key may only fetch this one repository.
 """
@@ -21,11 +21,11 @@ if TYPE_CHECKING:
 
 HOST, BRANCH = "parent", "main"
 SYNC = REPOSITORY / "k8s/flux-system/gotk-sync.yaml"
-"""The objects by which Flux follows the repository."""
+"""The manifest with Flux's GitRepository and root Kustomization."""
 
 
 def url() -> str:
-    """Return the repository's URL, as Flux has it."""
+    """Return the repository URL from Flux's GitRepository."""
     source, _ = yaml.safe_load_all(SYNC.read_text())
     return str(source["spec"]["url"])
 
@@ -36,7 +36,7 @@ def name() -> str:
 
 
 def known_host(lab: Lab) -> str:
-    """Return the line by which a client recognises the server, by its name or address."""
+    """Return the server's known_hosts entry, for both its hostname and its address."""
     kind, key, _ = (lab.persistent / "git_host.pub").read_text().split()
     return f"{name()},{lab.inventory.lab.parent} {kind} {key}\n"
 
@@ -66,7 +66,7 @@ def repository(lab: Lab) -> Path:
 
 
 def head(lab: Lab) -> str:
-    """Return the commit of the branch as the server has it now. Raises CannotObserve if there is none."""
+    """Return the branch's current commit on the server. Raises CannotObserve if nothing has been pushed."""
     file = repository(lab) / "refs/heads" / BRANCH
     try:
         return file.read_text().strip()
@@ -75,7 +75,7 @@ def head(lab: Lab) -> str:
 
 
 def listens(lab: Lab) -> bool:
-    """Return whether it accepts connections from a node, by its name."""
+    """Return whether a node can connect to the Git server by hostname."""
     try:
         lab.vantage(lab.nodes[-1].name).dial(name(), 22, timeout=2).close()
     except OSError:

@@ -1,4 +1,4 @@
-"""The machines: nodes, VPS, public internet and parent, each with a supervisor and no other program yet."""
+"""Boot the nodes, the VPS, the internet host and the parent DNS host, each running only its supervisor."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def start(lab: Lab) -> None:
 
 
 def _power_on(lab: Lab, hosts: list[Host]) -> None:
-    """Power on a few at a time. A ThreadPoolExecutor would continue after an interrupt until all are on."""
+    """Boot the hosts a few at a time. A ThreadPoolExecutor would keep booting them after an interrupt."""
     left: queue.SimpleQueue[Host] = queue.SimpleQueue()
     failures: list[Exception] = []
     for host in hosts:

@@ -27,7 +27,7 @@ def start(lab: Lab) -> None:
         timeout=30,
     )
     if done.returncode != 0:
-        msg = f"the role binding of the administrators could not be applied: {done.stderr!r}"
+        msg = f"the administrators' ClusterRoleBinding could not be applied: {done.stderr.strip()}"
         raise OSError(msg)
 
 

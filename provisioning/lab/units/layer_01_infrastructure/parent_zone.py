@@ -1,4 +1,4 @@
-"""The zones above the cluster's: the root, the top-level domain and the owner's domain, which delegates to the VPS."""
+"""The parent DNS zones: the root, the top-level domain and the owner's domain, which delegates to the VPS."""
 
 from __future__ import annotations
 

@@ -32,7 +32,7 @@ def start(lab: Lab) -> None:
     first, *others = lab.controlplanes
     _kubeadm(lab, first, lab.pki / "shared", "certs", "ca")
     certificates.name_the_lab(lab.pki / "shared/ca", lab.name)
-    # Only _SHARED is taken from there. In 1.30 the phase `sa` alone reads no configuration, and asks the internet.
+    # Only the _SHARED files are used. In kubeadm 1.30, the `sa` phase alone ignores --config and goes online.
     _kubeadm(lab, first, lab.pki / "shared", "certs", "all")
     for host in (first, *others):
         folder = _etc_kubernetes(lab, host) / "pki"

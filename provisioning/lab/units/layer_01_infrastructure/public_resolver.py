@@ -18,7 +18,7 @@ HOST = "internet"
 
 
 def start(lab: Lab) -> None:
-    """Declare the resolver; nodes, the VPS and the ACME authorities use it."""
+    """Declare the resolver; nodes, the VPS and the ACME servers use it."""
     lab.serve(
         HOST,
         "pdns-recursor",
@@ -33,7 +33,7 @@ def start(lab: Lab) -> None:
 
 
 def resolved(lab: Lab) -> tuple[str, ...]:
-    """Return the addresses of the ACME authority as the resolver answers them."""
+    """Resolve the ACME server's hostname through the public resolver, and return its addresses."""
     name = urlsplit(lab.acme.chosen.directory).hostname or ""
     answer = dns.query(lab.vantage("workstation"), str(lab.inventory.lab.resolver), name, "A")
     return answer.data("A") if isinstance(answer, Answer) else ()
