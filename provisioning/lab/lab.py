@@ -34,7 +34,7 @@ WORKSPACE = "workspace"
 MANIFESTS = Path(__file__).parent / "manifests"
 REPOSITORY = paths.PLATFORM
 """The platform's GitOps repository, which Flux applies to the cluster."""
-_UNANSWERED = re.compile(
+_CONNECTION_ERRORS = re.compile(
     "connection refused|connection reset|connection lost|i/o timeout|TLS handshake timeout|EOF|etcdserver:"
 )
 """Errors of kubectl that mean that the API did not answer."""
@@ -166,14 +166,14 @@ class Lab:
     def vantage(self, host: str) -> NamespaceVantage:
         """The vantage point on a host of the lab, with that host's DNS resolvers."""
         nameservers = (str(self.inventory.lab.resolver),)
-        translated = self.inventory.cni.cilium is not None and any(one.name == host for one in self.nodes)
-        cgroup = machine.socket_cgroup(self.name, host) if translated else None
+        uses_cilium = self.inventory.cni.cilium is not None and any(node.name == host for node in self.nodes)
+        cgroup = machine.socket_cgroup(self.name, host) if uses_cilium else None
         return NamespaceVantage(host, network.namespace(self.name, host), nameservers, cgroup=cgroup)
 
     def api(self) -> Api:
         """Return a cluster-admin API client that connects from the workstation through the API VIP."""
-        written = self.kubeconfig.stat().st_mtime_ns if self.kubeconfig.exists() else 0
-        return _api(self.kubeconfig, self.vantage("workstation"), written)
+        modified_ns = self.kubeconfig.stat().st_mtime_ns if self.kubeconfig.exists() else 0
+        return _cached_api(self.kubeconfig, self.vantage("workstation"), modified_ns)
 
     def power_on(self, host: Host) -> None:
         """Connect a host to its networks and boot it."""
@@ -204,13 +204,13 @@ class Lab:
         self, host: str, name: str, *argv: object, files: Mapping[str, str], **environment: str
     ) -> None:
         """Declare a supervised program with these files (path on the machine: text); restart it after a change."""
-        changed = [path for path, text in files.items() if not self._has(host, path, text)]
+        changed = [path for path, text in files.items() if not self._has_content(host, path, text)]
         for path, text in files.items():
             self.write(host, path, text, mode=0o600 if path.endswith(".key") else 0o644)
         if not self.declare(host, name, *argv, **environment) and changed:
             supervisor.order(self.root(host), name, "-r")
 
-    def _has(self, host: str, path: str, text: str) -> bool:
+    def _has_content(self, host: str, path: str, text: str) -> bool:
         file = self.root(host) / path.lstrip("/")
         return file.exists() and file.read_text() == text
 
@@ -218,7 +218,7 @@ class Lab:
         """Write a file of a machine's root file system (`path` is absolute there)."""
         file = self.root(host) / path.lstrip("/")
         file.parent.mkdir(parents=True, exist_ok=True)
-        if not self._has(host, path, text):
+        if not self._has_content(host, path, text):
             file.write_text(text)
         file.chmod(mode)
         return file
@@ -273,18 +273,18 @@ class Lab:
 
         """
         argv = [str(self.artifacts.bin / "kubectl"), f"--kubeconfig={self.kubeconfig}", *map(str, arguments)]
-        done = self.vantage("workstation").run(argv, timeout=timeout, stdin=stdin.encode())
-        if check and done.returncode != 0:
-            msg = f"`kubectl {shlex.join(map(str, arguments))}` failed: {done.stderr.strip()}"
-            raise ConnectionError(msg) if _UNANSWERED.search(done.stderr) else OSError(msg)
-        return done
+        process = self.vantage("workstation").run(argv, timeout=timeout, stdin=stdin.encode())
+        if check and process.returncode != 0:
+            msg = f"`kubectl {shlex.join(map(str, arguments))}` failed: {process.stderr.strip()}"
+            raise ConnectionError(msg) if _CONNECTION_ERRORS.search(process.stderr) else OSError(msg)
+        return process
 
     def apply(self, manifest: str) -> str:
         """Apply a manifest by server-side apply as the field manager `bootstrap`; return kubectl's output."""
         # Errors propagate to the calling unit; they are neither ignored nor retried here.
         if objects := applying.plain(manifest):
-            return "\n".join(applying.apply(self.api(), each) for each in objects)
-        done = self.kubectl(
+            return "\n".join(applying.apply(self.api(), resource) for resource in objects)
+        process = self.kubectl(
             "apply",
             "--server-side",
             "--force-conflicts",
@@ -293,7 +293,7 @@ class Lab:
             "-",
             stdin=manifest,
         )
-        return done.stdout.strip()
+        return process.stdout.strip()
 
     def kustomize(self, name: str, *products: str, **values: object) -> str:
         """Build the kustomization `manifests/<name>/` over the product's own manifests; return the objects as YAML.
@@ -304,7 +304,9 @@ class Lab:
         shutil.rmtree(folder, ignore_errors=True)
         for product in products:
             shutil.copytree(self.artifacts.manifests / product, folder / "upstream" / product)
-        for template in (file for one in self._manifests for file in one.glob(f"{name}/*")):
+        for template in (
+            file for template_folder in self._manifests for file in template_folder.glob(f"{name}/*")
+        ):
             # The values may contain keys, so only root may read the folder.
             (folder / template.name).write_text(self.render(f"{name}/{template.name}", **values))
         return self.run(["kubectl", "kustomize", folder])
@@ -314,7 +316,7 @@ class Lab:
     ) -> str:
         """Run a local tool of the lab (kubeadm, openssl). OSError contains its output, but never `stdin`."""
         command = [str(word) for word in argv]
-        done = subprocess.run(
+        process = subprocess.run(
             command,
             capture_output=True,
             text=True,
@@ -327,14 +329,14 @@ class Lab:
                 **(environment or {}),
             },
         )
-        if done.returncode != 0:
-            msg = f"`{shlex.join(command)}` failed: {done.stderr.strip() or done.stdout.strip()}"
+        if process.returncode != 0:
+            msg = f"`{shlex.join(command)}` failed: {process.stderr.strip() or process.stdout.strip()}"
             raise OSError(msg)
-        return done.stdout
+        return process.stdout
 
 
 @functools.lru_cache(maxsize=1)
-def _api(kubeconfig: Path, vantage: NamespaceVantage, _written: int) -> Api:
+def _cached_api(kubeconfig: Path, vantage: NamespaceVantage, _modified_ns: int) -> Api:
     """Return a cached API client. Parsing the kubeconfig on every poll would take a third of the CPU time."""
     return Api(kubeconfig, vantage)
 

@@ -32,10 +32,10 @@ browsers run. At 16 times, a browser needs 45 s to load the Vault UI while the l
 """
 _WEIGHT = 130
 """The equivalent cgroup v2 weight. There, the test run and its browsers (about 6 processes) share weight 100."""
-_PASSED_ON = ("cpu", "cpuset", "hugetlb", "io", "memory", "pids")
+_DELEGATED_CONTROLLERS = ("cpu", "cpuset", "hugetlb", "io", "memory", "pids")
 MARK = "CLUSTERSPEC_LAB"
 HOST_MARK = "CLUSTERSPEC_HOST"
-_GONE = Timeouts(within=30.0, every=0.02)
+_EXIT_TIMEOUTS = Timeouts(within=30.0, every=0.02)
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,8 +86,8 @@ def _make_v2_cgroup(folder: Path) -> None:
 
     systemd cannot disable a controller in the root cgroup while a descendant uses it.
     """
-    offered = (CGROUPS / "cgroup.controllers").read_text().split()
-    wanted = " ".join(f"+{name}" for name in _PASSED_ON if name in offered)
+    available = (CGROUPS / "cgroup.controllers").read_text().split()
+    wanted = " ".join(f"+{name}" for name in _DELEGATED_CONTROLLERS if name in available)
     folder.mkdir(parents=True, exist_ok=True)
     for group in (CGROUPS, folder.parent.parent, folder.parent):
         (group / "cgroup.subtree_control").write_text(wanted)
@@ -129,7 +129,7 @@ def remove_cgroups(lab: str, host: str = "") -> None:
             lambda top=top: _remove_tree_of_groups(top),
             lambda busy: not busy,
             expected=f"the cgroups below {top} are removed",
-            timeouts=_GONE,
+            timeouts=_EXIT_TIMEOUTS,
         )
         if not host:
             # Also remove the parent that labs share; this fails while another lab has a group in it.
@@ -139,15 +139,15 @@ def remove_cgroups(lab: str, host: str = "") -> None:
 
 def _remove_tree_of_groups(top: Path) -> str:
     """Remove all empty groups; return the first error."""
-    why = ""
+    first_error = ""
     for folder, _, _ in os.walk(top, topdown=False):
         try:
             Path(folder).rmdir()
         except FileNotFoundError:
             continue
         except OSError as error:
-            why = why or str(error)
-    return why
+            first_error = first_error or str(error)
+    return first_error
 
 
 def marks(pid: int) -> tuple[str, str] | None:
@@ -157,9 +157,9 @@ def marks(pid: int) -> tuple[str, str] | None:
     except OSError:
         return None
     pairs = (entry.partition(b"=") for entry in environment.split(b"\0"))
-    found = {name: value for name, _, value in pairs}
-    lab = found.get(MARK.encode())
-    return (lab.decode(), found.get(HOST_MARK.encode(), b"").decode()) if lab else None
+    variables = {name: value for name, _, value in pairs}
+    lab = variables.get(MARK.encode())
+    return (lab.decode(), variables.get(HOST_MARK.encode(), b"").decode()) if lab else None
 
 
 def _pids() -> list[int]:
@@ -182,12 +182,12 @@ def processes(lab: str) -> tuple[int, ...]:
 
 def running(lab: str) -> tuple[Running, ...]:
     """Return the running machines of `lab`, identified by the environment of their PID 1."""
-    found: list[Running] = []
+    machines: list[Running] = []
     for pid in _pids():
         mark = marks(pid)
         if mark is not None and mark[0] == lab and _is_init(pid) and mark[1]:
-            found.append(Running(mark[1], pid))
-    return tuple(sorted(found, key=lambda one: one.host))
+            machines.append(Running(mark[1], pid))
+    return tuple(sorted(machines, key=lambda machine: machine.host))
 
 
 def power_on(
@@ -260,9 +260,9 @@ def power_on(
             expected=f"the supervisor of {host} answers",
             timeouts=Timeouts(within=20.0, every=0.02),
         )
-    except AssertionError as never:
-        msg = f"{host} did not boot: {console.read_text(errors='replace')[-2000:].strip() or never}"
-        raise OSError(msg) from never
+    except AssertionError as timeout:
+        msg = f"{host} did not boot: {console.read_text(errors='replace')[-2000:].strip() or timeout}"
+        raise OSError(msg) from timeout
 
 
 def power_off(lab: str, host: Host) -> None:
@@ -287,16 +287,16 @@ def kill(pids: list[int]) -> None:
             os.kill(pid, signal.SIGKILL)
     try:
         eventually(
-            lambda: [pid for pid in pids if _exists(pid)],
-            lambda left: not left,
+            lambda: [pid for pid in pids if _is_alive(pid)],
+            lambda remaining: not remaining,
             expected="the processes have ended",
-            timeouts=_GONE,
+            timeouts=_EXIT_TIMEOUTS,
         )
-    except AssertionError as never:
-        raise CannotObserve("the end of killed processes", "this machine", str(never)) from never
+    except AssertionError as timeout:
+        raise CannotObserve("the end of killed processes", "this machine", str(timeout)) from timeout
 
 
-def _exists(pid: int) -> bool:
+def _is_alive(pid: int) -> bool:
     try:
         return ") Z" not in Path(f"/proc/{pid}/stat").read_text()
     except OSError:

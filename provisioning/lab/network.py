@@ -24,13 +24,13 @@ BRIDGE = "segment0"
 _HOST_SETTINGS = (
     "net.ipv4.ip_forward=0",
     *(
-        f"net.ipv4.conf.{cards}.{name}=0"
-        for cards in ("all", "default", "lo")
+        f"net.ipv4.conf.{interface}.{name}=0"
+        for interface in ("all", "default", "lo")
         for name in ("rp_filter", "arp_ignore", "arp_announce", "arp_filter", "proxy_arp")
     ),
 )
 _NODE_SETTINGS = ("net.ipv4.ip_forward=1", "net.bridge.bridge-nf-call-iptables=1")
-_HIDING = """\
+_MASQUERADE_RULES = """\
 *nat
 -A POSTROUTING -o {card} -j MASQUERADE
 COMMIT
@@ -55,62 +55,64 @@ def namespaces(lab: str) -> tuple[str, ...]:
     return tuple(sorted(entry.name for entry in NETNS.iterdir() if entry.name.startswith(f"{lab}-")))
 
 
-def _ip(lines: Iterable[str], within: str | None = None) -> None:
+def _run_ip_batch(lines: Iterable[str], within: str | None = None) -> None:
     command = ["ip", *(["-n", within] if within else []), "-batch", "-"]
-    done = subprocess.run(command, input="\n".join(lines) + "\n", capture_output=True, text=True, check=False)
-    if done.returncode != 0:
-        msg = f"`{' '.join(command)}` failed: {done.stderr.strip()}"
+    process = subprocess.run(
+        command, input="\n".join(lines) + "\n", capture_output=True, text=True, check=False
+    )
+    if process.returncode != 0:
+        msg = f"`{' '.join(command)}` failed: {process.stderr.strip()}"
         raise OSError(msg)
 
 
 def lay(lab: str, network: Network) -> None:
     """Create one segment: a namespace with a bridge."""
-    space = namespace(lab, network.name)
-    _ip([f"netns add {space}"])
-    _ip(
+    netns = namespace(lab, network.name)
+    _run_ip_batch([f"netns add {netns}"])
+    _run_ip_batch(
         [
             f"link add {BRIDGE} mtu {network.mtu} type bridge stp_state 0 forward_delay 0",
             f"link set {BRIDGE} up",
             "link set lo up",
         ],
-        space,
+        netns,
     )
 
 
 def plug(lab: str, topology: Topology, host: Host) -> None:
     """Create a host's namespace, interfaces, addresses, routes and kernel settings."""
-    space = namespace(lab, host.name)
-    _ip([f"netns add {space}"])
+    netns = namespace(lab, host.name)
+    _run_ip_batch([f"netns add {netns}"])
     # First, because an interface gets the defaults of the moment when it is created.
     settings = [*_HOST_SETTINGS, *(_NODE_SETTINGS if host.forwards else ())]
     if any(nic.ipv6 for nic in host.nics):
         settings += ["net.ipv6.conf.all.disable_ipv6=0", "net.ipv6.conf.default.disable_ipv6=0"]
-    within(space, ["sysctl", "-q", "-w", *settings])
+    within(netns, ["sysctl", "-q", "-w", *settings])
     for nic in host.nics:
         network = topology.network(nic.network)
         length = ipaddress.ip_network(network.prefix).prefixlen
         # Keep the MAC stable across power cuts, like a real NIC: neighbours cache the old one in their ARP tables.
         mac = f"02:00:{ipaddress.IPv4Address(nic.address).packed.hex(':')}"
-        _ip(
+        _run_ip_batch(
             [
-                f"link add name {host.name} mtu {network.mtu} type veth peer name {nic.device} netns {space}",
+                f"link add name {host.name} mtu {network.mtu} type veth peer name {nic.device} netns {netns}",
                 f"link set dev {host.name} master {BRIDGE} up",
             ],
             namespace(lab, nic.network),
         )
-        _ip(
+        _run_ip_batch(
             [
                 f"link set dev {nic.device} address {mac} mtu {network.mtu} up",
                 f"address add {nic.address}/{length} dev {nic.device}",
                 *([f"address add {nic.ipv6}/64 dev {nic.device} nodad"] if nic.ipv6 else []),
             ],
-            space,
+            netns,
         )
-    _ip(["link set lo up", *map(_route, host.routes)], space)
+    _run_ip_batch(["link set lo up", *map(_route, host.routes)], netns)
     if host.hides_behind:
-        within(space, ["iptables-restore"], stdin=_HIDING.format(card=host.hides_behind))
+        within(netns, ["iptables-restore"], stdin=_MASQUERADE_RULES.format(card=host.hides_behind))
     for port in host.open_ports:
-        within(space, ["iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), "-j", "ACCEPT"])
+        within(netns, ["iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), "-j", "ACCEPT"])
 
 
 def _route(route: Route) -> str:
@@ -131,26 +133,26 @@ def unplug(lab: str, host: Host) -> None:
     remove(namespace(lab, host.name))
 
 
-def remove(space: str) -> None:
+def remove(netns: str) -> None:
     """Remove one network namespace; the kernel removes its links, routes and rules."""
-    if (NETNS / space).exists():
+    if (NETNS / netns).exists():
         # Equivalent to `ip netns delete`. The host may have no `ip` once the cache is removed.
-        subprocess.run(["umount", "--lazy", NETNS / space], capture_output=True, check=False)
-        (NETNS / space).unlink(missing_ok=True)
+        subprocess.run(["umount", "--lazy", NETNS / netns], capture_output=True, check=False)
+        (NETNS / netns).unlink(missing_ok=True)
 
 
-def within(space: str, argv: list[str], *, stdin: str = "") -> str:
+def within(netns: str, argv: list[str], *, stdin: str = "") -> str:
     """Run a short command in a namespace and return its output; OSError contains its error output."""
     # nsenter, because `ip netns exec` remounts /sys and hides the cgroup mounts.
-    done = subprocess.run(
-        ["nsenter", f"--net={NETNS / space}", *argv],
+    process = subprocess.run(
+        ["nsenter", f"--net={NETNS / netns}", *argv],
         input=stdin,
         capture_output=True,
         text=True,
         check=False,
         env={**os.environ, "PATH": f"{os.environ['PATH']}:/usr/sbin:/sbin"},
     )
-    if done.returncode != 0:
-        msg = f"`{' '.join(argv)}` in {space} failed ({done.returncode}): {done.stderr.strip()}"
+    if process.returncode != 0:
+        msg = f"`{' '.join(argv)}` in {netns} failed ({process.returncode}): {process.stderr.strip()}"
         raise OSError(msg)
-    return done.stdout
+    return process.stdout

@@ -31,17 +31,17 @@ def check(state: Path, *, minimal: bool = False) -> None:
         minimal: check for the minimal lab, which needs less memory and disk space.
 
     """
-    found = [
+    obstacles = [
         *host_check.obstacles(host_check.System(), state, cache.default_root(), minimal=minimal),
-        *_tools(),
+        *_check_tools(),
     ]
-    if found:
-        says = "; ".join(says for says, _ in found)
-        changes = dict.fromkeys(change for _, change in found)
-        raise Problem(f"the lab cannot be built here: {says}", "; ".join(changes))
+    if obstacles:
+        message = "; ".join(message for message, _ in obstacles)
+        unique_advice = dict.fromkeys(advice for _, advice in obstacles)
+        raise Problem(f"the lab cannot be built here: {message}", "; ".join(unique_advice))
 
 
-def _tools() -> list[Obstacle]:
+def _check_tools() -> list[Obstacle]:
     missing = sorted({package for tool, package in TOOLS.items() if shutil.which(tool, path=PATH) is None})
-    says = f"programs of these packages are missing: {' '.join(missing)}"
-    return [Obstacle(says, "install them, or run `make setup-lab`")] if missing else []
+    message = f"programs of these packages are missing: {' '.join(missing)}"
+    return [Obstacle(message, "install them, or run `make setup-lab`")] if missing else []

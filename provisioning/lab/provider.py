@@ -97,7 +97,7 @@ class LabPower:
         """Return whether the machine runs or, for a host without processes such as the gateway, is connected."""
         if self.lab.topology.host(node) not in self.lab.machines:
             return network.namespace(self.lab.name, node) in network.namespaces(self.lab.name)
-        return any(one.host == node for one in machine.running(self.lab.name))
+        return any(running_machine.host == node for running_machine in machine.running(self.lab.name))
 
     def hosts(self) -> tuple[str, ...]:
         """The names of the machines."""
@@ -210,12 +210,15 @@ class LabProvider:
     def _check_variants(self) -> None:
         """Raise Problem if the running lab was built with different variants, and so has other machines and images."""
         file = self.state / "variants"
-        built = file.read_text().split() if file.exists() else []
-        if self.generation() and built != list(self.variants):
-            options = " ".join(f"--variant={name}" for name in built)
+        running_variants = file.read_text().split() if file.exists() else []
+        if self.generation() and running_variants != list(self.variants):
+            options = " ".join(f"--variant={name}" for name in running_variants)
             raise Problem(
                 f"the lab {self.name} runs with {options or 'no variant'}",
-                f"use the same variants, run `clusterspec lab down` first, or set {NAME_VARIABLE} to build a second lab",
+                (
+                    f"use the same variants, run `clusterspec lab down` first, or set {NAME_VARIABLE} to "
+                    "build a second lab"
+                ),
             )
 
     def generation(self) -> str:
@@ -227,7 +230,7 @@ class LabProvider:
     def build(self) -> Target:
         """Build the lab, or converge the running one. Remains of an interrupted build are removed first."""
         self.check()
-        with self._exclusively():
+        with self._lock_lab():
             if not self.generation():
                 sweep.sweep(self.name)
             if not self.has_layers:
@@ -235,10 +238,10 @@ class LabProvider:
             elif self.variants or self.generation():
                 workspace.bootstrap(self._operations())
             else:
-                self._bootstrap_beside_the_builds()
+                self._bootstrap_during_builds()
         return self.attach()
 
-    def _bootstrap_beside_the_builds(self) -> None:
+    def _bootstrap_during_builds(self) -> None:
         """Bootstrap a new lab while its artifacts are being built, and remove the lab if an artifact build fails.
 
         This works only for the default lab, because the units of variants do not declare their artifacts.
@@ -246,11 +249,11 @@ class LabProvider:
         version, supply = self.inventory.cluster.kubernetes_version, None
         try:
             with artifacts.begun(progress.Console(), kubernetes=version, niceness=_NICENESS) as (
-                made,
+                pending_artifacts,
                 supply,
             ):
                 supply.wait(workspace.ARTIFACTS)
-                workspace.bootstrap(self._operations(made, supply.lacking))
+                workspace.bootstrap(self._operations(pending_artifacts, supply.lacking))
         except Exception as error:
             if supply and error is supply.failure:
                 sweep.sweep(self.name)
@@ -272,17 +275,17 @@ class LabProvider:
     def rehearsed(self) -> Generator[rehearsal.Rehearsal]:
         """Lock the lab and yield a `Rehearsal` that runs the rebuild command against it."""
         self._check_layers()
-        with self._exclusively(), workspace.shell(self._operations()) as shell:
+        with self._lock_lab(), workspace.shell(self._operations()) as shell:
             yield rehearsal.Rehearsal(shell, self.options.listener)
 
     def in_layers(self, argv: Sequence[str]) -> int:
         """Run a command in the folder of `bootstrap.sh`, even if the lab is incomplete; return the exit status."""
         self._check_layers()
-        builds_it = any(Path(word).name == "bootstrap.sh" for word in argv)
-        if not builds_it and self.name not in sweep.labs():
+        is_bootstrap = any(Path(word).name == "bootstrap.sh" for word in argv)
+        if not is_bootstrap and self.name not in sweep.labs():
             raise self.absent()
         self.check()
-        with self._exclusively():
+        with self._lock_lab():
             return workspace.run(self._operations(), argv)
 
     def _check_layers(self) -> None:
@@ -293,30 +296,30 @@ class LabProvider:
             )
 
     def _operations(
-        self, coming: artifacts.Artifacts | None = None, lacking: Lacking = all_there
+        self, pending_artifacts: artifacts.Artifacts | None = None, lacking: Lacking = all_there
     ) -> Operations:
         """Prepare this machine for the layers, and check the graph of all units.
 
-        coming: artifacts that are being built; otherwise all are obtained first.
+        pending_artifacts: artifacts that are being built; otherwise all are obtained first.
         """
         self._check_variants()
         units = {unit.name: unit for batch in plan(self.units()) for unit in batch}
         host_settings.prepare()
         deadlines.set_compensation(enabled=True)
-        self._artifacts = coming or self._artifacts
-        lab, pauses, begun = self._lab(verified=not coming), Pauses(), time.time()
+        self._artifacts = pending_artifacts or self._artifacts
+        lab, pauses, started_at = self._lab(verified=not pending_artifacts), Pauses(), time.time()
         listener = Everyone((PhaseLog(self.state / "phases.jsonl"), pauses, self.options.listener))
 
         def complete() -> None:
-            self._complete(lab, time.time() - begun - pauses.after(begun))
+            self._mark_complete(lab, time.time() - started_at - pauses.after(started_at))
 
         return Operations(lab, units, self.options.build, listener, complete, lacking=lacking)
 
-    def _complete(self, lab: Lab, seconds: float) -> None:
+    def _mark_complete(self, lab: Lab, seconds: float) -> None:
         """Write the files by which the lab counts as running and can be attached to."""
         identity = kubernetes.identity(lab.api())
         # Write atomically, because scenarios attach while the second bootstrap runs.
-        atomic.write(self._recorded, json.dumps(asdict(lab.artifacts), default=str).encode())
+        atomic.write(self._artifact_record, json.dumps(asdict(lab.artifacts), default=str).encode())
         atomic.write(self.state / "identity", identity.encode())
         atomic.write(self.state / "variants", " ".join(self.variants).encode())
         if not variants.standalone(self.variants):
@@ -327,11 +330,11 @@ class LabProvider:
                 namespaces={name: network.namespace(self.name, name) for name in self.inventory.vantages},
             )
             self.attached_inventory.write_text(write(attached))
-        self._remember(lab, seconds)
+        self._record_build(lab, seconds)
         if not self.generation():
             (self.state / "generation").write_text(uuid.uuid4().hex)
 
-    def _remember(self, lab: Lab, seconds: float) -> None:
+    def _record_build(self, lab: Lab, seconds: float) -> None:
         """Append this build's label, duration, peak memory and artifact versions to builds.jsonl."""
         record = {
             "build": self.options.build,
@@ -376,12 +379,12 @@ class LabProvider:
     def destroy(self) -> None:
         """Remove the lab, complete or not, except layer 00; does nothing if there is no lab."""
         if self.name in sweep.labs():
-            with self._exclusively():
+            with self._lock_lab():
                 sweep.sweep(self.name)
 
     def is_begun(self) -> bool:
         """Return whether a build has at least created the networks. Before that, the artifacts may not exist."""
-        return bool(self._artifacts or self._recorded.exists() or network.namespaces(self.name))
+        return bool(self._artifacts or self._artifact_record.exists() or network.namespaces(self.name))
 
     def lab(self) -> Lab:
         """Return the context of the lab's units, for the command line and for faults. Problem if there is no lab."""
@@ -392,10 +395,10 @@ class LabProvider:
     def _lab(self, *, verified: bool = False) -> Lab:
         """Return the `Lab` context. With `verified`, build or verify the artifacts instead of reading the record."""
         if verified or self._artifacts is None:
-            known = not verified and self._recorded.exists()
+            use_record = not verified and self._artifact_record.exists()
             self._artifacts = (
-                artifacts.Artifacts.read(self._recorded)
-                if known
+                artifacts.Artifacts.read(self._artifact_record)
+                if use_record
                 else artifacts.ensure(
                     progress.Console(),
                     kubernetes=self.inventory.cluster.kubernetes_version,
@@ -404,14 +407,16 @@ class LabProvider:
             )
         lay_out = next(discovery.of_variants("topology", self.variants), topology.from_inventory)
         lab = Lab(self.name, self.inventory, lay_out(self.inventory), self._artifacts)
-        return replace(lab, forgiven={where: crashes for where, (crashes, _) in lab.crashes().items()})
+        return replace(
+            lab, forgiven={program_key: crashes for program_key, (crashes, _) in lab.crashes().items()}
+        )
 
     @property
-    def _recorded(self) -> Path:
+    def _artifact_record(self) -> Path:
         return self.state / artifacts.RECORD
 
     @contextlib.contextmanager
-    def _exclusively(self) -> Generator[None]:
+    def _lock_lab(self) -> Generator[None]:
         at_rest()
         self.persistent.mkdir(parents=True, exist_ok=True, mode=0o700)
         with (self.persistent / "lock").open("w") as lock:

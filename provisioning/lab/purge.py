@@ -19,12 +19,12 @@ from clusterspec.provisioning.lab.lab import HOME
 _STORES = re.compile(r"artifacts|corpus|variants")
 _MARKER = ".locks"
 """Every release creates this folder in a cache store before the first entry."""
-_IN_A_STORE = re.compile(r"\.locks|\.unfinished|.+-[0-9a-f]{12}")
+_STORE_ENTRY = re.compile(r"\.locks|\.unfinished|.+-[0-9a-f]{12}")
 _TOOLS = re.compile(r"tools|\.tools-\d+")
-_OTHERS = re.compile(r"debian|durations|go|go-build|go-build\.lock|java|logs|source|\.removing-.+")
+_GENERIC_NAMES = re.compile(r"debian|durations|go|go-build|go-build\.lock|java|logs|source|\.removing-.+")
 """Other cache entries of this and earlier releases. A user's own folders could have the same names."""
 _HALF_REMOVED = ".removing-"
-_OF_A_VOLUME = "lost+found"
+_LOST_AND_FOUND = "lost+found"
 
 
 def folders() -> list[Path]:
@@ -36,35 +36,35 @@ def doomed() -> list[Path]:
     """Return the paths that `purge` removes: whole folders, or only the cache's entries in a shared folder."""
     root = cache.default_root()
     if kept():
-        return [*([HOME] if HOME.exists() else []), *_of_the_cache(root)]
+        return [*([HOME] if HOME.exists() else []), *_find_cache_entries(root)]
     return folders()
 
 
 def kept() -> list[Path]:
     """Return the entries of the cache folder that may belong to the user, which `purge` keeps."""
     root = cache.default_root()
-    own = _of_the_cache(root)
-    return [entry for entry in _entries(root) if entry not in own and entry.name != _OF_A_VOLUME]
+    cache_entries = _find_cache_entries(root)
+    return [entry for entry in _entries(root) if entry not in cache_entries and entry.name != _LOST_AND_FOUND]
 
 
 def _entries(folder: Path) -> list[Path]:
     return sorted(folder.iterdir()) if folder.is_dir() else []
 
 
-def _of_the_cache(root: Path) -> list[Path]:
+def _find_cache_entries(root: Path) -> list[Path]:
     """Return the entries that the cache created.
 
     Stores and the tools symlink are recognized by their contents. Entries with generic names count only if a store or
     that symlink is present and the folder has no unknown entries.
     """
-    entries = [entry for entry in _entries(root) if entry.name != _OF_A_VOLUME]
-    proven = [entry for entry in entries if _is_store(entry) or _is_link_to_tools(entry)]
-    others = [entry for entry in entries if entry not in proven]
-    if proven:
-        return entries if all(_OTHERS.fullmatch(entry.name) for entry in others) else proven
+    entries = [entry for entry in _entries(root) if entry.name != _LOST_AND_FOUND]
+    recognized = [entry for entry in entries if _is_store(entry) or _is_link_to_tools(entry)]
+    others = [entry for entry in entries if entry not in recognized]
+    if recognized:
+        return entries if all(_GENERIC_NAMES.fullmatch(entry.name) for entry in others) else recognized
     # Without a lab, runs keep only how long their scenarios took.
     only_durations = [entry.name for entry in others] == ["durations"]
-    return others if only_durations and all(each.suffix == ".json" for each in _entries(others[0])) else []
+    return others if only_durations and all(child.suffix == ".json" for child in _entries(others[0])) else []
 
 
 def _is_store(entry: Path) -> bool:
@@ -73,7 +73,7 @@ def _is_store(entry: Path) -> bool:
     return (
         bool(_STORES.fullmatch(entry.name))
         and (entry / _MARKER).is_dir()
-        and all(_IN_A_STORE.fullmatch(each.name) for each in entry.iterdir())
+        and all(_STORE_ENTRY.fullmatch(child.name) for child in entry.iterdir())
     )
 
 
@@ -96,8 +96,11 @@ def purge() -> None:
     root = cache.default_root()
     for folder in doomed():
         cache.refuse_mounts(folder)
-    own = _of_the_cache(root)
-    locks = [*HOME.glob("persistent/*/lock"), *(lock for entry in own for lock in entry.glob(f"{_MARKER}/*"))]
+    cache_entries = _find_cache_entries(root)
+    locks = [
+        *HOME.glob("persistent/*/lock"),
+        *(lock for entry in cache_entries for lock in entry.glob(f"{_MARKER}/*")),
+    ]
     for file in locks:
         with file.open() as lock:
             try:
@@ -109,7 +112,7 @@ def purge() -> None:
     for lab in sweep.labs():
         sweep.sweep(lab)
     # Remove the stores last. They identify the cache, so an interrupted purge can be repeated.
-    for entry in (*_entries(HOME), *sorted(own, key=_is_store)):
+    for entry in (*_entries(HOME), *sorted(cache_entries, key=_is_store)):
         if entry.is_symlink() or entry.is_file():
             entry.unlink()
         else:

@@ -16,7 +16,7 @@ from clusterspec.reports.substitutes import BUILD, IMITATION, PRODUCT
 SAMPLE_REPOSITORY = StandIn(
     "the lab's own repository", "the platform's repository", "it describes the lab", IMITATION
 )
-_OF_THE_DEFAULT_LAB = (
+_DEFAULT_SUBSTITUTES = (
     StandIn(
         "Debian in namespaces, with s6", "Talos", "a Talos node is a virtual machine of its own", PRODUCT
     ),
@@ -131,16 +131,18 @@ _OF_THE_DEFAULT_LAB = (
 )
 
 
-def of(chosen: Sequence[str]) -> dict[str, tuple[str, str]]:
+def of(variant_names: Sequence[str]) -> dict[str, tuple[str, str]]:
     """Return the substitutes of a lab with these variants, each with the product it replaces and the reason."""
-    defaults = () if variants.standalone(chosen) else _OF_THE_DEFAULT_LAB
-    found = {stand_in.name: (stand_in.stands_for, stand_in.why) for stand_in in defaults}
-    if subset := variants.find_subset(chosen):
-        found = {name: found[name] for name in subset.stand_ins}
-    for one in variants.load(chosen):
-        found = {name: why for name, why in found.items() if name not in one.without_stand_ins}
-        found |= one.stand_ins
-    return found
+    defaults = () if variants.standalone(variant_names) else _DEFAULT_SUBSTITUTES
+    substitutes = {stand_in.name: (stand_in.stands_for, stand_in.why) for stand_in in defaults}
+    if subset := variants.find_subset(variant_names):
+        substitutes = {name: substitutes[name] for name in subset.stand_ins}
+    for variant in variants.load(variant_names):
+        substitutes = {
+            name: entry for name, entry in substitutes.items() if name not in variant.without_stand_ins
+        }
+        substitutes |= variant.stand_ins
+    return substitutes
 
 
 def complete_run(run: Run, attached_variants: Sequence[str] | None) -> Run:
@@ -160,8 +162,10 @@ def detect_attached_variants(run: Run) -> list[str] | None:
     if run.provider == "lab" or not _is_on_lab(run):
         return None
     candidates = [variant for variant in _load_variants() if not variant.is_item]
-    if named := [variant.name for variant in candidates if _read_cluster_name(variant) == run.cluster]:
-        return named[:1]
+    if matching_names := [
+        variant.name for variant in candidates if _read_cluster_name(variant) == run.cluster
+    ]:
+        return matching_names[:1]
     keys = {*run.versions, *run.settings}
     return [variant.name for variant in candidates if keys.intersection(variant.recognized_by)]
 
@@ -192,7 +196,7 @@ def _load_variants() -> list[variants.Variant]:
 
 @cache
 def _load_kinds() -> dict[str, str]:
-    kinds = {stand_in.name: stand_in.kind for stand_in in _OF_THE_DEFAULT_LAB}
+    kinds = {stand_in.name: stand_in.kind for stand_in in _DEFAULT_SUBSTITUTES}
     return kinds | {
         name: kind for variant in _load_variants() for name, kind in variant.stand_in_kinds.items()
     }

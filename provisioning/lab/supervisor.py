@@ -17,8 +17,8 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 LOG_BYTES = 20_000_000
-_ASKED = "up,wantedup,updownfor,pid,exitcode,signal"
-_IN_ORDER = ("exitcode 0", "signal SIGTERM")
+_STATUS_FIELDS = "up,wantedup,updownfor,pid,exitcode,signal"
+_CLEAN_EXITS = ("exitcode 0", "signal SIGTERM")
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,24 +66,24 @@ def declare(root: Path, program: Program) -> bool:
     file = definition / "run"
     if file.exists() and file.read_text() == run and (root / "run/service" / program.name).exists():
         return False
-    _write(file, run)
-    _write(
+    _write_script(file, run)
+    _write_script(
         definition / "log/run",
         "#!/bin/sh\n"
         f"mkdir -p /var/log/services/{program.name}\n"
         f"exec s6-log -b n2 s{LOG_BYTES} T /var/log/services/{program.name}\n",
     )
-    live = root / "run/service" / program.name
-    known = live.exists()
-    shutil.copytree(definition, live, dirs_exist_ok=True)
-    if known:
+    service_folder = root / "run/service" / program.name
+    was_declared = service_folder.exists()
+    shutil.copytree(definition, service_folder, dirs_exist_ok=True)
+    if was_declared:
         order(root, program.name, "-r")
     else:
-        _call("s6-svscanctl", "-a", str(root / "run/service"))
+        _run_command("s6-svscanctl", "-a", str(root / "run/service"))
     return True
 
 
-def _write(file: Path, text: str) -> None:
+def _write_script(file: Path, text: str) -> None:
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(text)
     file.chmod(0o755)
@@ -94,7 +94,7 @@ def order(root: Path, name: str, *flags: str) -> None:
 
     -u up, -d down, -p pause, -c continue, -r restart.
     """
-    _call("s6-svc", *flags, str(root / "run/service" / name))
+    _run_command("s6-svc", *flags, str(root / "run/service" / name))
 
 
 def states(root: Path, *, died: bool = False) -> tuple[State, ...]:
@@ -102,11 +102,11 @@ def states(root: Path, *, died: bool = False) -> tuple[State, ...]:
 
     died: include only programs that have exited at least once.
     """
-    live = root / "run/service"
-    if not (live / ".s6-svscan").exists():
+    service_folder = root / "run/service"
+    if not (service_folder / ".s6-svscan").exists():
         return ()
-    declared = (folder for folder in sorted(live.iterdir()) if (folder / "run").exists())
-    return tuple(_state(folder) for folder in declared if not died or _has_died(folder))
+    declared = (folder for folder in sorted(service_folder.iterdir()) if (folder / "run").exists())
+    return tuple(_read_state(folder) for folder in declared if not died or _has_died(folder))
 
 
 def _has_died(folder: Path) -> bool:
@@ -117,19 +117,19 @@ def _has_died(folder: Path) -> bool:
         return False
 
 
-def _state(folder: Path) -> State:
-    words = _call("s6-svstat", "-o", _ASKED, str(folder), check=False).split()
-    if len(words) < len(_ASKED.split(",")):  # the supervisor has not read the folder yet
+def _read_state(folder: Path) -> State:
+    words = _run_command("s6-svstat", "-o", _STATUS_FIELDS, str(folder), check=False).split()
+    if len(words) < len(_STATUS_FIELDS.split(",")):  # the supervisor has not read the folder yet
         return State(
             folder.name, up=False, wanted=True, seconds=0, pid=None, deaths=0, crashes=0, last_exit=""
         )
     up, wanted, seconds, pid, code, signal = words[:6]
     # One line per exit: the time, then "exitcode N" or "signal NAME".
-    exits = _call("s6-svdt", str(folder), check=False) if _has_died(folder) else ""
+    exits = _run_command("s6-svdt", str(folder), check=False) if _has_died(folder) else ""
     tally = [" ".join(line.split()[1:]) for line in exits.splitlines()]
-    ended = tally[-1] if tally else ""
-    if not ended and up == "false":
-        ended = f"signal {signal}" if code == "-1" else f"exit {code}"
+    last_exit = tally[-1] if tally else ""
+    if not last_exit and up == "false":
+        last_exit = f"signal {signal}" if code == "-1" else f"exit {code}"
     return State(
         folder.name,
         up=up == "true",
@@ -137,14 +137,14 @@ def _state(folder: Path) -> State:
         seconds=int(seconds),
         pid=int(pid) if int(pid) > 0 else None,
         deaths=len(tally),
-        crashes=sum(1 for end in tally if end not in _IN_ORDER),
-        last_exit=ended,
+        crashes=sum(1 for end in tally if end not in _CLEAN_EXITS),
+        last_exit=last_exit,
     )
 
 
-def _call(*argv: str, check: bool = True) -> str:
-    done = subprocess.run(argv, capture_output=True, text=True, check=False)
-    if check and done.returncode != 0:
-        msg = f"`{shlex.join(argv)}` failed: {done.stderr.strip()}"
+def _run_command(*argv: str, check: bool = True) -> str:
+    process = subprocess.run(argv, capture_output=True, text=True, check=False)
+    if check and process.returncode != 0:
+        msg = f"`{shlex.join(argv)}` failed: {process.stderr.strip()}"
         raise OSError(msg)
-    return done.stdout
+    return process.stdout

@@ -26,36 +26,36 @@ def sweep(lab: str) -> None:
     # From now on the lab does not count as running, even if the sweep is interrupted.
     (HOME / lab / "generation").unlink(missing_ok=True)
     # PID 1 of each machine first: the kernel then kills the rest of the machine.
-    machine.kill([one.pid for one in machine.running(lab)])
+    machine.kill([running_machine.pid for running_machine in machine.running(lab)])
     # Then kill the lab's processes outside the machines; a machine's launcher exits by itself. Skip this process and
     # its ancestors, in case the user exported the marker variable. Repeat, because the script of a killed build may
     # start another process meanwhile.
-    while left := [pid for pid in machine.processes(lab) if pid not in _ancestors()]:
-        machine.kill(left)
-    for space in network.namespaces(lab):
-        network.remove(space)
+    while remaining := [pid for pid in machine.processes(lab) if pid not in _ancestors()]:
+        machine.kill(remaining)
+    for netns in network.namespaces(lab):
+        network.remove(netns)
     machine.remove_cgroups(lab)
     # Each node has 12,000 files, and parallel `rm` processes are four times faster. rmtree reports any leftovers.
-    disks = [["rm", "-rf", "--one-file-system", each] for each in (HOME / lab).glob("hosts/*")]
-    for removal in [subprocess.Popen(each, stderr=subprocess.DEVNULL) for each in disks]:
+    commands = [["rm", "-rf", "--one-file-system", disk] for disk in (HOME / lab).glob("hosts/*")]
+    for removal in [subprocess.Popen(command, stderr=subprocess.DEVNULL) for command in commands]:
         removal.wait()
     for folder in (HOME / "persistent" / lab / WORKSPACE, HOME / lab):
-        shutil.rmtree(folder, ignore_errors=False, onerror=_unless_gone)
+        shutil.rmtree(folder, ignore_errors=False, onerror=_ignore_missing)
 
 
-def _unless_gone(_function: object, _path: str, error: tuple[object, BaseException, object]) -> None:
+def _ignore_missing(_function: object, _path: str, error: tuple[object, BaseException, object]) -> None:
     if not isinstance(error[1], FileNotFoundError):
         raise error[1]
 
 
 def _ancestors() -> set[int]:
-    found: set[int] = set()
+    pids: set[int] = set()
     pid = os.getpid()
     while pid > 0:
-        found.add(pid)
+        pids.add(pid)
         stat = Path(f"/proc/{pid}/stat").read_text()
         pid = int(stat.rpartition(")")[2].split()[1])
-    return found
+    return pids
 
 
 def labs() -> tuple[str, ...]:

@@ -93,25 +93,25 @@ class Topology:
 
         """
         segments = {network.name: ipaddress.ip_network(network.prefix) for network in self.networks}
-        taken: dict[str, str] = {}
-        for host, nic in self._cards():
+        host_by_address: dict[str, str] = {}
+        for host, nic in self._iter_nics():
             if nic.network not in segments:
                 msg = f"host {host.name}: interface {nic.device} is on the unknown network {nic.network!r}"
                 raise ValueError(msg)
             if ipaddress.ip_address(nic.address) not in segments[nic.network]:
                 msg = f"host {host.name}: {nic.address} is outside {nic.network} ({segments[nic.network]})"
                 raise ValueError(msg)
-            if nic.address in taken:
-                msg = f"hosts {taken[nic.address]} and {host.name} both have the address {nic.address}"
+            if nic.address in host_by_address:
+                msg = f"hosts {host_by_address[nic.address]} and {host.name} both have the address {nic.address}"
                 raise ValueError(msg)
-            taken[nic.address] = host.name
+            host_by_address[nic.address] = host.name
         names = [host.name for host in self.hosts] + [network.name for network in self.networks]
-        twice = {name for name in names if names.count(name) > 1}
-        if twice:
-            msg = f"names used twice in the lab: {', '.join(sorted(twice))}"
+        duplicates = {name for name in names if names.count(name) > 1}
+        if duplicates:
+            msg = f"names used twice in the lab: {', '.join(sorted(duplicates))}"
             raise ValueError(msg)
 
-    def _cards(self) -> Iterator[tuple[Host, Nic]]:
+    def _iter_nics(self) -> Iterator[tuple[Host, Nic]]:
         for host in self.hosts:
             for nic in host.nics:
                 yield host, nic
@@ -150,21 +150,21 @@ def from_inventory(inventory: Inventory) -> Topology:
     lan = inventory.cluster.node_network
     gateway = inventory.lab.gateway
     vps_tailnet, vps_public = inventory.lab.vps_tailnet, inventory.lab.vps_public
-    to_world = (Route("default", str(gateway)),)
+    default_routes = (Route("default", str(gateway)),)
     nodes = tuple(
         Host(
             node.name,
             node.role,
             (Nic(inventory.node.interface, "lan", str(node.address)),),
-            to_world,
+            default_routes,
             forwards=True,
         )
         for node in inventory.nodes
     )
     # The VPS announces TCP segments that are too large for the tailnet, and ICMP corrects that. Cilium passes no
     # such message for a load balancer's address on to the pod, so with it every TLS handshake would stall.
-    announced = 0 if inventory.cni.cilium else ETHERNET_MSS
-    linked = Topology(
+    advertised_mss = 0 if inventory.cni.cilium else ETHERNET_MSS
+    topology = Topology(
         networks=(
             Network("lan", str(lan)),
             Network("tailnet", TAILNET, TAILNET_MTU),
@@ -188,19 +188,22 @@ def from_inventory(inventory: Inventory) -> Topology:
                 "vps",
                 (Nic("eth0", "public", str(vps_public)), Nic("tailnet0", "tailnet", str(vps_tailnet))),
                 # The tailnet's subnet router advertises this route and the VPS accepts it.
-                (Route(str(inventory.routes.advertised), GATEWAY_TAILNET, announced),),
+                (Route(str(inventory.routes.advertised), GATEWAY_TAILNET, advertised_mss),),
             ),
             Host("internet", "internet", (Nic("eth0", "public", str(inventory.lab.internet)),)),
             Host("parent", "parent", (Nic("eth0", "public", str(inventory.lab.parent)),)),
             Host(
-                "workstation", "workstation", (Nic("eth0", "lan", str(inventory.lab.workstation)),), to_world
+                "workstation",
+                "workstation",
+                (Nic("eth0", "lan", str(inventory.lab.workstation)),),
+                default_routes,
             ),
         ),
     )
-    return _without_link(linked) if inventory.tailnet else linked
+    return _without_tailnet_link(topology) if inventory.tailnet else topology
 
 
-def _without_link(linked: Topology) -> Topology:
+def _without_tailnet_link(topology: Topology) -> Topology:
     """Remove the simulated tailnet link. With real Tailscale, nodes reach the VPS only through the gateway's NAT."""
     hosts = (
         replace(
@@ -208,6 +211,8 @@ def _without_link(linked: Topology) -> Topology:
             nics=tuple(nic for nic in host.nics if nic.network != "tailnet"),
             routes=tuple(route for route in host.routes if route.via != GATEWAY_TAILNET),
         )
-        for host in linked.hosts
+        for host in topology.hosts
     )
-    return Topology(tuple(one for one in linked.networks if one.name != "tailnet"), tuple(hosts))
+    return Topology(
+        tuple(network for network in topology.networks if network.name != "tailnet"), tuple(hosts)
+    )

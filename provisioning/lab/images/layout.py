@@ -33,37 +33,46 @@ def tar(folder: Path) -> Path:
     return folder / "images.tar"
 
 
-def key(images: Sequence[Image], made: Made, versions: Mapping[str, str]) -> str:
+def key(images: Sequence[Image], sources: Made, versions: Mapping[str, str]) -> str:
     """Return the cache key, which covers the image definitions, references, file sources and recipe version.
 
     Only the Debian system has to exist yet. The other sources are identified by their folder names, which contain the
     hash of their inputs.
     """
-    inputs: dict[str, bytes] = {"recipe": _RECIPE, "system": _of_system(images, made)}
+    inputs: dict[str, bytes] = {"recipe": _RECIPE, "system": _system_fingerprint(images, sources)}
     for image in images:
-        inputs[image.name] = repr((image, image.reference(versions), *_folders(image, made))).encode()
+        inputs[image.name] = repr(
+            (image, image.reference(versions), *_source_folder_names(image, sources))
+        ).encode()
         inputs[image.name] += image.user.encode()
     return cache.key(inputs)
 
 
-def _folders(image: Image, made: Made) -> Iterator[str]:
-    programs = (made.binaries / file.source for file in image.files if file.kind == "program")
+def _source_folder_names(image: Image, sources: Made) -> Iterator[str]:
+    programs = (sources.binaries / file.source for file in image.files if file.kind == "program")
     yield from (program.resolve().parent.name for program in programs)
-    yield from (made.trees[name].name for name in made.trees if name in {tree.source for tree in image.trees})
+    yield from (
+        sources.trees[name].name for name in sources.trees if name in {tree.source for tree in image.trees}
+    )
 
 
-def _of_system(images: Sequence[Image], made: Made) -> bytes:
+def _system_fingerprint(images: Sequence[Image], sources: Made) -> bytes:
     """Identify the Debian system by its cache manifest or, if it has none, by the files that images copy from it."""
-    manifest = made.system.parent / cache.MANIFEST
-    if made.system != systems.HOST and manifest.exists():
+    manifest = sources.system.parent / cache.MANIFEST
+    if sources.system != systems.HOST and manifest.exists():
         return manifest.read_bytes()
-    copies = (copy for each in staging.plan(images, made).values() for copy in each if copy.known is None)
+    copies = (
+        copy
+        for image_copies in staging.plan(images, sources).values()
+        for copy in image_copies
+        if copy.known is None
+    )
     return repr([(str(copy.to), cache.content_hash(copy.source)) for copy in copies]).encode()
 
 
 def build(
     images: Sequence[Image],
-    made: Made,
+    sources: Made,
     versions: Mapping[str, str],
     *,
     folder: Path,
@@ -72,18 +81,18 @@ def build(
 ) -> None:
     """Build every image; ``folder`` then contains only the archive, and ``log`` the size of each layer."""
     log.parent.mkdir(parents=True, exist_ok=True)
-    planned = staging.plan(images, made)
+    planned = staging.plan(images, sources)
     layers: dict[str, list[_Descriptor]] = {}
     manifests: list[_Descriptor] = []
     with log.open("w") as sizes, tarfile.TarFile(tar(folder), "w", copybufsize=_BUFFER) as archive:
         for image in images:
             task.says(State.BUILDING, image.name)
-            own = _layer(archive, image, planned[image.name], folder)
-            sizes.write(f"{image.name}: {own['size']} bytes\n")
-            layers[image.name] = [*(layers[image.base] if image.base else ()), own]
-            manifests.append(_manifest(archive, image, versions, layers[image.name]))
-        _add(archive, "index.json", _json({"schemaVersion": 2, "manifests": manifests}))
-        _add(archive, "oci-layout", _json({"imageLayoutVersion": "1.0.0"}))
+            top_layer = _add_layer(archive, image, planned[image.name], folder)
+            sizes.write(f"{image.name}: {top_layer['size']} bytes\n")
+            layers[image.name] = [*(layers[image.base] if image.base else ()), top_layer]
+            manifests.append(_add_manifest(archive, image, versions, layers[image.name]))
+        _add_file(archive, "index.json", _json_stream({"schemaVersion": 2, "manifests": manifests}))
+        _add_file(archive, "oci-layout", _json_stream({"imageLayoutVersion": "1.0.0"}))
 
 
 def settings(image: Image, versions: Mapping[str, str]) -> list[str]:
@@ -108,32 +117,32 @@ def _labels(image: Image, versions: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-def _layer(
+def _add_layer(
     archive: tarfile.TarFile, image: Image, copies: Sequence[staging.Copy], folder: Path
 ) -> _Descriptor:
     staged, file = folder / "staged", folder / "layer.tar"
     staged.mkdir(mode=0o755)
     staging.stage(image, copies, staged)
     with tarfile.TarFile(file, "w", format=tarfile.GNU_FORMAT, copybufsize=_BUFFER) as layer:
-        layer.add(staged, ".", filter=_of_root)
+        layer.add(staged, ".", filter=_set_root_owner)
     shutil.rmtree(staged)
     with file.open("rb") as content:
         file.unlink()
-        return _blob(archive, "layer.v1.tar", content)
+        return _add_blob(archive, "layer.v1.tar", content)
 
 
-def _of_root(member: tarfile.TarInfo) -> tarfile.TarInfo:
+def _set_root_owner(member: tarfile.TarInfo) -> tarfile.TarInfo:
     member.uid = member.gid = 0
     member.uname = member.gname = ""
     return member
 
 
-def _manifest(
+def _add_manifest(
     archive: tarfile.TarFile, image: Image, versions: Mapping[str, str], layers: Sequence[_Descriptor]
 ) -> _Descriptor:
     # A later setting of a variable replaces an earlier one.
     environment = {setting.partition("=")[0]: setting for setting in image.environment}
-    run = {
+    runtime_config = {
         "Entrypoint": image.entrypoint,
         "Cmd": image.command,
         "Env": list(environment.values()),
@@ -143,30 +152,30 @@ def _manifest(
         "architecture": "amd64",
         "os": "linux",
         "created": EPOCH,
-        "config": {name: words for name, words in run.items() if words}
+        "config": {name: words for name, words in runtime_config.items() if words}
         | {"Labels": _labels(image, versions)},
         "rootfs": {"type": "layers", "diff_ids": [layer["digest"] for layer in layers]},
     }
     manifest = {
         "schemaVersion": 2,
         "mediaType": f"{_TYPE}manifest.v1+json",
-        "config": _blob(archive, "config.v1+json", _json(config)),
+        "config": _add_blob(archive, "config.v1+json", _json_stream(config)),
         "layers": layers,
     }
     names = {
         "org.opencontainers.image.ref.name": image.name,
         "io.containerd.image.name": image.reference(versions),
     }
-    return {**_blob(archive, "manifest.v1+json", _json(manifest)), "annotations": names}
+    return {**_add_blob(archive, "manifest.v1+json", _json_stream(manifest)), "annotations": names}
 
 
-def _blob(archive: tarfile.TarFile, kind: str, content: io.BytesIO | io.BufferedReader) -> _Descriptor:
+def _add_blob(archive: tarfile.TarFile, kind: str, content: io.BytesIO | io.BufferedReader) -> _Descriptor:
     digest = hashlib.file_digest(content, "sha256").hexdigest()
-    size = _add(archive, f"blobs/sha256/{digest}", content)
+    size = _add_file(archive, f"blobs/sha256/{digest}", content)
     return {"mediaType": _TYPE + kind, "digest": f"sha256:{digest}", "size": size}
 
 
-def _add(archive: tarfile.TarFile, path: str, content: IO[bytes]) -> int:
+def _add_file(archive: tarfile.TarFile, path: str, content: IO[bytes]) -> int:
     member = tarfile.TarInfo(path)
     member.size = content.seek(0, io.SEEK_END)
     content.seek(0)
@@ -174,5 +183,5 @@ def _add(archive: tarfile.TarFile, path: str, content: IO[bytes]) -> int:
     return member.size
 
 
-def _json(value: object) -> io.BytesIO:
+def _json_stream(value: object) -> io.BytesIO:
     return io.BytesIO(json.dumps(value, sort_keys=True).encode())

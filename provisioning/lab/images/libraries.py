@@ -28,20 +28,22 @@ def needed(program: Path, system: Path) -> tuple[SystemPath, ...]:
     if not head.startswith(_ELF):
         return ()
     ldd = systems.command(system, ["ldd", str(systems.inner(system, program))])
-    answer = subprocess.run(ldd, capture_output=True, text=True, timeout=30, check=False)
-    if any(word in answer.stdout + answer.stderr for word in _STATIC):
+    process = subprocess.run(ldd, capture_output=True, text=True, timeout=30, check=False)
+    if any(word in process.stdout + process.stderr for word in _STATIC):
         # ldd also reports this for a position-independent program that needs the loader but no libraries.
         loader = _LOADER.search(head)
         return (SystemPath(loader[0].decode()),) if loader else ()
-    if answer.returncode or "not found" in answer.stdout:
+    if process.returncode or "not found" in process.stdout:
         raise Problem(
-            f"the libraries of {program} cannot be determined:\n{answer.stdout}{answer.stderr}".rstrip(),
+            f"the libraries of {program} cannot be determined:\n{process.stdout}{process.stderr}".rstrip(),
             "add their packages to debian-packages.txt",
         )
-    return tuple(sorted(found for line in answer.stdout.splitlines() if (found := _path(line))))
+    return tuple(
+        sorted(library for line in process.stdout.splitlines() if (library := _parse_ldd_line(line)))
+    )
 
 
-def _path(line: str) -> SystemPath | None:
+def _parse_ldd_line(line: str) -> SystemPath | None:
     """The path in "libc.so.6 => /lib/libc.so.6 (0x7f…)" or "/lib64/ld-linux-x86-64.so.2 (0x7f…)"."""
     words = line.split()
     path = words[2] if "=>" in words else words[0]

@@ -30,7 +30,7 @@ def plant(seed: Path, into: Path) -> None:
         _copy("--remove-destination", database, into / database.relative_to(seed))
 
 
-def _copy(how: str, source: str | Path, target: Path) -> None:
-    done = subprocess.run(["cp", "--archive", how, source, target], capture_output=True, check=False)
-    if done.returncode:
-        raise OSError(os.fsdecode(done.stderr).partition("\n")[0])
+def _copy(option: str, source: str | Path, target: Path) -> None:
+    process = subprocess.run(["cp", "--archive", option, source, target], capture_output=True, check=False)
+    if process.returncode:
+        raise OSError(os.fsdecode(process.stderr).partition("\n")[0])

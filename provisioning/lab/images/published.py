@@ -31,7 +31,7 @@ def publish(folder: Path, name: str, tag: str, busybox: bytes) -> bool:
     current = repository / "_manifests/tags" / tag / "current/link"
     if current.exists():
         return False
-    layers = [_layer("bin/busybox", busybox, 0o755), _layer("name", name.encode(), 0o644)]
+    layers = [_build_layer("bin/busybox", busybox, 0o755), _build_layer("name", name.encode(), 0o644)]
     config = {
         "architecture": "amd64",
         "os": "linux",
@@ -41,14 +41,14 @@ def publish(folder: Path, name: str, tag: str, busybox: bytes) -> bool:
         "created": "1970-01-01T00:00:00Z",
     }
     blobs = [(_CONFIG, _json(config)), *((_LAYER, packed) for _plain, packed in layers)]
-    described = [
-        {"mediaType": kind, "size": len(blob), "digest": _blob(folder, repository, blob)}
+    descriptors = [
+        {"mediaType": kind, "size": len(blob), "digest": _add_repository_blob(folder, repository, blob)}
         for kind, blob in blobs
     ]
     manifest = _json(
-        {"schemaVersion": 2, "mediaType": _MANIFEST, "config": described[0], "layers": described[1:]}
+        {"schemaVersion": 2, "mediaType": _MANIFEST, "config": descriptors[0], "layers": descriptors[1:]}
     )
-    _name(repository, tag, _store(folder, manifest))
+    _tag_image(repository, tag, _store_blob(folder, manifest))
     return True
 
 
@@ -61,21 +61,21 @@ def copy(folder: Path, name: str, tag: str, layout: Path) -> None:
 
     repository, manifest = folder / _TREE / "repositories" / name, blob(image["digest"])
     content = json.loads(manifest)
-    for each in (content["config"], *content["layers"]):
-        _blob(folder, repository, blob(each["digest"]))
-    _name(repository, tag, _store(folder, manifest))
+    for descriptor in (content["config"], *content["layers"]):
+        _add_repository_blob(folder, repository, blob(descriptor["digest"]))
+    _tag_image(repository, tag, _store_blob(folder, manifest))
 
 
-def _name(repository: Path, tag: str, digest: str) -> None:
-    kind, _, number = digest.partition(":")
-    _link(repository / "_manifests/revisions" / kind / number, digest)
-    _link(repository / "_manifests/tags" / tag / "index" / kind / number, digest)
+def _tag_image(repository: Path, tag: str, digest: str) -> None:
+    kind, _, hex_digest = digest.partition(":")
+    _write_link(repository / "_manifests/revisions" / kind / hex_digest, digest)
+    _write_link(repository / "_manifests/tags" / tag / "index" / kind / hex_digest, digest)
     # Last, so that the tag never refers to a partial image.
-    _link(repository / "_manifests/tags" / tag / "current", digest)
+    _write_link(repository / "_manifests/tags" / tag / "current", digest)
 
 
 @cache
-def _layer(path: str, content: bytes, mode: int) -> tuple[bytes, bytes]:
+def _build_layer(path: str, content: bytes, mode: int) -> tuple[bytes, bytes]:
     """Return a layer with one file, plain and compressed; the result is deterministic."""
     plain = io.BytesIO()
     with tarfile.open(fileobj=plain, mode="w") as archive:
@@ -85,26 +85,26 @@ def _layer(path: str, content: bytes, mode: int) -> tuple[bytes, bytes]:
     return plain.getvalue(), gzip.compress(plain.getvalue(), compresslevel=1, mtime=0)
 
 
-def _blob(folder: Path, repository: Path, blob: bytes) -> str:
-    digest = _store(folder, blob)
-    kind, _, number = digest.partition(":")
-    _link(repository / "_layers" / kind / number, digest)
+def _add_repository_blob(folder: Path, repository: Path, blob: bytes) -> str:
+    digest = _store_blob(folder, blob)
+    kind, _, hex_digest = digest.partition(":")
+    _write_link(repository / "_layers" / kind / hex_digest, digest)
     return digest
 
 
-def _store(folder: Path, blob: bytes) -> str:
+def _store_blob(folder: Path, blob: bytes) -> str:
     digest = _digest(blob)
-    kind, _, number = digest.partition(":")
-    data = folder / _TREE / "blobs" / kind / number[:2] / number / "data"
+    kind, _, hex_digest = digest.partition(":")
+    data = folder / _TREE / "blobs" / kind / hex_digest[:2] / hex_digest / "data"
     data.parent.mkdir(parents=True, exist_ok=True)
     if not data.exists():
         data.write_bytes(blob)
     return digest
 
 
-def _link(place: Path, digest: str) -> None:
-    place.mkdir(parents=True, exist_ok=True)
-    (place / "link").write_text(digest)
+def _write_link(link_folder: Path, digest: str) -> None:
+    link_folder.mkdir(parents=True, exist_ok=True)
+    (link_folder / "link").write_text(digest)
 
 
 def _digest(data: bytes) -> str:

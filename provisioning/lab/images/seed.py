@@ -33,11 +33,12 @@ def prepare(tar: Path, folder: Path, log: Path, task: Task, system: Path = syste
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     root(folder).mkdir(mode=0o711)
-    alone = ["unshare", "--mount", "--pid", "--net", "--fork", "--kill-child", "--mount-proc"]
+    unshare_command = ["unshare", "--mount", "--pid", "--net", "--fork", "--kill-child", "--mount-proc"]
     processes.run(
         # Pass the script's text, not its path: the Debian system would hide a checkout below /usr.
         systems.command(
-            system, [*alone, "sh", "-c", SCRIPT.read_text(), SCRIPT.name, str(root(folder)), str(tar)]
+            system,
+            [*unshare_command, "sh", "-c", SCRIPT.read_text(), SCRIPT.name, str(root(folder)), str(tar)],
         ),
         log=log,
         tick=lambda: task.says(State.BUILDING, "importing"),

@@ -40,68 +40,74 @@ class Made:
     system: Path = systems.HOST
 
 
-def plan(images: Sequence[Image], made_here: Made) -> Copies:
+def plan(images: Sequence[Image], sources: Made) -> Copies:
     """Return the files to copy, by image name. ``images`` must list each base before the images built on it."""
-    made: dict[str, tuple[Copy, ...]] = {}
-    beneath: dict[str, frozenset[PurePosixPath]] = {}
+    copies_by_image: dict[str, tuple[Copy, ...]] = {}
+    paths_by_image: dict[str, frozenset[PurePosixPath]] = {}
     for image in images:
-        inherited = beneath[image.base] if image.base else frozenset[PurePosixPath]()
-        made[image.name] = copies(image, made_here, inherited)
-        beneath[image.name] = inherited | {copy.to for copy in made[image.name]}
-    return made
+        inherited = paths_by_image[image.base] if image.base else frozenset[PurePosixPath]()
+        copies_by_image[image.name] = copies(image, sources, inherited)
+        paths_by_image[image.name] = inherited | {copy.to for copy in copies_by_image[image.name]}
+    return copies_by_image
 
 
-def copies(image: Image, made: Made, inherited: Collection[PurePosixPath] = ()) -> tuple[Copy, ...]:
+def copies(image: Image, sources: Made, inherited: Collection[PurePosixPath] = ()) -> tuple[Copy, ...]:
     """Every file to copy for ``image``, in a fixed order; ``inherited`` are its base's files.
 
     The system's libraries that a program or plug-in needs are included, unless the base has them.
     """
-    defined = {copy.to: copy for copy in _copies(image, made)}
-    linked = {
-        PurePosixPath(str(library)): Copy(systems.file(made.system, library), PurePosixPath(str(library)))
-        for copy in defined.values()
-        for library in libraries.needed(copy.source, made.system)
+    listed_files = {copy.to: copy for copy in _file_copies(image, sources)}
+    library_files = {
+        PurePosixPath(str(library)): Copy(systems.file(sources.system, library), PurePosixPath(str(library)))
+        for copy in listed_files.values()
+        for library in libraries.needed(copy.source, sources.system)
     }
-    whole = {copy.to: copy for tree in image.trees for copy in _of_tree(tree, made.trees, made.system)}
-    wanted = {**{to: copy for to, copy in linked.items() if to not in inherited}, **whole, **defined}
+    tree_files = {
+        copy.to: copy for tree in image.trees for copy in _tree_copies(tree, sources.trees, sources.system)
+    }
+    wanted = {
+        **{to: copy for to, copy in library_files.items() if to not in inherited},
+        **tree_files,
+        **listed_files,
+    }
     return tuple(sorted(wanted.values(), key=lambda copy: copy.to))
 
 
-def _copies(image: Image, made: Made) -> Iterator[Copy]:
+def _file_copies(image: Image, sources: Made) -> Iterator[Copy]:
     for file in image.files:
         if file.kind == "program":
-            source = (made.binaries / file.source).resolve()
+            source = (sources.binaries / file.source).resolve()
             # The name of a program's folder in the cache contains the hash of its inputs.
             yield Copy(source, file.to, file.mode, known=source.parent.name)
         elif file.kind == "host":
-            yield Copy(systems.file(made.system, SystemPath(file.source)), file.to, file.mode)
+            yield Copy(systems.file(sources.system, SystemPath(file.source)), file.to, file.mode)
 
 
-def _of_tree(tree: Tree, trees: Mapping[str, Path], system: Path) -> Iterator[Copy]:
+def _tree_copies(tree: Tree, trees: Mapping[str, Path], system: Path) -> Iterator[Copy]:
     """Yield the files of a tree. Raises Problem for a symlink that does not point to a file.
 
     Symlinks are resolved, because their targets may be outside the tree.
     """
-    made = tree.kind == "artifact"
-    if made and tree.source not in trees:
+    is_artifact = tree.kind == "artifact"
+    if is_artifact and tree.source not in trees:
         raise Problem(f"no artifact creates the folder {tree.source!r}", f"use one of: {', '.join(trees)}")
-    root = trees[tree.source] if made else systems.file(system, SystemPath(tree.source))
+    root = trees[tree.source] if is_artifact else systems.file(system, SystemPath(tree.source))
     for path in cache.walk(root):
-        if _left_out(path, tree.without):
+        if _is_excluded(path, tree.without):
             continue
         source = target = root / path
         if source.is_symlink():
-            target = source.resolve() if made else systems.followed(system, source)
+            target = source.resolve() if is_artifact else systems.followed(system, source)
         if target.is_file():
-            known = f"{root.name}/{path}" if made else None
-            yield Copy(target, tree.to / path, known=known)
+            content_id = f"{root.name}/{path}" if is_artifact else None
+            yield Copy(target, tree.to / path, known=content_id)
         elif source.is_symlink():
             raise Problem(f"{source} does not lead to a file", "add it to `without`")
 
 
-def _left_out(path: str, patterns: Collection[str]) -> bool:
-    above = (path, *(parent.as_posix() for parent in PurePosixPath(path).parents))
-    return any(fnmatch.fnmatchcase(name, pattern) for name in above for pattern in patterns)
+def _is_excluded(path: str, patterns: Collection[str]) -> bool:
+    path_and_parents = (path, *(parent.as_posix() for parent in PurePosixPath(path).parents))
+    return any(fnmatch.fnmatchcase(name, pattern) for name in path_and_parents for pattern in patterns)
 
 
 def stage(image: Image, copied: Sequence[Copy], folder: Path) -> None:
@@ -110,35 +116,39 @@ def stage(image: Image, copied: Sequence[Copy], folder: Path) -> None:
     All times are 0, so that the layer is deterministic.
     """
     for path, mode in image.directories.items():
-        (_in(folder, path)).mkdir(parents=True, exist_ok=True)
-        _in(folder, path).chmod(mode)
+        (_staged_path(folder, path)).mkdir(parents=True, exist_ok=True)
+        _staged_path(folder, path).chmod(mode)
     for copy in copied:
-        _place(folder, copy.to)
-        shutil.copyfile(copy.source, _in(folder, copy.to))
-        _in(folder, copy.to).chmod(copy.source.stat().st_mode & 0o777 if copy.mode is None else copy.mode)
+        _create_parent(folder, copy.to)
+        shutil.copyfile(copy.source, _staged_path(folder, copy.to))
+        _staged_path(folder, copy.to).chmod(
+            copy.source.stat().st_mode & 0o777 if copy.mode is None else copy.mode
+        )
     for file in image.files:
         if file.kind in {"text", "base64"}:
-            _place(folder, file.to)
+            _create_parent(folder, file.to)
             literal = file.source.lstrip("\n").encode()
-            _in(folder, file.to).write_bytes(base64.b64decode(literal) if file.kind == "base64" else literal)
-            _in(folder, file.to).chmod(0o644 if file.mode is None else file.mode)
+            _staged_path(folder, file.to).write_bytes(
+                base64.b64decode(literal) if file.kind == "base64" else literal
+            )
+            _staged_path(folder, file.to).chmod(0o644 if file.mode is None else file.mode)
     for path, target in _applets(image, folder):
-        _place(folder, path)
-        _in(folder, path).symlink_to(target)
+        _create_parent(folder, path)
+        _staged_path(folder, path).symlink_to(target)
     for path in (folder, *folder.rglob("*")):
         os.utime(path, (0, 0), follow_symlinks=False)
 
 
 def _applets(image: Image, folder: Path) -> Iterator[tuple[PurePosixPath, str]]:
     if image.applets is not None:
-        listed = processes.output([str(_in(folder, image.applets)), "--list"]).split()
-        for applet in sorted(set(listed) - {image.applets.name}):
+        applet_names = processes.output([str(_staged_path(folder, image.applets)), "--list"]).split()
+        for applet in sorted(set(applet_names) - {image.applets.name}):
             yield image.applets.parent / applet, image.applets.name
 
 
-def _in(folder: Path, path: PurePosixPath) -> Path:
+def _staged_path(folder: Path, path: PurePosixPath) -> Path:
     return folder / path.relative_to("/")
 
 
-def _place(folder: Path, path: PurePosixPath) -> None:
-    _in(folder, path).parent.mkdir(parents=True, exist_ok=True)
+def _create_parent(folder: Path, path: PurePosixPath) -> None:
+    _staged_path(folder, path).parent.mkdir(parents=True, exist_ok=True)

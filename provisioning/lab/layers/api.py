@@ -71,41 +71,43 @@ class Operations:
 
     def create(self, kind: str, name: str) -> str:
         """Create an object, or adopt the existing one; return its id."""
-        self._unless_failed()
+        self._raise_if_failed()
         self.lab.state.mkdir(parents=True, exist_ok=True, mode=0o700)
-        how = KINDS[kind]
-        unit = self.units[how.unit]
-        if how.create:
-            how.create(self.lab, name)
+        resource_type = KINDS[kind]
+        unit = self.units[resource_type.unit]
+        if resource_type.create:
+            resource_type.create(self.lab, name)
         else:
-            whole = how.whole_layer and not (self.hurried and unit.layer is max(Layer))
-            self._run(unit.layer, None if whole else self._with_needs(unit))
-        if not (made := self.read(kind, name)):
+            runs_whole_layer = resource_type.whole_layer and not (self.hurried and unit.layer is max(Layer))
+            self._run_units(unit.layer, None if runs_whole_layer else self._with_dependencies(unit))
+        if not (resource_id := self.read(kind, name)):
             raise ProvisioningFailed(unit, f"it did not create the {kind} {name}")
-        return made
+        return resource_id
 
     def read(self, kind: str, name: str) -> str:
         """Return the id of an object; "" if it does not exist."""
-        self._unless_failed()
-        what = f"the {kind} {name}"
+        self._raise_if_failed()
+        description = f"the {kind} {name}"
 
         def observe() -> str:
             try:
                 return KINDS[kind].read(self.lab, name)
             except ConnectionError as error:
-                raise CannotObserve(what, "this machine", str(error)) from error
+                raise CannotObserve(description, "this machine", str(error)) from error
 
         try:
-            return eventually(observe, lambda _: True, expected=f"{what} can be read", timeouts=STARTS)
+            return eventually(observe, lambda _: True, expected=f"{description} can be read", timeouts=STARTS)
         except (CannotObserve, OSError) as error:
             raise ProvisioningFailed(self.units[KINDS[kind].unit], str(error)) from error
 
     def delete(self, kind: str, name: str, planned: str) -> None:
         """Delete an object if it exists. Raises Problem if its id differs from the id in the plan."""
-        if not (found := self.read(kind, name)):
+        if not (actual_id := self.read(kind, name)):
             return
-        if found != planned:
-            raise Problem(f"the {kind} {name} has id {found}, but the plan expects {planned}", "make a new plan")
+        if actual_id != planned:
+            raise Problem(
+                f"the {kind} {name} has id {actual_id}, but the plan expects {planned}", "make a new plan"
+            )
         self.ready.clear()
         (self.lab.state / "generation").unlink(missing_ok=True)
         KINDS[kind].delete(self.lab, name)
@@ -118,7 +120,7 @@ class Operations:
         if self.hurried and Layer(layer) is max(Layer):
             self.owed = True
             return
-        self._run(Layer(layer))
+        self._run_units(Layer(layer))
         self.ready.clear()
         if Layer(layer) is max(Layer):
             self.complete()
@@ -130,22 +132,24 @@ class Operations:
         for layer in Layer:
             self.converge(str(layer))
 
-    def _unless_failed(self) -> None:
+    def _raise_if_failed(self) -> None:
         # Fail fast. Otherwise every queued resource would wait for the full timeout again.
         if self.failure:
             raise self.failure
 
-    def _with_needs(self, unit: Unit[Lab]) -> set[str]:
+    def _with_dependencies(self, unit: Unit[Lab]) -> set[str]:
         needs = (self.units[name] for name in unit.needs)
-        return {unit.name}.union(*(self._with_needs(need) for need in needs if need.layer is unit.layer))
+        return {unit.name}.union(
+            *(self._with_dependencies(need) for need in needs if need.layer is unit.layer)
+        )
 
-    def _run(self, layer: Layer, only: set[str] | None = None) -> None:
+    def _run_units(self, layer: Layer, only: set[str] | None = None) -> None:
         """Run units of one layer. The script has converged the layers below, or started above them."""
-        left = {name for name, unit in self.units.items() if unit.layer is layer} - self.ready
-        names = left if only is None else left & only
+        pending = {name for name, unit in self.units.items() if unit.layer is layer} - self.ready
+        names = pending if only is None else pending & only
         units = (self.units[name] for name in sorted(names))
         try:
-            with self._connections(layer):
+            with self._share_connections(layer):
                 converge(
                     (
                         replace(unit, needs=tuple(need for need in unit.needs if need in names))
@@ -158,11 +162,11 @@ class Operations:
                 )
         except ProvisioningFailed as failed:
             later = (name for name, unit in self.units.items() if layer < unit.layer)
-            failed.never_started = tuple(sorted({*failed.never_started, *(left - names), *later}))
+            failed.never_started = tuple(sorted({*failed.never_started, *(pending - names), *later}))
             raise
         self.ready |= names
 
-    def _connections(self, layer: Layer) -> contextlib.AbstractContextManager[None]:
+    def _share_connections(self, layer: Layer) -> contextlib.AbstractContextManager[None]:
         """Share API connections among readiness gates, because a TLS handshake costs more than a poll."""
         if layer > Layer.INFRASTRUCTURE:
             with contextlib.suppress(CannotObserve):  # each unit reports the error itself
@@ -178,7 +182,7 @@ class _Server(socketserver.UnixStreamServer):
 
 def server(socket: Path, operations: Operations) -> socketserver.UnixStreamServer:
     """Create the listening server. Its `handle_request` serves one request, or times out after a moment."""
-    offered = (
+    endpoints = (
         operations.begin,
         operations.create,
         operations.read,
@@ -186,7 +190,7 @@ def server(socket: Path, operations: Operations) -> socketserver.UnixStreamServe
         operations.converge,
         operations.hurry,
     )
-    methods: dict[str, Callable[..., str | None]] = {method.__name__: method for method in offered}
+    methods: dict[str, Callable[..., str | None]] = {method.__name__: method for method in endpoints}
 
     class Handler(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
@@ -196,8 +200,8 @@ def server(socket: Path, operations: Operations) -> socketserver.UnixStreamServe
             except Exception as error:  # noqa: BLE001 - raised again when the command has ended
                 operations.failure = operations.failure or error
                 # Without the cause: it may quote a secret, and nothing redacts what OpenTofu prints.
-                said = error.says if isinstance(error, Problem) else type(error).__name__
-                status, text = HTTPStatus.INTERNAL_SERVER_ERROR, f"{said}\n"
+                message = error.says if isinstance(error, Problem) else type(error).__name__
+                status, text = HTTPStatus.INTERNAL_SERVER_ERROR, f"{message}\n"
             with contextlib.suppress(ConnectionError):  # the client was interrupted
                 self.send_response(status)
                 self.send_header("Content-Length", str(len(text.encode())))

@@ -37,11 +37,11 @@ def unsaid(_text: str) -> None:
 
 def describe(lab: Lab) -> Path:
     """Write the inventory of the running lab with `[rebuild]`; return its path."""
-    _inventory(lab).write_text((lab.state / "inventory.toml").read_text() + lab.render("rebuild.toml"))
-    return _inventory(lab)
+    _inventory_path(lab).write_text((lab.state / "inventory.toml").read_text() + lab.render("rebuild.toml"))
+    return _inventory_path(lab)
 
 
-def _inventory(lab: Lab) -> Path:
+def _inventory_path(lab: Lab) -> Path:
     return lab.workspace / "inventory.toml"
 
 
@@ -60,24 +60,24 @@ class Rehearsal:
     def plan(self, say: Say = unsaid) -> str:
         """Run the dry run that plans the destroy, and return the option that approves that plan."""
         describe(self._lab)
-        ended = self.command()
-        found = re.search(rf"{PLAN_OPTION}=[0-9a-f]{{64}}", ended[1])
-        self.shell.require(NAME, ended, 1 if found else 0)
-        say(f"The dry run of `clusterspec rebuild` says:\n{textwrap.indent(ended[1].rstrip(), '  | ')}")
-        return found[0] if found else ""
+        outcome = self.command()
+        match = re.search(rf"{PLAN_OPTION}=[0-9a-f]{{64}}", outcome[1])
+        self.shell.require(NAME, outcome, 1 if match else 0)
+        say(f"The dry run of `clusterspec rebuild` says:\n{textwrap.indent(outcome[1].rstrip(), '  | ')}")
+        return match[0] if match else ""
 
     def destroy(self, say: Say = unsaid) -> None:
         """Destroy the ephemeral layers."""
-        agreed = self.plan(say)
+        approval_option = self.plan(say)
         say("The rehearsal approves this plan. It will kill the command once, in the middle of layer 01.")
-        self._do(agreed, "--destroy-only", kill=lambda: not self._lab.kubeconfig.exists())
+        self._run_rebuild(approval_option, "--destroy-only", kill=lambda: not self._lab.kubeconfig.exists())
         say("The command was killed. The rehearsal waits for OpenTofu to exit, then continues with --resume.")
         self.settle()
-        self._do(agreed, "--destroy-only", "--resume")
+        self._run_rebuild(approval_option, "--destroy-only", "--resume")
 
     def build(self) -> None:
         """Resume the rebuild, which recreates the destroyed layers and verifies the result."""
-        self._do(f"{PLAN_OPTION}={(self.journal.last('consent') or {})['plan']}", "--resume")
+        self._run_rebuild(f"{PLAN_OPTION}={(self.journal.last('consent') or {})['plan']}", "--resume")
 
     def settle(self) -> None:
         """Wait for the OpenTofu process that a killed rebuild left running, as a real operator must."""
@@ -95,12 +95,15 @@ class Rehearsal:
             "-m",
             "clusterspec.provisioning.rebuild",
         )
-        named = (f"--inventory={_inventory(self._lab)}", f"{OPTION}={self._lab.inventory.cluster.name}")
-        return self.shell.script(NAME, (*program, *named, *options), kill=kill)
+        target_options = (
+            f"--inventory={_inventory_path(self._lab)}",
+            f"{OPTION}={self._lab.inventory.cluster.name}",
+        )
+        return self.shell.script(NAME, (*program, *target_options, *options), kill=kill)
 
-    def _do(self, *options: str, kill: Callable[[], bool] | None = None) -> None:
+    def _run_rebuild(self, *options: str, kill: Callable[[], bool] | None = None) -> None:
         """Run the rebuild command until it exits or is killed, and forward its events to the listener."""
-        known = len(events.read(self.journal.phases))
+        seen_events = len(events.read(self.journal.phases))
         # In one timeline, a resource's deletion and its creation would share a row.
         label = "destroy" if "--destroy-only" in options else NAME
         try:
@@ -108,7 +111,7 @@ class Rehearsal:
                 NAME, self.command(*options, kill=kill or bool), -signal.SIGKILL if kill else 0
             )
         finally:
-            for event in events.read(self.journal.phases)[known:]:
+            for event in events.read(self.journal.phases)[seen_events:]:
                 self.listener.finished(replace(event, build=label))
 
     @property

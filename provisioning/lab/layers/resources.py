@@ -41,15 +41,15 @@ def _fingerprint(file: Path) -> str:
     return f"sha256:{hashlib.sha256(file.read_bytes()).hexdigest()}" if file.exists() else ""
 
 
-def _persistent(unit: str, public: str, *private: str) -> Kind:
+def _persistent_file_kind(unit: str, public: str, *private: str) -> Kind:
     """Return a resource type for layer 00 files with these suffixes. The id is the public file's fingerprint."""
 
     def files(lab: Lab, name: str) -> list[Path]:
         return [lab.persistent / f"{name}{suffix}" for suffix in (public, *private)]
 
     def read(lab: Lab, name: str) -> str:
-        found = files(lab, name)
-        return _fingerprint(found[0]) if all(file.exists() for file in found) else ""
+        key_files = files(lab, name)
+        return _fingerprint(key_files[0]) if all(file.exists() for file in key_files) else ""
 
     def delete(lab: Lab, name: str) -> None:
         for file in files(lab, name):
@@ -58,26 +58,26 @@ def _persistent(unit: str, public: str, *private: str) -> Kind:
     return Kind(unit, read, delete)
 
 
-def _network(lab: Lab, _name: str) -> str:
+def _read_network(lab: Lab, _name: str) -> str:
     """Return the existing namespaces of the network segments and of the hosts that run no processes."""
     parts = (*lab.topology.networks, *(host for host in lab.topology.hosts if host not in lab.machines))
-    wanted = {network.namespace(lab.name, each.name) for each in parts}
+    wanted = {network.namespace(lab.name, member.name) for member in parts}
     return ",".join(sorted(wanted & set(network.namespaces(lab.name))))
 
 
 def _delete_network(lab: Lab, name: str) -> None:
-    for space in _network(lab, name).split(","):
-        network.remove(space)
+    for netns in _read_network(lab, name).split(","):
+        network.remove(netns)
 
 
-def _disk(lab: Lab, name: str) -> Path:
+def _disk_path(lab: Lab, name: str) -> Path:
     # Look the name up in the topology, so that it cannot point to an arbitrary folder.
     return lab.root(lab.topology.host(name).name)
 
 
-def _machine(lab: Lab, name: str) -> str:
-    on = any(one.host == name for one in machine.running(lab.name))
-    return network.namespace(lab.name, name) if on else ""
+def _read_machine(lab: Lab, name: str) -> str:
+    is_running = any(running_machine.host == name for running_machine in machine.running(lab.name))
+    return network.namespace(lab.name, name) if is_running else ""
 
 
 def _delete_machine(lab: Lab, name: str) -> None:
@@ -86,12 +86,12 @@ def _delete_machine(lab: Lab, name: str) -> None:
         machine.remove_cgroups(lab.name)
 
 
-def _cluster(lab: Lab, _name: str) -> str:
+def _read_cluster(lab: Lab, _name: str) -> str:
     """Return the fingerprint of the cluster CA. Read from disk, so that planning works while the API is down."""
     return _fingerprint(lab.pki / "shared/ca.crt") if lab.kubeconfig.exists() else ""
 
 
-def _reset(lab: Lab, _name: str) -> None:
+def _reset_cluster(lab: Lab, _name: str) -> None:
     """Boot every machine with an empty disk, as a reset of Talos does, and remove the cluster's files."""
     for host in lab.machines:
         machine.power_off(lab.name, host)
@@ -100,29 +100,29 @@ def _reset(lab: Lab, _name: str) -> None:
             shutil.rmtree(lab.root(host.name))
         lab.power_on(host)
     # Remove the CA and the kubeconfig last: while they exist, an interrupted deletion is retried.
-    for path in sorted(lab.state.iterdir(), key=lambda each: each in {lab.pki, lab.kubeconfig}):
+    for path in sorted(lab.state.iterdir(), key=lambda entry: entry in {lab.pki, lab.kubeconfig}):
         if path.name != "hosts":
             (shutil.rmtree if path.is_dir() else os.unlink)(path)
 
 
 def _delete_volume(lab: Lab, name: str) -> None:
     """Remove a machine's folder, and also the lab's folder if this was the last machine."""
-    folder = _disk(lab, name).parent
+    folder = _disk_path(lab, name).parent
     shutil.rmtree(folder)
     with contextlib.suppress(OSError):
         folder.parent.rmdir()
         lab.state.rmdir()
 
 
-def _flux(lab: Lab, name: str) -> str:
+def _read_flux(lab: Lab, name: str) -> str:
     definition = (
         "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/kustomizations.kustomize.toolkit.fluxcd.io"
     )
     if lab.api().get("the definition of Kustomizations", definition, optional=True) is None:
         return ""
     path = f"/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/{name}/kustomizations/{name}"
-    found = lab.api().get(f"Kustomization {name}", path, optional=True)
-    return str(part(found or {}, "metadata").get("uid", ""))
+    kustomization = lab.api().get(f"Kustomization {name}", path, optional=True)
+    return str(part(kustomization or {}, "metadata").get("uid", ""))
 
 
 def _uninstall_flux(lab: Lab, name: str) -> None:
@@ -130,53 +130,55 @@ def _uninstall_flux(lab: Lab, name: str) -> None:
     # Stop the controllers first, or they would prune everything that they applied.
     lab.kubectl("delete", "deployments", "--all", f"--namespace={name}", "--cascade=foreground")
     lab.kubectl("delete", "secret", name, f"--namespace={name}", "--ignore-not-found")
-    defined = lab.kubectl("get", "customresourcedefinitions", "--output=name").stdout.split()
-    kinds = [each.partition("/")[2] for each in defined if each.endswith(".toolkit.fluxcd.io")]
+    crds = lab.kubectl("get", "customresourcedefinitions", "--output=name").stdout.split()
+    kinds = [crd.partition("/")[2] for crd in crds if crd.endswith(".toolkit.fluxcd.io")]
     objects = lab.kubectl("get", ",".join(kinds), "--all-namespaces", "--output=json").stdout
-    released = '--patch={"metadata":{"finalizers":null}}'
-    lab.kubectl("patch", "--filename=-", "--type=merge", released, stdin=objects)
+    finalizer_patch = '--patch={"metadata":{"finalizers":null}}'
+    lab.kubectl("patch", "--filename=-", "--type=merge", finalizer_patch, stdin=objects)
     lab.kubectl("delete", "customresourcedefinitions", *kinds)
     repository.uninstall(lab)
 
 
-def _realm(lab: Lab, name: str) -> str:
-    found = identity_provider.administration(lab).realm()
-    return str(found["id"]) if found and found["realm"] == name else ""
+def _read_realm(lab: Lab, name: str) -> str:
+    realm = identity_provider.administration(lab).realm()
+    return str(realm["id"]) if realm and realm["realm"] == name else ""
 
 
-def _client(lab: Lab, name: str) -> str:
+def _read_client(lab: Lab, name: str) -> str:
     keycloak = identity_provider.administration(lab)
-    found = keycloak.realm() and keycloak.client(name)
-    return str(found["id"]) if found else ""
+    client = keycloak.realm() and keycloak.client(name)
+    return str(client["id"]) if client else ""
 
 
-def _vault_auth(lab: Lab, name: str) -> str:
+def _read_vault_auth(lab: Lab, name: str) -> str:
     return str(part(vault_api.as_root(lab).get("sys/auth") or {}, "data", f"{name}/").get("accessor", ""))
 
 
 KINDS: Mapping[str, Kind] = {
-    "ssh_key": _persistent("operator_identity", ".pub", ""),
-    "sealing_key": _persistent("sealing_key_pair", ".crt", ".key"),
-    "token": _persistent("sealed_files", ".sealed.yaml"),
-    "network": Kind("network_segments", _network, _delete_network),
+    "ssh_key": _persistent_file_kind("operator_identity", ".pub", ""),
+    "sealing_key": _persistent_file_kind("sealing_key_pair", ".crt", ".key"),
+    "token": _persistent_file_kind("sealed_files", ".sealed.yaml"),
+    "network": Kind("network_segments", _read_network, _delete_network),
     "volume": Kind(
         "machines",
-        lambda lab, name: str(_disk(lab, name)) if _disk(lab, name).is_dir() else "",
+        lambda lab, name: str(_disk_path(lab, name)) if _disk_path(lab, name).is_dir() else "",
         _delete_volume,
-        create=lambda lab, name: _disk(lab, name).mkdir(parents=True, exist_ok=True),
+        create=lambda lab, name: _disk_path(lab, name).mkdir(parents=True, exist_ok=True),
     ),
-    "machine": Kind("machines", _machine, _delete_machine),
-    "cluster": Kind("nodes", _cluster, _reset, whole_layer=True),
-    "flux": Kind("flux", _flux, _uninstall_flux),
-    "realm": Kind("realm", _realm, lambda lab, _: identity_provider.administration(lab).call("DELETE", "")),
+    "machine": Kind("machines", _read_machine, _delete_machine),
+    "cluster": Kind("nodes", _read_cluster, _reset_cluster, whole_layer=True),
+    "flux": Kind("flux", _read_flux, _uninstall_flux),
+    "realm": Kind(
+        "realm", _read_realm, lambda lab, _: identity_provider.administration(lab).call("DELETE", "")
+    ),
     "client": Kind(
         "relying_parties",
-        _client,
+        _read_client,
         lambda lab, name: identity_provider.administration(lab).remove_client(name),
     ),
     "vault_auth": Kind(
         "vault_oidc",
-        _vault_auth,
+        _read_vault_auth,
         lambda lab, name: vault_api.as_root(lab).send("DELETE", f"sys/auth/{name}"),
         whole_layer=True,
     ),

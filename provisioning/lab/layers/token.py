@@ -20,14 +20,14 @@ if TYPE_CHECKING:
 @contextlib.contextmanager
 def rotating(source: Path) -> Generator[None]:
     """Serve tokens on the pipe during this block. The file `SOURCE.valid` holds the only valid token."""
-    ended = threading.Event()
-    _renew(source)
-    thread = threading.Thread(target=_serve, args=(source, ended), daemon=True, name="token")
+    stopped = threading.Event()
+    _replace_pipe(source)
+    thread = threading.Thread(target=_serve, args=(source, stopped), daemon=True, name="token")
     thread.start()
     try:
         yield
     finally:
-        ended.set()
+        stopped.set()
         with contextlib.suppress(FileNotFoundError):
             while thread.is_alive():
                 os.close(os.open(source, os.O_RDONLY | os.O_NONBLOCK))
@@ -35,21 +35,21 @@ def rotating(source: Path) -> Generator[None]:
         source.unlink(missing_ok=True)
 
 
-def _serve(source: Path, ended: threading.Event) -> None:
-    while not ended.is_set():
+def _serve(source: Path, stopped: threading.Event) -> None:
+    while not stopped.is_set():
         with contextlib.suppress(BrokenPipeError), os.fdopen(os.open(source, os.O_WRONLY), "w") as reader:
-            if ended.is_set():
+            if stopped.is_set():
                 return
             # Replace the pipe, so that the next reader does not share the current reader's.
-            _renew(source)
+            _replace_pipe(source)
             token = secrets.token_hex(16)
             source.with_suffix(".valid").write_text(token)
             outputs = {"token": {"value": token, "type": "string"}}
             json.dump({"version": 4, "serial": 1, "lineage": "token", "outputs": outputs}, reader)
 
 
-def _renew(source: Path) -> None:
-    following = source.with_suffix(".next")
-    following.unlink(missing_ok=True)
-    os.mkfifo(following, 0o600)
-    following.replace(source)
+def _replace_pipe(source: Path) -> None:
+    next_pipe = source.with_suffix(".next")
+    next_pipe.unlink(missing_ok=True)
+    os.mkfifo(next_pipe, 0o600)
+    next_pipe.replace(source)

@@ -30,9 +30,9 @@ _PROVIDER = "terraform-provider-lab"
 ARTIFACTS = (_PROVIDER, "opentofu", "kubernetes")
 """The artifacts needed before `bootstrap.sh` starts: its own tools, plus kubeadm and kubectl for the units."""
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
-_SAVING = 5.0
+_SHUTDOWN_SECONDS = 5.0
 """Seconds that an interrupted command has to exit. It only saves its state, which a later apply can also do."""
-_LAST = 15
+_TAIL_LINES = 15
 """The number of output lines quoted in the error for a failed script."""
 
 
@@ -66,7 +66,7 @@ class Shell:
             self.serve(lambda: process.poll() is None and not kill())
         except BaseException:
             self.server.server_close()
-            _end(process)
+            _stop_process(process)
             raise
         process.kill()
         if process.wait() > 0 and self.operations.failure:
@@ -83,9 +83,9 @@ class Shell:
     def require(self, name: str, ended: tuple[int, str], status: int = 0) -> None:
         """Raise Problem, quoting the end of the output, unless the script exited with the expected status."""
         if ended[0] != status:
-            last = "\n".join(ended[1].splitlines()[-_LAST:])
+            output_tail = "\n".join(ended[1].splitlines()[-_TAIL_LINES:])
             log = self.operations.lab.workspace / f"{name}.log"
-            raise Problem(f"the {name} exited with status {ended[0]}:\n{last}", f"see {log}")
+            raise Problem(f"the {name} exited with status {ended[0]}:\n{output_tail}", f"see {log}")
 
     def serve(self, busy: Callable[[], object]) -> None:
         """Serve lab API requests while ``busy()`` is true."""
@@ -98,40 +98,40 @@ class Shell:
 def shell(operations: api.Operations) -> Generator[Shell]:
     """Commit `platform/`, update the checkout, start the lab API and yield a shell in the checkout."""
     lab = operations.lab
-    folder = _checkout(lab)
+    folder = _update_checkout(lab)
     # Include the PID, so that a command left over from a killed run cannot reach this server.
     socket = lab.workspace / f"api-{os.getpid()}.sock"
     socket.unlink(missing_ok=True)
     try:
         with api.server(socket, operations) as server, token.rotating(lab.workspace / "token"):
-            yield Shell(operations, server, folder, _environment(lab, socket, _install(lab, folder)))
+            yield Shell(operations, server, folder, _environment(lab, socket, _install_provider(lab, folder)))
     finally:
         socket.unlink(missing_ok=True)
 
 
 def bootstrap(operations: api.Operations) -> None:
     """Run `bootstrap.sh`. Raises as `Shell.run`, and Problem if the script itself fails."""
-    with shell(operations) as here:
-        here.require(
-            "bootstrap", here.script("bootstrap", ("env", "TF_CLI_ARGS=-no-color", "./bootstrap.sh"))
+    with shell(operations) as lab_shell:
+        lab_shell.require(
+            "bootstrap", lab_shell.script("bootstrap", ("env", "TF_CLI_ARGS=-no-color", "./bootstrap.sh"))
         )
 
 
 def run(operations: api.Operations, argv: Sequence[str]) -> int:
     """Run one command, as `Shell.run`."""
-    with shell(operations) as here:
-        return here.run(argv)
+    with shell(operations) as lab_shell:
+        return lab_shell.run(argv)
 
 
-def _end(process: subprocess.Popen[bytes]) -> None:
-    for how in (signal.SIGINT, signal.SIGKILL):
+def _stop_process(process: subprocess.Popen[bytes]) -> None:
+    for signal_number in (signal.SIGINT, signal.SIGKILL):
         if process.poll() is None:
-            os.killpg(process.pid, how)
+            os.killpg(process.pid, signal_number)
             with contextlib.suppress(subprocess.TimeoutExpired):
-                process.wait(_SAVING)
+                process.wait(_SHUTDOWN_SECONDS)
 
 
-def _checkout(lab: Lab) -> Path:
+def _update_checkout(lab: Lab) -> Path:
     """Reset the checkout to the newest commit and return its path. Git ignores, and so keeps, the Terraform states."""
     folder = lab.workspace / "platform"
     repository.publish(lab)
@@ -142,7 +142,7 @@ def _checkout(lab: Lab) -> Path:
     return folder
 
 
-def _install(lab: Lab, folder: Path) -> Path:
+def _install_provider(lab: Lab, folder: Path) -> Path:
     """Install the lab's provider in a local mirror, and return an OpenTofu configuration that uses only the mirror."""
     mirror, program = lab.workspace / "providers", (lab.artifacts.bin / _PROVIDER).resolve()
     system = f"linux_{_ARCHITECTURES.get(os.uname().machine, os.uname().machine)}"

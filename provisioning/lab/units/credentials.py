@@ -47,19 +47,21 @@ def keep(
 
     """
     value = read(lab, name, key, namespace) or Secret(f"{name}/{key}", make())
-    for each in (namespace, *copies):
-        if read(lab, name, key, each) != value:
-            _make_namespace(lab, each)
+    for target_namespace in (namespace, *copies):
+        if read(lab, name, key, target_namespace) != value:
+            _make_namespace(lab, target_namespace)
             encoded = base64.b64encode(value.reveal().encode()).decode()
-            lab.apply(lab.render("secret.yaml", name=name, namespace=each, key=key, value=encoded))
+            lab.apply(
+                lab.render("secret.yaml", name=name, namespace=target_namespace, key=key, value=encoded)
+            )
     return value
 
 
 def read(lab: Lab, name: str, key: str, namespace: str) -> Secret | None:
     """Return the value of a Secret's key; None if it does not exist. Raises CannotObserve as `Api.get`."""
     path = f"/api/v1/namespaces/{namespace}/secrets/{name}"
-    found = lab.api().get(f"Secret {namespace}/{name}", path, optional=True)
-    encoded = part(found or {}, "data").get(key)
+    secret = lab.api().get(f"Secret {namespace}/{name}", path, optional=True)
+    encoded = part(secret or {}, "data").get(key)
     return Secret(f"{name}/{key}", base64.b64decode(str(encoded)).decode()) if encoded else None
 
 
@@ -71,19 +73,19 @@ def add(lab: Lab, name: str, namespace: str, values: Mapping[str, Secret]) -> No
 
     """
     encoded = {key: base64.b64encode(value.reveal().encode()).decode() for key, value in values.items()}
-    what = f"Secret {namespace}/{name}"
+    object_name = f"Secret {namespace}/{name}"
     reply = lab.api().request(
         "PATCH",
         f"/api/v1/namespaces/{namespace}/secrets/{name}",
-        what=what,
+        what=object_name,
         body={"data": encoded},
         kind="application/merge-patch+json",
     )
     if isinstance(reply, NetworkFailure):
-        msg = f"{what} could not be changed: {reply}"
+        msg = f"{object_name} could not be changed: {reply}"
         raise ConnectionError(msg)
     if reply.status != HTTPStatus.OK:
-        msg = f"{what} could not be changed: {refusal(reply)}"
+        msg = f"{object_name} could not be changed: {refusal(reply)}"
         raise OSError(msg)
 
 
@@ -105,11 +107,13 @@ def given(lab: Lab, name: str, key: str, namespace: str) -> Secret:
 def _make_namespace(lab: Lab, name: str) -> None:
     # Created, not applied: the namespace's own unit may have applied it with more fields.
     body = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}}
-    what = f"namespace {name}"
-    reply = lab.api().request("POST", "/api/v1/namespaces", what=what, body=body, kind="application/json")
+    object_name = f"namespace {name}"
+    reply = lab.api().request(
+        "POST", "/api/v1/namespaces", what=object_name, body=body, kind="application/json"
+    )
     if isinstance(reply, NetworkFailure):
-        msg = f"{what} could not be created: {reply}"
+        msg = f"{object_name} could not be created: {reply}"
         raise ConnectionError(msg)
     if reply.status not in {_CREATED, _CONFLICT}:
-        msg = f"{what} could not be created: {refusal(reply)}"
+        msg = f"{object_name} could not be created: {refusal(reply)}"
         raise OSError(msg)

@@ -19,37 +19,46 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 
-def discover(chosen: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
+def discover(variant_names: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
     """Return all units of a lab with these variants."""
-    found = (*declared("UNIT"), *(unit for units in declared("UNITS") for unit in units))
-    if variants.standalone(chosen):
-        found = ()
-    if not chosen:
-        return found
-    of_flux = {unit.name for unit in kustomization.units({}, {})}
-    more = _joined("MORE", chosen)
-    timeouts, after = _joined("TIMEOUTS", chosen), _joined("AFTER", chosen)
-    anew = kustomization.units(more, timeouts, composition.repository(chosen), after)
-    named = {unit.name: unit for unit in (*(one for one in found if one.name not in of_flux), *anew)}
-    if subset := variants.find_subset(chosen):
-        named = {name: named[name] for name in subset.units}
-    for variant in variants.load(chosen):
-        several = (unit for units in _of(variant, "UNITS") for unit in units)
-        named = {name: unit for name, unit in named.items() if name not in variant.without_units}
-        named |= {unit.name: unit for unit in (*_of(variant, "UNIT"), *several)}
-    optional = _of_items(chosen) - {unit.name for unit in found}
-    return tuple(replace(unit, optional=True) if name in optional else unit for name, unit in named.items())
+    default_units = (*declared("UNIT"), *(unit for units in declared("UNITS") for unit in units))
+    if variants.standalone(variant_names):
+        default_units = ()
+    if not variant_names:
+        return default_units
+    flux_unit_names = {unit.name for unit in kustomization.units({}, {})}
+    extra_checks = _merge_tables("MORE", variant_names)
+    timeouts, after = _merge_tables("TIMEOUTS", variant_names), _merge_tables("AFTER", variant_names)
+    flux_units = kustomization.units(extra_checks, timeouts, composition.repository(variant_names), after)
+    units_by_name = {
+        unit.name: unit
+        for unit in (*(unit for unit in default_units if unit.name not in flux_unit_names), *flux_units)
+    }
+    if subset := variants.find_subset(variant_names):
+        units_by_name = {name: units_by_name[name] for name in subset.units}
+    for variant in variants.load(variant_names):
+        listed_units = (unit for units in _collect_from_variant(variant, "UNITS") for unit in units)
+        units_by_name = {
+            name: unit for name, unit in units_by_name.items() if name not in variant.without_units
+        }
+        units_by_name |= {
+            unit.name: unit for unit in (*_collect_from_variant(variant, "UNIT"), *listed_units)
+        }
+    optional = _backlog_unit_names(variant_names) - {unit.name for unit in default_units}
+    return tuple(
+        replace(unit, optional=True) if name in optional else unit for name, unit in units_by_name.items()
+    )
 
 
-def _of_items(chosen: Sequence[str]) -> set[str]:
+def _backlog_unit_names(variant_names: Sequence[str]) -> set[str]:
     """Return the names of the units that backlog items add, including the units for their Kustomizations."""
     return {
         unit.name
-        for item in variants.load(chosen)
+        for item in variants.load(variant_names)
         if item.is_item
         for units in (
-            _of(item, "UNIT"),
-            *_of(item, "UNITS"),
+            _collect_from_variant(item, "UNIT"),
+            *_collect_from_variant(item, "UNITS"),
             kustomization.units({}, {}, item.folder / "platform"),
         )
         for unit in units
@@ -58,29 +67,32 @@ def _of_items(chosen: Sequence[str]) -> set[str]:
 
 def declared(name: str) -> Iterator[Any]:
     """Yield the named constant from every layer module that defines it, sorted by layer and module."""
-    for layer in sorted(pkgutil.iter_modules(units.__path__), key=lambda found: found.name):
+    for layer in sorted(pkgutil.iter_modules(units.__path__), key=lambda module_info: module_info.name):
         if layer.ispkg and layer.name.startswith("layer_"):
-            yield from _below(f"{units.__name__}.{layer.name}", name)
+            yield from _collect_from_package(f"{units.__name__}.{layer.name}", name)
 
 
-def of_variants(name: str, chosen: Sequence[str]) -> Iterator[Any]:
+def of_variants(name: str, variant_names: Sequence[str]) -> Iterator[Any]:
     """Yield the named attribute from every module of these variants that defines it."""
-    for variant in variants.load(chosen):
-        yield from _of(variant, name)
+    for variant in variants.load(variant_names):
+        yield from _collect_from_variant(variant, name)
 
 
-def _of(variant: variants.Variant, name: str) -> Iterator[Any]:
-    return _below(f"{variants.__name__}.{variant.name.replace('/', '.')}", name)
+def _collect_from_variant(variant: variants.Variant, name: str) -> Iterator[Any]:
+    return _collect_from_package(f"{variants.__name__}.{variant.name.replace('/', '.')}", name)
 
 
-def _joined(name: str, chosen: Sequence[str]) -> dict[str, Any]:
-    tables = (*_below(f"{units.__name__}.layer_02_services", name), *of_variants(name, chosen))
+def _merge_tables(name: str, variant_names: Sequence[str]) -> dict[str, Any]:
+    tables = (
+        *_collect_from_package(f"{units.__name__}.layer_02_services", name),
+        *of_variants(name, variant_names),
+    )
     return {key: value for table in tables for key, value in table.items()}
 
 
-def _below(package: str, name: str) -> Iterator[Any]:
+def _collect_from_package(package: str, name: str) -> Iterator[Any]:
     folders = importlib.import_module(package).__path__
-    for found in sorted(pkgutil.iter_modules(folders), key=lambda one: one.name):
-        module = importlib.import_module(f"{package}.{found.name}")
+    for module_info in sorted(pkgutil.iter_modules(folders), key=lambda module_info: module_info.name):
+        module = importlib.import_module(f"{package}.{module_info.name}")
         if hasattr(module, name) and not inspect.ismodule(getattr(module, name)):  # skip imported modules
             yield getattr(module, name)

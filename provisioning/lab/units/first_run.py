@@ -24,11 +24,11 @@ def succeeded(namespace: str, name: str) -> Gate[Lab]:
 def lacking(lab: Lab, namespace: str, name: str) -> tuple[str, ...]:
     """Return why no Job has succeeded yet, starting one if needed. Raises OSError or CannotObserve on API errors."""
     base = f"/apis/batch/v1/namespaces/{namespace}"
-    found = lab.api().get(f"CronJob {namespace}/{name}", f"{base}/cronjobs/{name}") or {}
-    if part(found, "status").get("lastSuccessfulTime"):
+    cronjob = lab.api().get(f"CronJob {namespace}/{name}", f"{base}/cronjobs/{name}") or {}
+    if part(cronjob, "status").get("lastSuccessfulTime"):
         return ()
-    jobs = [job for job in lab.api().list("Jobs", f"{base}/jobs") if _is_of(job, name)]
-    if all(_failed(job) for job in jobs):
+    jobs = [job for job in lab.api().list("Jobs", f"{base}/jobs") if _is_owned_by(job, name)]
+    if all(_has_failed(job) for job in jobs):
         # With the CronJob as owner, like a scheduled run.
         lab.kubectl(
             "create",
@@ -37,19 +37,23 @@ def lacking(lab: Lab, namespace: str, name: str) -> tuple[str, ...]:
             f"--from=cronjob/{name}",
             f"{name}-{secrets.token_hex(3)}",
         )
-    return tuple(f"{part(job, 'metadata').get('name')}: {_state(job)}" for job in jobs) or ("no run yet",)
+    return tuple(f"{part(job, 'metadata').get('name')}: {_describe_job(job)}" for job in jobs) or (
+        "no run yet",
+    )
 
 
-def _is_of(job: JsonObject, name: str) -> bool:
+def _is_owned_by(job: JsonObject, name: str) -> bool:
     return any(owner.get("name") == name for owner in parts(job, "metadata", "ownerReferences"))
 
 
-def _failed(job: JsonObject) -> bool:
+def _has_failed(job: JsonObject) -> bool:
     conditions = parts(job, "status", "conditions")
-    return any(one.get("type") == "Failed" and one.get("status") == "True" for one in conditions)
+    return any(
+        condition.get("type") == "Failed" and condition.get("status") == "True" for condition in conditions
+    )
 
 
-def _state(job: JsonObject) -> str:
+def _describe_job(job: JsonObject) -> str:
     status = part(job, "status")
     return ", ".join(
         f"{status[word]} {word}" for word in ("active", "succeeded", "failed") if status.get(word)

@@ -47,10 +47,10 @@ def units(
     timeouts: the name of the timeout for slow Kustomizations.
     after: additional unit dependencies that Flux does not know about.
     """
-    named = {found["metadata"]["name"]: found for found in written(repository)}
+    by_name = {kustomization["metadata"]["name"]: kustomization for kustomization in written(repository)}
     return tuple(
-        _unit(found, more.get(name), timeouts.get(name), (after or {}).get(name, ()))
-        for name, found in named.items()
+        _make_unit(kustomization, more.get(name), timeouts.get(name), (after or {}).get(name, ()))
+        for name, kustomization in by_name.items()
     )
 
 
@@ -58,30 +58,38 @@ def written(repository: Path = REPOSITORY) -> Iterator[JsonObject]:
     """Yield the Kustomizations as they are in the repository, without the root."""
     for pattern in ("*/flux-kustomization.yaml", "applications.yaml", "applications/*.yaml"):
         for file in sorted((repository / "k8s").glob(pattern)):
-            yield from (one for one in yaml.safe_load_all(file.read_text()) if one["kind"] == "Kustomization")
+            yield from (
+                document
+                for document in yaml.safe_load_all(file.read_text())
+                if document["kind"] == "Kustomization"
+            )
 
 
-def _unit(
-    found: JsonObject,
-    more: Callable[[Lab], tuple[str, ...]] | None,
+def _make_unit(
+    kustomization: JsonObject,
+    extra_check: Callable[[Lab], tuple[str, ...]] | None,
     timeouts: str | None,
     after: tuple[str, ...],
 ) -> Unit[Lab]:
-    name = found["metadata"]["name"]
-    layer = Layer(part(found, "metadata", "labels").get("layer", Layer.SERVICES))
-    read = (one["name"] for one in parts(found, "spec", "postBuild", "substituteFrom"))
+    name = kustomization["metadata"]["name"]
+    layer = Layer(part(kustomization, "metadata", "labels").get("layer", Layer.SERVICES))
+    source_names = (source["name"] for source in parts(kustomization, "spec", "postBuild", "substituteFrom"))
     needs = (
-        *(_of_plan(need["name"]) for need in parts(found, "spec", "dependsOn")),
-        *(_of_plan(one.removesuffix(outputs.SUFFIX)) for one in read if one.endswith(outputs.SUFFIX)),
+        *(_unit_name(need["name"]) for need in parts(kustomization, "spec", "dependsOn")),
+        *(
+            _unit_name(source_name.removesuffix(outputs.SUFFIX))
+            for source_name in source_names
+            if source_name.endswith(outputs.SUFFIX)
+        ),
     )
     if "relying_parties" in needs:
-        more = partial(login_start.astray, party=name)
+        extra_check = partial(login_start.astray, party=name)
     return Unit(
-        name=_of_plan(name),
+        name=_unit_name(name),
         layer=layer,
         needs=("flux", *needs, *after),
         gate=Gate(
-            observe=lambda lab: lacking(lab, name) or (more(lab) if more else ()),
+            observe=lambda lab: lacking(lab, name) or (extra_check(lab) if extra_check else ()),
             expected=f"the Kustomization {name} is applied, and works",
             # Layer 03 waits for public certificates.
             timeouts=timeouts or ("workload" if layer is Layer.SERVICES else "test_site"),
@@ -90,46 +98,50 @@ def _unit(
     )
 
 
-def _of_plan(name: str) -> str:
+def _unit_name(name: str) -> str:
     return name.replace("-", "_")
 
 
 def lacking(lab: Lab, name: str) -> tuple[str, ...]:
     """Return why a Kustomization is not applied, or which of its workloads are not complete."""
     path = f"/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/{NAMESPACE}/kustomizations/{name}"
-    found = lab.api().get(f"Kustomization {name}", path, optional=True)
-    if why := readiness.why_not(found):
+    kustomization = lab.api().get(f"Kustomization {name}", path, optional=True)
+    if reason := readiness.why_not(kustomization):
         # While Flux waits for the health of what it has applied, its condition names no object.
-        return (f"{name}: {why}", *(_incomplete(lab, found) if found and _is_late(found) else ()))
-    applied, newest = flux.Kustomization(found or {}).applied, git_server.head(lab)
+        return (
+            f"{name}: {reason}",
+            *(_workload_problems(lab, kustomization) if kustomization and _is_late(kustomization) else ()),
+        )
+    applied, newest = flux.Kustomization(kustomization or {}).applied, git_server.head(lab)
     if not applied.endswith(newest):
         return (f"{name}: {applied} is applied, but the Git server has {newest}",)
-    return tuple(_incomplete(lab, found or {}))
+    return tuple(_workload_problems(lab, kustomization or {}))
 
 
-def _is_late(found: JsonObject) -> bool:
+def _is_late(kustomization: JsonObject) -> bool:
     """Return whether a condition is over a minute old. Polling every workload sooner would slow the bootstrap."""
     changes = (
-        datetime.fromisoformat(one["lastTransitionTime"]) for one in parts(found, "status", "conditions")
+        datetime.fromisoformat(condition["lastTransitionTime"])
+        for condition in parts(kustomization, "status", "conditions")
     )
     return any(datetime.now(UTC) - change > _LATE for change in changes)
 
 
-def _incomplete(lab: Lab, found: JsonObject) -> Iterator[str]:
+def _workload_problems(lab: Lab, owner: JsonObject) -> Iterator[str]:
     """Yield the problems of the workloads and HelmReleases that a Kustomization or HelmRelease manages."""
     workloads: dict[str, list[str]] = defaultdict(list)
-    for entry in flux.inventory(found):
+    for entry in flux.inventory(owner):
         kind, namespace, name = entry.kind, entry.namespace, entry.name
         if kind in _WORKLOADS:
-            workloads[namespace or found["metadata"]["namespace"]].append(f"{kind.lower()}/{name}")
+            workloads[namespace or owner["metadata"]["namespace"]].append(f"{kind.lower()}/{name}")
         elif kind == "HelmRelease":
-            what, group = f"HelmRelease {namespace}/{name}", f"/apis/helm.{flux.GROUP}/v2"
+            object_name, group = f"HelmRelease {namespace}/{name}", f"/apis/helm.{flux.GROUP}/v2"
             release = lab.api().get(
-                what, f"{group}/namespaces/{namespace}/helmreleases/{name}", optional=True
+                object_name, f"{group}/namespaces/{namespace}/helmreleases/{name}", optional=True
             )
-            if why := readiness.why_not(release):
-                yield f"{what}: {why}"
-            yield from _incomplete(lab, release or {})
+            if reason := readiness.why_not(release):
+                yield f"{object_name}: {reason}"
+            yield from _workload_problems(lab, release or {})
     for namespace, names in workloads.items():
         yield from rollout.lacking(lab, namespace, *names)
 
@@ -137,5 +149,5 @@ def _incomplete(lab: Lab, found: JsonObject) -> Iterator[str]:
 def abort_if(lacks: tuple[str, ...]) -> str | None:
     """Return why waiting longer is pointless, or None."""
     # The condition may be from before the outputs existed.
-    invalid = (phrase for phrase in lacks if INVALID in phrase and outputs.SUFFIX not in phrase)
+    invalid = (problem for problem in lacks if INVALID in problem and outputs.SUFFIX not in problem)
     return next(invalid, None) or rollout.abort_if(lacks)

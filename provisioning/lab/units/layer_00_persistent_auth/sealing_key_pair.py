@@ -44,7 +44,7 @@ UNIT: Unit[Lab] = Unit(
     start=start,
     gate=Gate(
         observe=expires,
-        until=lambda ends: ends > dt.datetime.now(dt.UTC),
+        until=lambda expires_at: expires_at > dt.datetime.now(dt.UTC),
         expected="the sealing certificate is valid",
         timeouts="file",
     ),

@@ -45,18 +45,19 @@ def roots(lab: Lab, name: str) -> Path:
 
 def start(lab: Lab) -> None:
     """Start both ACME servers under the supervisor."""
-    names = sorted({_host(one) for one in environments(lab).values()})
+    names = sorted({_host(environment) for environment in environments(lab).values()})
     certificates.authority(lab.pki / "acme-https", "the lab's authority for ACME servers")
     if not (lab.pki / "acme-server.crt").exists():
         certificates.sign(
             lab.pki / "acme-https", lab.pki / "acme-server", names[0], serves=(*names, "127.0.0.1")
         )
     shared = {
-        f"/etc/pebble/https.{end}": (lab.pki / f"acme-server.{end}").read_text() for end in ("crt", "key")
+        f"/etc/pebble/https.{extension}": (lab.pki / f"acme-server.{extension}").read_text()
+        for extension in ("crt", "key")
     }
-    for name, one in environments(lab).items():
+    for name, environment in environments(lab).items():
         file = f"/etc/pebble/{name}.json"
-        port = urlsplit(one.directory).port or 443
+        port = urlsplit(environment.directory).port or 443
         lab.serve(
             HOST,
             f"pebble-{name}",
@@ -65,7 +66,10 @@ def start(lab: Lab) -> None:
             file,
             "-dnsserver",
             f"{lab.inventory.lab.resolver}:{_DNS_PORT}",
-            files={**shared, file: lab.render("public/pebble.json", port=port, management=_management(one))},
+            files={
+                **shared,
+                file: lab.render("public/pebble.json", port=port, management=_management_port(environment)),
+            },
             # By default Pebble waits up to 15 s before it validates, and rejects valid nonces to test clients.
             PEBBLE_VA_NOSLEEP="1",
             PEBBLE_WFE_NONCEREJECT="0",
@@ -74,13 +78,13 @@ def start(lab: Lab) -> None:
         )
 
 
-def _host(one: AcmeEnvironment) -> str:
-    return urlsplit(one.directory).hostname or ""
+def _host(environment: AcmeEnvironment) -> str:
+    return urlsplit(environment.directory).hostname or ""
 
 
-def _management(one: AcmeEnvironment) -> int:
+def _management_port(environment: AcmeEnvironment) -> int:
     """Return the loopback port on which Pebble serves its root certificate."""
-    return (urlsplit(one.directory).port or 443) + 1
+    return (urlsplit(environment.directory).port or 443) + 1
 
 
 def answering(lab: Lab) -> tuple[str, ...]:
@@ -88,13 +92,13 @@ def answering(lab: Lab) -> tuple[str, ...]:
     node = lab.vantage(lab.nodes[-1].name)
     return tuple(
         name
-        for name, one in environments(lab).items()
-        if _keep_root(lab, name, one) and _get(lab, node, one.directory)
+        for name, environment in environments(lab).items()
+        if _save_root(lab, name, environment) and _fetch_body(lab, node, environment.directory)
     )
 
 
-def _keep_root(lab: Lab, name: str, one: AcmeEnvironment) -> bool:
-    root = _get(lab, lab.vantage(HOST), f"https://127.0.0.1:{_management(one)}/roots/0")
+def _save_root(lab: Lab, name: str, environment: AcmeEnvironment) -> bool:
+    root = _fetch_body(lab, lab.vantage(HOST), f"https://127.0.0.1:{_management_port(environment)}/roots/0")
     file = roots(lab, name)
     if root and not (file.exists() and file.read_bytes() == root):
         file.parent.mkdir(exist_ok=True)
@@ -102,9 +106,9 @@ def _keep_root(lab: Lab, name: str, one: AcmeEnvironment) -> bool:
     return bool(root)
 
 
-def _get(lab: Lab, place: Vantage, url: str) -> bytes:
+def _fetch_body(lab: Lab, vantage: Vantage, url: str) -> bytes:
     """Return the response body; empty if there is none."""
-    reply = http.get(place, url, verify=https_authority(lab), timeout=5.0)
+    reply = http.get(vantage, url, verify=https_authority(lab), timeout=5.0)
     return reply.body if isinstance(reply, Response) and reply.status == HTTPStatus.OK else b""
 
 

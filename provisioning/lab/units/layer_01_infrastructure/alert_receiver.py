@@ -14,16 +14,16 @@ if TYPE_CHECKING:
 
 HOST, NAME = "internet", "alerts.example"
 URL = f"http://{NAME}/cgi-bin/notifications"
-_SERVED, _RECEIVED = "/srv/alerts", "/var/lib/alerts"
-_KEPT = 300
+_WEB_ROOT, _RECEIVED = "/srv/alerts", "/var/lib/alerts"
+_MAX_NOTIFICATIONS = 300
 
 
 def start(lab: Lab) -> None:
     """Write the script, and declare its web server."""
     (lab.root(HOST) / _RECEIVED.lstrip("/")).mkdir(parents=True, exist_ok=True)
-    script = lab.render("public/alerts.sh", folder=_RECEIVED, kept=_KEPT)
-    lab.write(HOST, f"{_SERVED}/cgi-bin/notifications", script, mode=0o755)
-    lab.declare(HOST, "alert-receiver", "/bin/busybox", "httpd", "-f", "-h", _SERVED)
+    script = lab.render("public/alerts.sh", folder=_RECEIVED, kept=_MAX_NOTIFICATIONS)
+    lab.write(HOST, f"{_WEB_ROOT}/cgi-bin/notifications", script, mode=0o755)
+    lab.declare(HOST, "alert-receiver", "/bin/busybox", "httpd", "-f", "-h", _WEB_ROOT)
 
 
 def answers(lab: Lab) -> bool:

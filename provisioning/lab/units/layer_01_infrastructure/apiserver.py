@@ -18,7 +18,7 @@ AUDIT_POLICY, AUDIT_LOG = "/etc/kubernetes/audit.yaml", "/var/log/kubernetes/aud
 
 def start(lab: Lab) -> None:
     """Declare the API servers."""
-    stores = ",".join(endpoint(host.address) for host in lab.controlplanes)
+    etcd_endpoints = ",".join(endpoint(host.address) for host in lab.controlplanes)
     for host in lab.controlplanes:
         lab.serve(
             host.name,
@@ -27,7 +27,7 @@ def start(lab: Lab) -> None:
             f"--advertise-address={host.address}",
             "--bind-address=0.0.0.0",
             "--secure-port=6443",
-            f"--etcd-servers={stores}",
+            f"--etcd-servers={etcd_endpoints}",
             f"--etcd-cafile={PKI}/etcd/ca.crt",
             f"--etcd-certfile={PKI}/apiserver-etcd-client.crt",
             f"--etcd-keyfile={PKI}/apiserver-etcd-client.key",

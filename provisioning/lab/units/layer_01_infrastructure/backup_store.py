@@ -40,10 +40,12 @@ def known_host(lab: Lab) -> str:
 
 def start(lab: Lab) -> None:
     """Create this cluster's folder, remove those of the oldest clusters, and declare the server."""
-    own = lab.backup_storage / folder(lab)
-    own.mkdir(parents=True, exist_ok=True)
-    former = sorted({*lab.backup_storage.iterdir()} - {own}, key=lambda path: -path.stat().st_mtime)
-    for path in former[_KEPT_CLUSTERS - 1 :]:
+    cluster_folder = lab.backup_storage / folder(lab)
+    cluster_folder.mkdir(parents=True, exist_ok=True)
+    older_folders = sorted(
+        {*lab.backup_storage.iterdir()} - {cluster_folder}, key=lambda path: -path.stat().st_mtime
+    )
+    for path in older_folders[_KEPT_CLUSTERS - 1 :]:
         shutil.rmtree(path)
     values = {"disk": DISK, "port": PORT, "user": USER}
     lab.serve(

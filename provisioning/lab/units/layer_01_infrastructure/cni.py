@@ -49,17 +49,19 @@ def start(lab: Lab) -> None:
 
 def unrouted(lab: Lab) -> tuple[str, ...]:
     """Return "node: n of m" for each node that lacks routes to other nodes' pods."""
-    wanted = len(lab.nodes) - 1
-    lacking: list[str] = []
+    expected_routes = len(lab.nodes) - 1
+    problems: list[str] = []
     for host in lab.nodes:
         table = network.within(network.namespace(lab.name, host.name), ["ip", "-4", "route"])
-        routes = sum(1 for line in table.splitlines() if line.startswith(_pods(lab)) and " via " in line)
-        if routes < wanted:
-            lacking.append(f"{host.name}: {routes} of {wanted}")
-    return tuple(lacking)
+        routes = sum(
+            1 for line in table.splitlines() if line.startswith(_pod_route_prefix(lab)) and " via " in line
+        )
+        if routes < expected_routes:
+            problems.append(f"{host.name}: {routes} of {expected_routes}")
+    return tuple(problems)
 
 
-def _pods(lab: Lab) -> str:
+def _pod_route_prefix(lab: Lab) -> str:
     # All pod networks are in one /16, whose first two octets identify their routes.
     return ".".join(str(lab.inventory.cluster.pod_network).split(".")[:2]) + "."
 

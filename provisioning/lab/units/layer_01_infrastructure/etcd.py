@@ -17,7 +17,7 @@ PKI = "/etc/kubernetes/pki/etcd"
 
 def start(lab: Lab, newer_flags: tuple[str, ...] = ("--snapshot-catchup-entries=1000",)) -> None:
     """Declare the members; all of them are in the initial cluster. newer_flags: flags that etcd 3.4 lacks."""
-    founders = ",".join(f"{host.name}=https://{host.address}:2380" for host in lab.controlplanes)
+    initial_cluster = ",".join(f"{host.name}=https://{host.address}:2380" for host in lab.controlplanes)
     for host in lab.controlplanes:
         lab.declare(
             host.name,
@@ -25,7 +25,7 @@ def start(lab: Lab, newer_flags: tuple[str, ...] = ("--snapshot-catchup-entries=
             "etcd",
             f"--name={host.name}",
             "--data-dir=/var/lib/etcd",
-            f"--initial-cluster={founders}",
+            f"--initial-cluster={initial_cluster}",
             "--initial-cluster-state=new",
             f"--initial-cluster-token={lab.name}",
             f"--initial-advertise-peer-urls=https://{host.address}:2380",
@@ -57,13 +57,17 @@ def start(lab: Lab, newer_flags: tuple[str, ...] = ("--snapshot-catchup-entries=
 def leaderless(lab: Lab) -> tuple[str, ...]:
     """Return "member: answer" for each member without a leader."""
     pki = lab.root(lab.controlplanes[0].name) / PKI.lstrip("/")
-    ours = Certificates(pki / "ca.crt", pki / "healthcheck-client.crt", pki / "healthcheck-client.key")
-    found: list[str] = []
+    client_certificates = Certificates(
+        pki / "ca.crt", pki / "healthcheck-client.crt", pki / "healthcheck-client.key"
+    )
+    problems: list[str] = []
     for host in lab.controlplanes:
-        said = status(lab.vantage("workstation"), endpoint(host.address), ours, timeout=2.0)
-        if isinstance(said, NetworkFailure) or not said.leader:
-            found.append(f"{host.name}: {said}")
-    return tuple(found)
+        member_status = status(
+            lab.vantage("workstation"), endpoint(host.address), client_certificates, timeout=2.0
+        )
+        if isinstance(member_status, NetworkFailure) or not member_status.leader:
+            problems.append(f"{host.name}: {member_status}")
+    return tuple(problems)
 
 
 UNIT: Unit[Lab] = Unit(

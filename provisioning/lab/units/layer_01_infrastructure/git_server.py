@@ -44,7 +44,7 @@ def known_host(lab: Lab) -> str:
 def start(lab: Lab) -> None:
     """Declare the ssh server."""
     path = urlsplit(url()).path
-    fetching = f"restrict,command=\"git-upload-pack '{path}'\""
+    fetch_only_options = f"restrict,command=\"git-upload-pack '{path}'\""
     keys = {key: (lab.persistent / f"{key}.pub").read_text() for key in ("operator", "deploy")}
     lab.serve(
         HOST,
@@ -54,7 +54,7 @@ def start(lab: Lab) -> None:
         files={
             "/etc/git/serve.sh": lab.render("public/git_server.sh", path=path),
             "/etc/git/sshd_config": lab.render("public/git_sshd_config"),
-            "/etc/git/authorized_keys": f"{keys['operator']}{fetching} {keys['deploy']}",
+            "/etc/git/authorized_keys": f"{keys['operator']}{fetch_only_options} {keys['deploy']}",
             "/etc/git/host.key": (lab.persistent / "git_host").read_text(),
         },
     )

@@ -16,7 +16,7 @@ def start(lab: Lab) -> None:
     config = lab.pki / f"kubeadm-{lab.controlplanes[0].name}.yaml"
     kubeconfig = lab.pki / "kube-proxy.conf"
     if not kubeconfig.exists():
-        kubeconfig.write_text(_user(lab, config))
+        kubeconfig.write_text(_generate_kubeconfig(lab, config))
     for host in lab.nodes:
         lab.write(host.name, "/etc/kubernetes/kube-proxy.conf", kubeconfig.read_text(), mode=0o600)
         lab.write(host.name, "/etc/kubernetes/kube-proxy.yaml", lab.render("kube_proxy.yaml", host=host))
@@ -29,7 +29,7 @@ def start(lab: Lab) -> None:
         )
 
 
-def _user(lab: Lab, config: object) -> str:
+def _generate_kubeconfig(lab: Lab, config: object) -> str:
     return lab.run(["kubeadm", "kubeconfig", "user", "--config", config, "--client-name=system:kube-proxy"])
 
 

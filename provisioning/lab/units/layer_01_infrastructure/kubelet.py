@@ -33,8 +33,8 @@ def start(lab: Lab) -> None:
 
 def unregistered(lab: Lab) -> tuple[str, ...]:
     """Return the names of the nodes that are not registered."""
-    known = {node.name for node in nodes(lab.api())}
-    return tuple(host.name for host in lab.nodes if host.name not in known)
+    registered = {node.name for node in nodes(lab.api())}
+    return tuple(host.name for host in lab.nodes if host.name not in registered)
 
 
 UNIT: Unit[Lab] = Unit(

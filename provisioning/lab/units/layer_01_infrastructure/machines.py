@@ -15,36 +15,36 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
     from clusterspec.provisioning.lab.topology import Host
 
-_AT_ONCE = 4
+_PARALLEL_BOOTS = 4
 
 
 def start(lab: Lab) -> None:
     """Power on the machines that are off."""
-    on = {one.host for one in machine.running(lab.name)}
+    running_hosts = {running_machine.host for running_machine in machine.running(lab.name)}
     hosts = "\n".join(f"{host.address} {host.name}" for host in lab.topology.hosts)
     for host in lab.machines:
         lab.write(host.name, "/etc/hosts", f"127.0.0.1 localhost\n{hosts}\n")
         # Nodes use the public resolver, as the owner's do; pods use the cluster DNS.
         lab.write(host.name, "/etc/resolv.conf", f"nameserver {lab.inventory.lab.resolver}\n")
-    _power_on(lab, [host for host in lab.machines if host.name not in on])
+    _power_on(lab, [host for host in lab.machines if host.name not in running_hosts])
 
 
 def _power_on(lab: Lab, hosts: list[Host]) -> None:
     """Boot the hosts a few at a time. A ThreadPoolExecutor would keep booting them after an interrupt."""
-    left: queue.SimpleQueue[Host] = queue.SimpleQueue()
+    pending: queue.SimpleQueue[Host] = queue.SimpleQueue()
     failures: list[Exception] = []
     for host in hosts:
-        left.put(host)
+        pending.put(host)
 
-    def work() -> None:
+    def boot_pending_hosts() -> None:
         with contextlib.suppress(queue.Empty):
             while not failures:
                 try:
-                    lab.power_on(left.get_nowait())
+                    lab.power_on(pending.get_nowait())
                 except OSError as error:
                     failures.append(error)
 
-    threads = [threading.Thread(target=work, daemon=True) for _ in range(_AT_ONCE)]
+    threads = [threading.Thread(target=boot_pending_hosts, daemon=True) for _ in range(_PARALLEL_BOOTS)]
     for thread in threads:
         thread.start()
     for thread in threads:
@@ -60,7 +60,8 @@ UNIT: Unit[Lab] = Unit(
     start=start,
     gate=Gate(
         observe=lambda lab: (
-            {one.host for one in machine.running(lab.name)} ^ {host.name for host in lab.machines}
+            {running_machine.host for running_machine in machine.running(lab.name)}
+            ^ {host.name for host in lab.machines}
         ),
         expected="every machine of the topology is on",
         timeouts="machine",

@@ -30,7 +30,7 @@ UNIT: Unit[Lab] = Unit(
     start=start,
     gate=Gate(
         observe=lambda lab: network.namespaces(lab.name),
-        until=lambda found: len(found) > 0,
+        until=lambda namespaces: len(namespaces) > 0,
         expected="the network segments exist",
         timeouts="file",
     ),

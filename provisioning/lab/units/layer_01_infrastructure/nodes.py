@@ -28,9 +28,9 @@ def start(lab: Lab) -> None:
 
 def unready(lab: Lab) -> tuple[str, ...]:
     """Return the reason for each node whose condition Ready is not True."""
-    known = {node.name: node for node in nodes(lab.api())}
-    missing = [f"{host.name} is not registered" for host in lab.nodes if host.name not in known]
-    return (*missing, *(str(node) for node in known.values() if not node.ready))
+    nodes_by_name = {node.name: node for node in nodes(lab.api())}
+    missing = [f"{host.name} is not registered" for host in lab.nodes if host.name not in nodes_by_name]
+    return (*missing, *(str(node) for node in nodes_by_name.values() if not node.ready))
 
 
 UNIT: Unit[Lab] = Unit(

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 def start(lab: Lab) -> None:
     """Bind kubeadm's group of administrators; on a new cluster only the super-admin may do that."""
-    done = lab.vantage("workstation").run(
+    process = lab.vantage("workstation").run(
         [
             str(lab.artifacts.bin / "kubectl"),
             f"--kubeconfig={lab.pki / 'super-admin.conf'}",
@@ -22,16 +22,16 @@ def start(lab: Lab) -> None:
             "--server-side",
             "--force-conflicts",
             "-f",
-            str(_manifest(lab)),
+            str(_write_manifest(lab)),
         ],
         timeout=30,
     )
-    if done.returncode != 0:
-        msg = f"the administrators' ClusterRoleBinding could not be applied: {done.stderr.strip()}"
+    if process.returncode != 0:
+        msg = f"the administrators' ClusterRoleBinding could not be applied: {process.stderr.strip()}"
         raise OSError(msg)
 
 
-def _manifest(lab: Lab) -> str:
+def _write_manifest(lab: Lab) -> str:
     file = lab.state / "operator_access.yaml"
     file.write_text(lab.render("operator_access.yaml"))
     return str(file)

@@ -35,16 +35,18 @@ def start(lab: Lab) -> None:
 
 def zones(lab: Lab) -> dict[str, list[str]]:
     """Return the records of each zone, by its name."""
-    return {name: zone(lab, name) for name in ("", *_above(lab), "example")}
+    return {name: zone(lab, name) for name in ("", *_ancestor_zones(lab), "example")}
 
 
 def serve(lab: Lab, zones: Mapping[str, list[str]]) -> None:
     """Declare the server with these zones."""
     files = {
-        _file(name): lab.render("public/parent_zone.txt", zone=name, ttl=TTL, server=SERVER, records=records)
+        _zone_file(name): lab.render(
+            "public/parent_zone.txt", zone=name, ttl=TTL, server=SERVER, records=records
+        )
         for name, records in zones.items()
     }
-    entries = (f'zone "{name or "."}" {{ type master; file "{_file(name)}"; }};\n' for name in zones)
+    entries = (f'zone "{name or "."}" {{ type master; file "{_zone_file(name)}"; }};\n' for name in zones)
     files["/etc/powerdns/named.conf"] = "".join(entries)
     files["/etc/powerdns/pdns.conf"] = lab.render("public/parent_pdns.conf")
     lab.serve(HOST, "pdns", "/bin/sh", "-c", COMMAND, files=files)
@@ -54,7 +56,10 @@ def zone(lab: Lab, name: str) -> list[str]:
     """The records of one zone, except SOA and NS, in zone file format."""
     servers = lab.dns.nameservers
     if name == "example":
-        hosts = {urlsplit(one.directory).hostname for one in (lab.acme.production, lab.acme.staging)}
+        hosts = {
+            urlsplit(environment.directory).hostname
+            for environment in (lab.acme.production, lab.acme.staging)
+        }
         hosts.add(alert_receiver.NAME)
         hosts.update(lab.inventory.registry.mirrored if lab.inventory.registry else ())
         return [
@@ -71,17 +76,17 @@ def zone(lab: Lab, name: str) -> list[str]:
             *(f"{server}. IN A {lab.inventory.lab.vps_public}" for server in servers),
             *(f"{site}. IN A {lab.inventory.lab.vps_public}" for site in lab.front.own_sites),
         ]
-    below = [each for each in (*_above(lab), "example") if each.partition(".")[2] == name]
-    return [f"{each}. IN NS {SERVER}" for each in below]
+    child_zones = [child for child in (*_ancestor_zones(lab), "example") if child.partition(".")[2] == name]
+    return [f"{child}. IN NS {SERVER}" for child in child_zones]
 
 
-def _above(lab: Lab) -> tuple[str, ...]:
+def _ancestor_zones(lab: Lab) -> tuple[str, ...]:
     """Return the zones between the root and the cluster's, from the top: `com`, `agentydragon.com`."""
     labels = lab.dns.parent.split(".")
-    return tuple(".".join(labels[place:]) for place in reversed(range(len(labels))))
+    return tuple(".".join(labels[index:]) for index in reversed(range(len(labels))))
 
 
-def _file(name: str) -> str:
+def _zone_file(name: str) -> str:
     return f"/etc/powerdns/{name or 'root'}.zone"
 
 

@@ -30,23 +30,23 @@ def start(lab: Lab) -> None:
     shutil.rmtree(lab.pki, ignore_errors=True)
     lab.pki.mkdir(parents=True, mode=0o700)
     first, *others = lab.controlplanes
-    _kubeadm(lab, first, lab.pki / "shared", "certs", "ca")
+    _run_kubeadm_phase(lab, first, lab.pki / "shared", "certs", "ca")
     certificates.name_the_lab(lab.pki / "shared/ca", lab.name)
     # Only the _SHARED files are used. In kubeadm 1.30, the `sa` phase alone ignores --config and goes online.
-    _kubeadm(lab, first, lab.pki / "shared", "certs", "all")
+    _run_kubeadm_phase(lab, first, lab.pki / "shared", "certs", "all")
     for host in (first, *others):
         folder = _etc_kubernetes(lab, host) / "pki"
         for name in _SHARED:
             _copy_pair(lab.pki / "shared" / name, folder / name)
-        _kubeadm(lab, host, folder, "certs", "all")
+        _run_kubeadm_phase(lab, host, folder, "certs", "all")
         for name in ("controller-manager", "scheduler"):
-            _kubeadm(lab, host, folder, "kubeconfig", name, "--kubeconfig-dir", folder.parent)
+            _run_kubeadm_phase(lab, host, folder, "kubeconfig", name, "--kubeconfig-dir", folder.parent)
         sign(lab, folder / "vip-check", VIP_CHECK)
     for host in lab.nodes:
         folder = _etc_kubernetes(lab, host)
         shared = lab.pki / "shared"
         _copy(shared / "ca.crt", folder / "pki/ca.crt")
-        _kubeadm(lab, host, shared, "kubeconfig", "kubelet", "--kubeconfig-dir", folder)
+        _run_kubeadm_phase(lab, host, shared, "kubeconfig", "kubelet", "--kubeconfig-dir", folder)
         # kubeadm sets the host's own API server, which a worker does not have, and which may be down on a control-plane
         # node. The kubelet must use the API VIP.
         kubelet = folder / "kubelet.conf"
@@ -63,8 +63,10 @@ def start(lab: Lab) -> None:
             "system:nodes",
             serves=(host.name, host.address),
         )
-    _kubeadm(lab, first, lab.pki / "shared", "kubeconfig", "admin", "--kubeconfig-dir", lab.pki)
-    _kubeadm(lab, first, lab.pki / "shared", "kubeconfig", "super-admin", "--kubeconfig-dir", lab.pki)
+    _run_kubeadm_phase(lab, first, lab.pki / "shared", "kubeconfig", "admin", "--kubeconfig-dir", lab.pki)
+    _run_kubeadm_phase(
+        lab, first, lab.pki / "shared", "kubeconfig", "super-admin", "--kubeconfig-dir", lab.pki
+    )
     shutil.copy(lab.pki / "admin.conf", lab.kubeconfig)
     lab.kubeconfig.chmod(0o600)
     (lab.pki / "complete").touch()
@@ -76,10 +78,12 @@ def _etc_kubernetes(lab: Lab, host: Host) -> Path:
     return folder
 
 
-def _kubeadm(lab: Lab, host: Host, folder: Path, phase: str, name: str, *more: object) -> None:
+def _run_kubeadm_phase(
+    lab: Lab, host: Host, folder: Path, phase: str, name: str, *extra_args: object
+) -> None:
     config = lab.pki / f"kubeadm-{host.name}.yaml"
     config.write_text(lab.render("kubeadm.yaml", host=host, certificates=folder))
-    lab.run(["kubeadm", "init", "phase", phase, name, "--config", config, *more])
+    lab.run(["kubeadm", "init", "phase", phase, name, "--config", config, *extra_args])
 
 
 def _copy_pair(source: Path, target: Path) -> None:
