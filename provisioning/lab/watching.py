@@ -1,4 +1,4 @@
-"""A build of the lab on a display, outside a run of the specification."""
+"""Show the progress of a lab build that is not part of a test run."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ from clusterspec.redaction.redactor import Redactor
 
 @contextlib.contextmanager
 def shown(provider: LabProvider) -> Generator[Path]:
-    """Show what the provider builds in this block on the standard error; yields the file with the details."""
+    """Show the provider's progress on standard error during this block, and yield the path of the detailed log."""
     total, runs, known = len(provider.units()), bool(provider.generation()), Redactor()
-    stage = Units("converging the lab that runs", 0.0, {}, total) if runs else units.stage(total)
+    stage = Units("converging the running lab", 0.0, {}, total) if runs else units.stage(total)
     outlook = Outlook(slowness=reference.slowness())
     outlook.guessed = runs
     details = artifacts.emptied(f"{provider.name}.log")

@@ -1,4 +1,4 @@
-"""The gate of a relying party: a login that starts there leads to the identity provider."""
+"""The readiness check for an SSO application: starting a login must redirect to the identity provider."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _SECONDS = 5.0
 
 
 def astray(lab: Lab, party: str) -> tuple[str, ...]:
-    """Return the address to which a login leads, if it is not the provider's public one."""
+    """Return why the application's login does not redirect to the provider's public hostname; empty if it does."""
     if found := publishing.uncertified(lab, party):
         return found
     planned = lab.inventory.relying_parties[party]

@@ -1,4 +1,4 @@
-"""Whether clients reach a service by its public name."""
+"""Check that clients can reach a service at its public hostname."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def unserved(
     vantage: NamespaceVantage | None = None,
     text: str = "",
 ) -> tuple[str, ...]:
-    """Return why a path of a service is no 200 with this text; by default for a client on the internet."""
+    """Return why a service's path does not respond with 200 and this text, by default to an internet client."""
     if found := uncertified(lab, service):
         return found
     vantage, url = vantage or visitor(lab), f"https://{lab.inventory.services[service].host}{path}"

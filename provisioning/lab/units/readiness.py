@@ -1,4 +1,4 @@
-"""The condition Ready of objects of cert-manager and Flux."""
+"""Read the Ready condition of cert-manager and Flux objects."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The gate of workloads: rolled out as declared, every replica ready."""
+"""A readiness gate for workloads: the newest template is rolled out and every replica is ready."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 CRASH_LOOP, WITHIN = 5, timedelta(minutes=10)
 """A pod whose containers restarted this often, this soon after its start, counts as crash-looping.
 
-An old one may have restarted as often because the API was away, and its next start will succeed.
+An older pod may have restarted as often during an API outage, and its next start will succeed.
 """
 _CRASHING = "crash-looping: "
 

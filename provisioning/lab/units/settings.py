@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 _CHARTS = ("cert-manager", "external-dns", "external-secrets", "metallb", "sealed-secrets")
-"""Their values take the name and the tag of an image separately."""
+"""Helm charts whose values take the image name and tag separately."""
 
 
 def values(lab: Lab) -> dict[str, str]:
@@ -110,7 +110,7 @@ def _of_backups(lab: Lab) -> dict[str, str]:
 
 
 def _checksums(lab: Lab, values: Mapping[str, str]) -> dict[str, str]:
-    """Return FOLDER_checksum for each folder that uses it: as an annotation, it replaces pods after any change."""
+    """Return FOLDER_checksum for each folder that uses it as a pod annotation, to trigger a rollout on any change."""
     found: dict[str, str] = {}
     for folder in sorted((lab.repository / "k8s").iterdir()):
         name = f"{_variable(folder.name)}_checksum"

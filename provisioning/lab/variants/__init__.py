@@ -1,23 +1,24 @@
-"""The variants of the lab, which `cluster.variants` of an inventory chooses: each is a folder beside this file.
+"""Lab variants. Each is a folder in this package, selected by the inventory's `cluster.variants`.
 
-`variant.toml` has the keys of `Variant`. All else in the folder is optional, and is added to the lab's own or replaces
-what has the same name:
+`variant.toml` sets the fields of `Variant`. Everything else in the folder is optional; it extends the default lab, or
+replaces the part with the same name:
 
-    platform/            files of the platform's repository; a new Kustomization of Flux is listed in the root
-    *.py                 `UNIT` or `UNITS`; `MORE`, further gates of Kustomizations; `variables(lab)`, those of Flux;
-                         `completed(inventory, workspace)`, the inventory with keys that name the lab's folders
-    manifests/           templates of units
-    pins.toml, modules/  further programs
-    images/              definitions of images
+    platform/            files for the platform's repository; a new Flux Kustomization is added to the root
+    *.py                 `UNIT` or `UNITS`: bootstrap units
+                         `MORE`: additional readiness checks for Kustomizations
+                         `variables(lab)`: additional Flux substitution variables
+                         `completed(inventory, workspace)`: adds inventory keys that depend on the lab's paths
+    manifests/           templates for the units
+    pins.toml, modules/  additional programs
+    images/              image definitions
 
-A folder in it with a `variant.toml` of its own is an item, such as `backlog/website`. It is laid out like a variant,
-and comes with its variant. A bootstrap goes on without an item that does not become ready, so only its scenarios fail.
+A subfolder with its own `variant.toml` is an item, such as `backlog/website`. It has the same layout and is enabled
+with its variant. If an item does not become ready, the bootstrap continues and only that item's scenarios fail.
 
-A `standalone` variant is another platform. It takes nothing of the lab but the units that it lists and the images
-that it names, and has these too:
+A `standalone` variant is a different platform. It reuses only the units and images that it lists, and also has:
 
-    inventory.toml       the description from which it is built
-    *.py                 `topology(inventory)`, its hosts and networks
+    inventory.toml       the inventory from which it is built
+    *.py                 `topology(inventory)`: its hosts and networks
 
 A variant with a `[subset]` table is a smaller lab. It keeps only the parts of the default lab that the table lists.
 """
@@ -40,7 +41,7 @@ FILE = "variant.toml"
 class Edit:
     """The replacement of a text that occurs once in a file of the platform's repository.
 
-    With ``until``, all up to the next occurrence of that text is replaced too; an empty one is the end of the file.
+    With ``until``, the replacement extends to the next occurrence of that text, or to the end of the file if empty.
     """
 
     file: str
@@ -70,33 +71,33 @@ class Subset:
 
 @dataclass(frozen=True, slots=True)
 class Variant:
-    """One variant."""
+    """A lab variant, as defined by its `variant.toml`."""
 
     folder: Path
     description: str
     inventory: Mapping[str, Any] = field(default_factory=dict[str, Any])
-    """Keys that the lab's inventory gets. An array of tables is appended."""
+    """Keys merged into the lab's inventory. An array of tables is appended."""
     without_keys: Iterable[str] = ()
-    """Keys that are removed before those are added, such as `identity.allowed_group`."""
+    """Inventory keys removed before the merge, such as `identity.allowed_group`."""
     without_files: Iterable[str] = ()
     """Files and folders of `platform/` that are left out."""
     without_units: Iterable[str] = ()
     edits: Iterable[Edit] = ()
     stand_ins: Mapping[str, tuple[str, str]] = field(default_factory=dict[str, tuple[str, str]])
-    """For each the product that it stands for, and the reason."""
+    """The variant's substitutes, each with the product that it replaces and the reason."""
     without_stand_ins: Iterable[str] = ()
-    """Those of the lab that this variant replaces by the product."""
+    """The default lab's substitutes that this variant replaces with the real product."""
     standalone: bool = False
     images: Iterable[str] = ()
-    """Of a standalone variant: the lab's images that it needs besides its own."""
+    """For a standalone variant: the default lab's images that it also needs."""
     grown_from: str = ""
-    """Of a standalone variant: another one, whose pins, images and templates it has too."""
+    """For a standalone variant: the variant whose pins, images and templates it inherits."""
     inventory_with: Mapping[str, Any] = field(default_factory=dict[str, Any])
-    """Further keys, by the name of another variant with which it is combined."""
+    """Additional inventory keys that apply only in combination with another variant, by that variant's name."""
     takes: Iterable[str] = ()
     """Pins, images and folders of `platform/k8s` of other variants, by name: "gateway/oauth2-proxy"."""
     built: Iterable[str] = ()
-    """Planned scenarios that must pass with it. They are added to `cluster.built`."""
+    """Planned scenarios that must pass on this variant. They are added to `cluster.built`."""
     subset: Subset | None = None
     stand_in_kinds: Mapping[str, str] = field(default_factory=dict[str, str])
     """The `StandIn.kind` of each stand-in: the third value of its entry in `[stand_ins]`."""
@@ -105,12 +106,12 @@ class Variant:
 
     @property
     def name(self) -> str:
-        """Its name in an inventory; for an item, "VARIANT/ITEM"."""
+        """The variant's name in an inventory; for an item, "VARIANT/ITEM"."""
         return self.folder.relative_to(HERE).as_posix()
 
     @property
     def is_item(self) -> bool:
-        """Whether it is a part of another variant."""
+        """Whether this is an item, nested inside another variant."""
         return self.folder.parent != HERE
 
 
@@ -133,7 +134,7 @@ def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
 
 
 def standalone(chosen: Iterable[str]) -> Variant | None:
-    """Return the variant if it is another platform. Raises Problem."""
+    """Return the selected standalone variant, or None. Raises Problem for an invalid selection."""
     return next((variant for variant in load(chosen) if variant.standalone), None)
 
 
@@ -153,7 +154,7 @@ def having(chosen: Iterable[str], name: str) -> list[Path]:
 
 
 def taken(chosen: Iterable[str]) -> list[tuple[str, str]]:
-    """Return what these variants take from others: the other variant, and the name of its pin or image."""
+    """Return the pins and images that these variants borrow, as (source variant, name) pairs."""
     words = (word.partition("/") for one in load(chosen) for word in one.takes)
     return list(dict.fromkeys((variant, name) for variant, _, name in words))
 

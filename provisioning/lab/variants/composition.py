@@ -1,4 +1,4 @@
-"""The inventory and the repository of the platform as variants change them, kept in the cache by their content."""
+"""Apply variants to the lab's inventory and platform repository. The results are cached by content hash."""
 
 from __future__ import annotations
 
@@ -87,7 +87,7 @@ def _change(files: dict[str, tuple[bytes, int]], variant: Variant) -> None:
     for word in variant.takes:
         other, _, name = word.partition("/")
         taken = _files(variants.HERE / other / "platform/k8s" / name)
-        # Not over those that the other variant has brought itself, and may have edited.
+        # Existing files win: the other variant may already have added and edited them.
         files.update({f"k8s/{name}/{path}": one for path, one in taken.items()} | files)
     files.update(_files(variant.folder / "platform"))
     for edit in variant.edits:

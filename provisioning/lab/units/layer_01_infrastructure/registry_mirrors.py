@@ -1,6 +1,6 @@
-"""The registry mirrors of each node's container runtime: the platform's registry first, then the original one.
+"""Configure containerd on each node to pull through the platform's registry, and fall back to upstream.
 
-containerd reads this at every pull. Until the platform's registry runs, it pulls from the original one.
+containerd reads this configuration on every pull, and uses the upstream registry until the mirror is running.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 PREFIX = "/docker-hub-proxy"
-"""The path in the platform's registry below which it caches the public one."""
+"""The path in the platform's registry that serves the Docker Hub pull-through cache."""
 
 
 def mirror(lab: Lab, registry: str = "") -> str:

@@ -1,4 +1,4 @@
-"""The sealing key pair of layer 00 in the cluster, before sealed-secrets starts and would generate another one."""
+"""Install the layer 00 sealing key pair before the sealed-secrets controller starts and generates its own."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The ssh servers of the VPS and of the host on the internet, by which a pod has them as vantage points."""
+"""SSH servers on the VPS and the internet host, so that a test run in a pod can probe from those hosts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A registry on the public internet, with images that the cluster has not pulled. Stands for public registries."""
+"""A substitute for public registries such as Docker Hub, with images that the cluster has not pulled yet."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def names(lab: Lab) -> tuple[str, ...]:
 
 
 def name(lab: Lab) -> str:
-    """Return the one that stands for Docker Hub."""
+    """Return the hostname that replaces Docker Hub."""
     return names(lab)[0]
 
 

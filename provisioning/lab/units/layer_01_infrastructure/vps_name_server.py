@@ -49,7 +49,7 @@ def _make_database(lab: Lab) -> None:
 
 
 def answers(lab: Lab) -> str:
-    """Return the server's answer to a client on the internet; for an empty zone that is SERVFAIL."""
+    """Return the response code that an internet client gets (SERVFAIL for an empty zone), or "" for no response."""
     server = str(lab.inventory.lab.vps_public)
     answer = dns.query(lab.vantage("internet"), server, lab.inventory.cluster.domain, "SOA", timeout=2)
     return answer.rcode if isinstance(answer, Answer) else ""

@@ -1,4 +1,4 @@
-"""The proxy on the VPS: SNI passthrough for the cluster's names; it serves all other names itself."""
+"""The nginx proxy on the VPS, which passes TLS for the cluster's hostnames through by SNI and serves the rest."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def start(lab: Lab) -> None:
 
 
 def shown(lab: Lab) -> str:
-    """Return the issuer of the certificate that the VPS presents for an unknown name; empty for none."""
+    """Return the subject of the certificate that the VPS presents for an unknown hostname, or "" on failure."""
     address = str(lab.inventory.lab.vps_public)
     seen = tls.handshake(lab.vantage("internet"), address, 443, _UNKNOWN, timeout=2)
     return seen.subject if isinstance(seen, Handshake) else ""

@@ -1,4 +1,4 @@
-"""Flux, which applies the platform's repository; ready when it has applied the list of its Kustomizations."""
+"""Install Flux, which applies the platform's repository. Ready when the root Kustomization is applied."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def start(lab: Lab) -> None:
 
 
 def install(lab: Lab, values: Mapping[str, str]) -> None:
-    """Apply the controllers, the values of the variables, and the objects by which they follow the repository."""
+    """Apply the Flux controllers, the substitution variables, the GitRepository and the root Kustomization."""
     access = {
         "identity": encoded(lab.persistent / "deploy"),
         "identity.pub": encoded(lab.persistent / "deploy.pub"),
@@ -47,7 +47,7 @@ def install(lab: Lab, values: Mapping[str, str]) -> None:
 
 
 def _prompt(lab: Lab) -> None:
-    """Let Flux fetch at once what has been pushed, instead of after its interval."""
+    """Request an immediate fetch if the GitRepository is behind the Git server."""
     found = lab.api().get(f"GitRepository {ROOT}", _SOURCE) or {}
     revision = str(part(found, "status", "artifact").get("revision", ""))
     if revision and not revision.endswith(git_server.head(lab)):

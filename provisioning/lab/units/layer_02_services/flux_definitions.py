@@ -1,4 +1,4 @@
-"""The resource definitions of Flux. They come first, so that its controllers and objects can be applied at once."""
+"""Install the Flux CRDs first, so that the controllers and their objects can then be applied in one step."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ if TYPE_CHECKING:
 
 CONTROLLERS = ("source-controller", "kustomize-controller", "notification-controller")
 STAND_IN = "helm-controller"
-"""Its Deployment and its definition are the lab's own."""
+"""The controller that the lab simulates, with its own Deployment and CRD."""
 SERVED = ("kustomize.toolkit.fluxcd.io/v1/kustomizations", "source.toolkit.fluxcd.io/v1/gitrepositories")
-"""What the bootstrap itself creates."""
+"""The Flux resources that the bootstrap itself creates."""
 
 
 def start(lab: Lab) -> None:
-    """Apply the definitions of each controller."""
+    """Apply the CRDs of each controller."""
     files = (
         file
         for controller in CONTROLLERS
@@ -30,7 +30,7 @@ def start(lab: Lab) -> None:
 
 
 def served(lab: Lab) -> bool:
-    """Return True; raises CannotObserve while the API does not serve them."""
+    """Return True once the API serves the Flux CRDs. Raises CannotObserve until then."""
     return all(lab.api().get(kind, f"/apis/{kind}") for kind in SERVED)
 
 

@@ -18,7 +18,7 @@ SERVICE, ADMINISTRATOR = "identity", "identity-admin"
 
 
 def namespace(lab: Lab) -> str:
-    """Return its namespace."""
+    """Return Keycloak's namespace."""
     return lab.inventory.services["identity"].namespace
 
 
@@ -28,7 +28,7 @@ def settings(lab: Lab) -> Identity:
 
 
 def address(lab: Lab) -> str:
-    """Return its URL in the cluster, which needs no certificate."""
+    """Return Keycloak's in-cluster URL, which uses plain HTTP."""
     return f"http://{SERVICE}.{namespace(lab)}.svc.cluster.local"
 
 
@@ -38,7 +38,7 @@ def userinfo(lab: Lab) -> str:
 
 
 def administration(lab: Lab) -> Keycloak:
-    """Return the client of its admin API, by its name in the cluster.
+    """Return a client for Keycloak's admin API at the in-cluster URL.
 
     Raises:
         OSError: the administrator's password does not exist.

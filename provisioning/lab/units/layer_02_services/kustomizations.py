@@ -1,6 +1,7 @@
-"""What Flux applies from the platform's repository: a unit for each of its Kustomizations.
+"""One bootstrap unit for each Flux Kustomization in the platform's repository.
 
-`MORE` has what a gate observes beyond complete workloads. At an application with single sign-on, a login must start.
+`MORE` adds readiness checks beyond the rollout of the workloads. An application with SSO must also redirect logins to
+the identity provider.
 """
 
 from __future__ import annotations
@@ -49,7 +50,7 @@ MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
 }
 TIMEOUTS = {"authentik": "identity_provider"}
 AFTER = {"identity-backup": ("vault_oidc",), "powerdns-backup": ("gitea", "matrix")}
-"""The first backups have the realm with its clients, and the DNS records of the last applications.
+"""Extra dependencies, so that the first backups include the OIDC clients and the last applications' DNS records.
 
 A restore test cannot tell the age of a record that was written during the dump.
 """

@@ -1,6 +1,6 @@
-"""The Secrets that the manifests in Git refer to, and that no controller of the cluster makes.
+"""The Secrets that the manifests in Git reference but that no controller creates.
 
-They exist before Flux applies those manifests, so that no pod waits for them.
+The Secrets are created before Flux applies the manifests, so that no pod has to wait for them.
 """
 
 from __future__ import annotations
@@ -20,14 +20,14 @@ if TYPE_CHECKING:
 
 
 def start(lab: Lab) -> None:
-    """Create the missing ones."""
+    """Create the Secrets that do not exist yet."""
     powerdns_api.key(lab)
     credentials.keep(
         lab, vault_api.KEYS, "unseal-key", vault_api.namespace(lab), make=credentials.symmetric_key
     )
     credentials.keep(lab, "webhook-token", "token", "flux-system")
     credentials.keep(lab, "mariadb", "MARIADB_PASSWORD", powerdns_api.NAMESPACE)
-    # MetalLB's controller would make this one, while the speakers wait.
+    # MetalLB's controller would create this Secret itself, but the speakers would have to wait for it.
     credentials.keep(lab, "metallb-memberlist", "secretkey", "metallb-system")
     lab.apply(lab.render("metallb_certificate.yaml", **webhook_certificate.encoded(lab)))
     certificate = lab.pki / "metrics-server"
@@ -41,7 +41,7 @@ def start(lab: Lab) -> None:
 
 
 def encoded(file: Path) -> str:
-    """Return the content of a file in base64, as Secrets have it."""
+    """Return a file's content in base64, for the `data` of a Secret."""
     return base64.b64encode(file.read_bytes()).decode()
 
 

@@ -28,7 +28,7 @@ _SERVICE, _PORT = "powerdns-api", 8081
 
 @dataclass(frozen=True, slots=True)
 class PowerDns:
-    """The API of one server. Every request raises CannotObserve without an answer, and OSError for a refusal."""
+    """A PowerDNS API client. Requests raise CannotObserve without a response, and OSError if they are rejected."""
 
     vantage: Vantage
     server: str
@@ -39,9 +39,9 @@ class PowerDns:
         return self._request("GET", path, None)
 
     def send(self, method: str, path: str, body: object) -> None:
-        """Change something."""
+        """Send a write request. Raises OSError if the path does not exist."""
         if self._request(method, path, body) is None:
-            msg = f"PowerDNS has no {path} for {method}"
+            msg = f"PowerDNS returned 404 for {method} {path}"
             raise OSError(msg)
 
     def _request(self, method: str, path: str, body: object) -> dict[str, Any] | None:
@@ -57,7 +57,7 @@ class PowerDns:
         if reply.status == _NOT_FOUND:
             return None
         if reply.status not in _OK:
-            # The request is not repeated here: it may contain a key.
+            # Do not quote the request body, which may contain a key.
             msg = f"PowerDNS refused {method} {path}: {reply}"
             raise OSError(msg)
         return reply.json() if reply.body else {}

@@ -1,6 +1,7 @@
-"""The platform's repository on the Git server. The operator commits `platform/`; layer 02 commits Flux' own manifests.
+"""The platform's repository on the Git server: the operator's `platform/`, plus Flux's manifests from layer 02.
 
-As with Flux' provider, destroying layer 02 removes them by another commit, so the operator's checkout falls behind.
+As with the Flux Terraform provider, destroying layer 02 removes those manifests in another commit, so the operator's
+checkout falls behind.
 """
 
 from __future__ import annotations
@@ -23,14 +24,14 @@ _BRANCH = f"refs/heads/{git_server.BRANCH}"
 
 
 def known_hosts(lab: Lab) -> Path:
-    """Return the file by which clients recognise the Git server."""
+    """Return the known_hosts file for the Git server."""
     return lab.state / "git_known_hosts"
 
 
 def publish(lab: Lab) -> str:
     """Commit the files of `platform/`, without those of Flux. Creates the repository if it is missing."""
     folder = git_server.repository(lab)
-    # The server's user writes to it too. Its branches stay files, so that the lab reads them without Git.
+    # The Git server's user also writes here. Refs stay unpacked, so that the lab can read them without Git.
     lab.run(["git", "init", "--bare", "--shared=0666", f"--initial-branch={git_server.BRANCH}", folder])
     lab.run(["git", f"--git-dir={folder}", "config", "gc.auto", "0"])
     lab.run(["git", f"--git-dir={folder}", "config", "receive.denyNonFastForwards", "false"])
@@ -44,12 +45,12 @@ def start(lab: Lab) -> str:
 
 
 def uninstall(lab: Lab) -> str:
-    """Commit their removal."""
+    """Commit the removal of the Flux manifests."""
     return _commit(lab, "Flux", "Uninstall Flux", "rm", "-rf", "--cached", "--ignore-unmatch", _FLUX)
 
 
 def _commit(lab: Lab, author: str, subject: str, *edit: str) -> str:
-    """Commit the effect of a Git command on the branch's files, if it has one. Raises OSError."""
+    """Run a Git command that edits the index, and commit the result if anything changed. Raises OSError."""
     files = lab.repository
     with TemporaryDirectory(prefix="index-", dir=lab.workspace) as folder:
         environment = {

@@ -1,6 +1,6 @@
 """The root certificates that programs in the cluster trust, for the ConfigMaps of the repository.
 
-This stands for trust-manager, but only a bootstrap updates the bundles.
+This replaces trust-manager, but only a bootstrap updates the bundles.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from clusterspec.provisioning.lab.lab import Lab
 
-SECRET = "cluster-root-ca-secret"  # noqa: S105 - the name of one
+SECRET = "cluster-root-ca-secret"  # noqa: S105 - a Secret's name
 
 
 def root(lab: Lab) -> str:
@@ -49,7 +49,7 @@ def public_roots(lab: Lab) -> str:
 
 
 def internal_roots(lab: Lab) -> str:
-    """Return the internal root (PEM), and with staging those of the ACME authority."""
+    """Return the internal root CA (PEM), plus the ACME staging roots if the lab uses staging."""
     return root(lab) + (acme.roots(lab, "staging").read_text() if lab.acme.environment == "staging" else "")
 
 

@@ -1,4 +1,4 @@
-"""A client of Vault's HTTP API, from a node, by the names in Vault's certificate."""
+"""A Vault HTTP API client that connects from a node, using the hostnames in Vault's certificate."""
 
 from __future__ import annotations
 
@@ -25,16 +25,16 @@ _OK = range(200, 300)
 _NOT_FOUND = 404
 _PORT = 8200
 _TIMEOUT = 15.0
-"""Seconds."""
+"""The request timeout, in seconds."""
 
 
 class Refused(OSError):
-    """Vault refused a request; the message has its answer, never the request."""
+    """Vault rejected a request. The message quotes the response, never the request body."""
 
 
 @dataclass(frozen=True, slots=True)
 class Vault:
-    """The API of one server, or of any. Requests raise CannotObserve without an answer, and Refused for a refusal."""
+    """A Vault API client. Requests raise CannotObserve without a response, and Refused if they are rejected."""
 
     vantage: Vantage
     address: str
@@ -43,16 +43,16 @@ class Vault:
     token: Secret | None
 
     def get(self, path: str) -> dict[str, Any] | None:
-        """Return the answer for a path below /v1/, None for a 404."""
+        """Return the response body for a path below /v1/, None for a 404."""
         return self._request("GET", path, None, _TIMEOUT)
 
     def send(
         self, method: str, path: str, body: object = None, *, timeout: float = _TIMEOUT
     ) -> dict[str, Any]:
-        """Send a change; return the answer. timeout: in seconds."""
+        """Send a write request and return the response body. ``timeout`` is in seconds."""
         said = self._request(method, path, body, timeout)
         if said is None:
-            msg = f"Vault has no {path} for {method}"
+            msg = f"Vault returned 404 for {method} {path}"
             raise Refused(msg)
         return said
 
@@ -80,7 +80,7 @@ def _words(reply: http.Response) -> str:
     try:
         return "; ".join(map(str, reply.json()["errors"]))
     except (ValueError, LookupError, TypeError):
-        return "no words"
+        return "no error message"
 
 
 def namespace(lab: Lab) -> str:

@@ -54,12 +54,12 @@ def _role(account: str, namespace: str, policy: str) -> dict[str, Any]:
 
 
 def differing(known: Mapping[str, Any], wanted: Mapping[str, Any]) -> bool:
-    """Return whether a setting differs from the wanted one."""
+    """Return whether any current setting differs from its desired value."""
     return any(known.get(key) != value for key, value in wanted.items())
 
 
 def correct(lab: Lab) -> None:
-    """Correct Vault's settings. Raises as the requests of `Vault`."""
+    """Create or update Vault's mounts, policies, roles and client secrets. Raises CannotObserve or Refused."""
     vault = vault_api.as_root(lab)
     if f"{KV}/" not in _data(vault, "sys/mounts"):
         vault.send("POST", f"sys/mounts/{KV}", {"type": "kv", "options": {"version": "2"}})
@@ -87,12 +87,12 @@ def _set(vault: Vault, path: str, wanted: Mapping[str, Any]) -> None:
 def _draw_once(vault: Vault, path: str, client_id: str) -> None:
     if vault.get(f"{KV}/data/{path}") is None:
         data = {"client_id": client_id, "client_secret": secrets.token_urlsafe(32)}
-        # Vault refuses it if the path exists, or if the server that answered before lagged behind.
+        # With cas=0, Vault rejects the write if the path exists, as it may when the read came from a stale replica.
         vault.send("POST", f"{KV}/data/{path}", {"options": {"cas": 0}, "data": data})
 
 
 def refused(lab: Lab) -> str:
-    """Correct the settings, and return what Vault refused; a new mount refuses requests for a moment."""
+    """Configure Vault and return its error message, or "" on success. A new mount rejects requests briefly."""
     try:
         correct(lab)
     except Refused as refusal:

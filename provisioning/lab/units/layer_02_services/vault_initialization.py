@@ -53,9 +53,9 @@ def _replica(lab: Lab, name: str) -> Replica:
 
 
 def together(lab: Lab, replicas: tuple[Replica, ...]) -> tuple[str, ...]:
-    """Initialize the first server if none is, make the others join, and return what three voters lack.
+    """Initialize the first server if needed, join the others, and return why there are not three voters yet.
 
-    Raises CannotObserve and Refused as the requests of `Vault`.
+    Raises CannotObserve or Refused if a Vault request fails.
     """
     within = vault_api.namespace(lab)
     if not any(one.initialized for one in replicas):

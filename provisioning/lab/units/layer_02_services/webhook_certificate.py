@@ -1,7 +1,7 @@
 """The certificate of MetalLB's webhook, created before MetalLB starts.
 
 MetalLB would generate one and restart to read it. That takes up to a minute, until the kubelet refreshes the volume,
-and looks like a crash. It keeps a valid certificate.
+and looks like a crash. MetalLB keeps an existing certificate if it is valid.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 AUTHORITY, ORGANISATION = "cert", "metallb"
-"""The name of MetalLB's authority; it rejects another name."""
+"""The subject of MetalLB's CA. MetalLB rejects any other subject."""
 SERVICE = "metallb-webhook-service.metallb-system.svc"
 _VALID = dt.timedelta(days=3650)
 

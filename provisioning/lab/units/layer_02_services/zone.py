@@ -1,4 +1,4 @@
-"""The cluster's zone on the primary: SOA, NS records, and the key for dynamic updates.
+"""The cluster's DNS zone on the primary server: SOA, NS records, and the key for dynamic updates.
 
 Correct records are not written again, so that another build does not raise the serial. Records of other owners are
 ignored. The zone is Native: PowerDNS sends no NOTIFY, and the VPS retrieves the zone by AXFR.
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.secret import Secret
 
 TTL = 3600
-"""The TTL in seconds of the records that this unit writes; the platform's."""
+"""The TTL in seconds of the records that this unit writes, as on the real platform."""
 UPDATER = "cert-manager"
 """The name of the TSIG key with which cert-manager writes DNS-01 challenges."""
 OUTPUTS = {"tsig_key_name": UPDATER}
@@ -58,7 +58,7 @@ def wanted(inventory: Strict) -> dict[tuple[str, str], tuple[str, ...]]:
 def differing(
     zone: dict[str, Any] | None, records: dict[tuple[str, str], tuple[str, ...]]
 ) -> Iterator[dict[str, Any]]:
-    """Yield the changes, in the format of PowerDNS' API, that give `zone` (from the API, or None) the records."""
+    """Yield the PowerDNS RRset changes that add or correct `records` in `zone`, which is None for a new zone."""
     present = {
         (one["name"], one["type"]): tuple(sorted(record["content"] for record in one["records"]))
         for one in (zone or {}).get("rrsets", ())
@@ -91,7 +91,7 @@ def _with_serial(kind: str, contents: Iterable[str], serial: int | None) -> Iter
 
 
 def correct(lab: Lab) -> None:
-    """Create the zone, or correct its records. Raises as the requests of `PowerDns`."""
+    """Create the zone or correct its records. Raises CannotObserve or OSError if a PowerDNS request fails."""
     server, name = powerdns_api.connect(lab), f"{lab.inventory.cluster.domain}."
     zone, path = server.get(f"zones/{name}"), f"zones/{name}"
     records = list(differing(zone, wanted(lab.inventory)))

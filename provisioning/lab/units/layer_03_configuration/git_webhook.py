@@ -1,4 +1,4 @@
-"""The webhook by which the Git server reports each push to the Receiver of Flux."""
+"""The webhook that notifies the Flux Receiver of each push to the Git server."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The identity provider at its public name, by which browsers and applications reach it."""
+"""Wait until browsers and applications can reach the identity provider at its public hostname."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def _unseen(lab: Lab, vantage: NamespaceVantage) -> tuple[str, ...]:
     if not isinstance(answer, Response) or answer.status != HTTPStatus.OK:
         return (f"{url} from {vantage.name}: {answer}",)
     said = (parsed(answer.body) or {}).get("issuer")
-    return () if said == issuer else (f"its issuer is {said}, not {issuer}",)
+    return () if said == issuer else (f"the discovery document's issuer is {said or 'missing'}; expected {issuer}",)
 
 
 UNIT: Unit[Lab] = Unit(

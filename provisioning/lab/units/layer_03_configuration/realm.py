@@ -1,6 +1,6 @@
-"""The realm of the platform's users: the login flow, the groups, and the claims of the tokens.
+"""The Keycloak realm for the platform's users: the login flow, the groups and the token claims.
 
-Every bootstrap applies all of it by Keycloak's admin API.
+Every bootstrap applies the whole configuration through Keycloak's admin API.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ GROUPS: Mapping[str, Any] = {
 }
 """The scope that adds the user's groups to the token."""
 EVERYONE = "everyone"
-"""The group of all users where none is needed to sign in; it grants nothing.
+"""The default group, used when logging in requires no group membership; it grants nothing.
 
 For a user without groups Keycloak omits the claim, and Vault then refuses the login. authentik sends an empty list.
 """

@@ -1,4 +1,4 @@
-"""The clients of the relying parties at the identity provider, each with its client secret from Vault."""
+"""Register an OIDC client for each application (relying party), with its client secret from Vault."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def start(lab: Lab) -> str:
 
 
 def values(lab: Lab) -> dict[str, str]:
-    """Return the outputs, PARTY_SETTING: what each application must know about its client."""
+    """Return each application's OIDC client settings, as Flux variables named APPLICATION_SETTING."""
     return {
         f"{name.replace('-', '_')}_{setting}": value
         for name, party in lab.inventory.relying_parties.items()
@@ -47,10 +47,10 @@ def values(lab: Lab) -> dict[str, str]:
 
 
 def client(party: RelyingParty, secret: Secret, scopes: tuple[str, ...] = ()) -> dict[str, Any]:
-    """Return Keycloak's representation of a client: confidential, authorization code flow only, one redirect URI.
+    """Return the Keycloak representation of a confidential client with one redirect URI and the code flow only.
 
-    The users need not consent, as on the platform, since all clients are its own. scopes: optional ones, besides the
-    default ones.
+    As on the real platform, users are not asked for consent, because all clients are first-party.
+    scopes: additional optional scopes.
     """
     back = urlsplit(party.redirect_uri)
     return {

@@ -1,4 +1,4 @@
-"""Vault's OIDC auth method: every user of the provider may sign in, and a group is administrator."""
+"""Configure Vault's OIDC auth method. Every SSO user can log in, and one group gets the admin policy."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _LIFETIMES = {"default_lease_ttl": "1h", "max_lease_ttl": "24h"}
 
 
 def configure(lab: Lab) -> str:
-    """Apply the auth method, and return what Vault refused."""
+    """Apply the auth method and return Vault's error message, or "" on success."""
     vault = vault_api.as_root(lab)
     try:
         if f"{MOUNT}/" not in part(vault.get("sys/auth") or {}, "data"):

@@ -1,4 +1,4 @@
-"""The operator's checkout as the inventory's `[repository]`, in which scenarios run the lab's programs."""
+"""Use the lab's platform checkout as the inventory's `[repository]`, where scenarios run the lab's programs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Debian's programs for the user of the VPS, where scenarios run what plays the other side on the internet."""
+"""Install Debian programs on the VPS, where scenarios run them as the remote peer of an application."""
 
 from __future__ import annotations
 

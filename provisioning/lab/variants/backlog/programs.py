@@ -1,4 +1,4 @@
-"""Where the pinned programs of items are, for units that run them outside of pods."""
+"""Locate the pinned programs of backlog items, for units that run them outside of pods."""
 
 from __future__ import annotations
 

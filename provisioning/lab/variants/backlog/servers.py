@@ -1,4 +1,4 @@
-"""What items add to the name servers and to the proxy outside the cluster."""
+"""Helpers with which backlog items configure the DNS servers and the proxy outside the cluster."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ DATABASE = "/var/lib/powerdns/pdns.sqlite3"
 
 
 def zone(lab: Lab, host: str, name: str, records: Iterable[Record] = (), primary: str = "") -> None:
-    """Add a zone and these records to a host's PowerDNS, unless it has them. primary: of a secondary zone."""
+    """Add a zone and its missing records to a host's PowerDNS. With ``primary``, the zone is a secondary."""
     file = lab.root(host) / DATABASE.lstrip("/")
     file.parent.mkdir(parents=True, exist_ok=True)
     with contextlib.closing(sqlite3.connect(file, timeout=30)) as database, database:
@@ -47,7 +47,7 @@ def head(name: str, servers: Iterable[str]) -> list[Record]:
 
 
 def open_api(lab: Lab, host: str, client: str, settings: Mapping[str, object]) -> None:
-    """Switch on the API of a host's PowerDNS. client: the external-dns that gets its key, in a Secret of that name."""
+    """Enable the API of a host's PowerDNS, and store its key for external-dns in the Secret named ``client``."""
     key = credentials.keep(lab, client, "api-key", "external-dns")
     uncached = dict.fromkeys(("cache-ttl", "query-cache-ttl", "negquery-cache-ttl"), 0)
     every = {"api": "yes", "api-key": key.reveal(), "webserver": "yes", **uncached, **settings}

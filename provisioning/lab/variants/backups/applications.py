@@ -1,4 +1,4 @@
-"""An application for Velero and one for K8up. Each has the name of its namespace, and a marker on its claim."""
+"""Example applications for Velero and K8up. Each is named after its namespace and has a marker file on its PVC."""
 
 from __future__ import annotations
 

@@ -22,14 +22,14 @@ NAMESPACE, SERVICE = "cnpg-system", "barman-cloud"
 
 
 def install(lab: Lab) -> None:
-    """Apply the plugin's operator, with the certificates by which it and CloudNativePG know each other."""
+    """Apply the plugin's operator, with the certificates for mutual TLS with CloudNativePG."""
     pairs = {side: _pair(lab, side) for side in ("server", "client")}
     sidecar = _encoded(lab.artifacts.images["barman-cloud-sidecar"].encode())
     lab.apply(lab.kustomize(SERVICE, SERVICE, namespace=NAMESPACE, certificates=pairs, sidecar=sidecar))
 
 
 def _pair(lab: Lab, side: str) -> dict[str, str]:
-    """Return the data of a Secret. Each side takes the other's certificate as its authority, so it signs itself."""
+    """Return TLS Secret data. The certificate is self-signed, because each side uses the other's as its CA."""
     target = lab.pki / SERVICE / side
     if not target.with_suffix(".crt").exists():
         key, name = ec.generate_private_key(ec.SECP256R1()), certificates.named(f"{SERVICE}-{side}")

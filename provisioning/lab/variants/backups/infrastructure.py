@@ -16,7 +16,7 @@ __all__ = ["UNITS", "topology"]
 
 
 def provide_volumes(lab: Lab) -> None:
-    """Let the default class give `local` volumes, and add a class for those of the type `hostPath`."""
+    """Make the default StorageClass provision `local` volumes, and add a StorageClass for `hostPath` volumes."""
     infrastructure.provide_volumes(lab)
     lab.kubectl("annotate", "--overwrite", "storageclass", lab.storage.class_name, "defaultVolumeType=local")
     lab.apply(lab.render("storage_classes.yaml"))

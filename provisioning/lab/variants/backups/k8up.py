@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 NAMESPACE, FIRST = "k8up-system", "first"
 SECRET = "restic"  # noqa: S105 - a name
-"""The Secret with the key `password`, beside the operator and beside the application."""
+"""The Secret with the restic `password`, in the namespaces of the operator and the application."""
 
 
 def install(lab: Lab) -> None:

@@ -1,4 +1,4 @@
-"""Velero as its own command installs it, with a Schedule for one namespace and its first Backup."""
+"""Install Velero with `velero install`, and create a Schedule for one namespace and its first Backup."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _OPTIONS = (
     # So that a test can make many backups, and see one expire.
     "--concurrent-backups=4",
     "--garbage-collection-frequency=30s",
-    # A limit of 0 is none.
+    # A limit of 0 means unlimited.
     *(
         f"--{pod}-pod-{setting}"
         for pod in ("velero", "node-agent")

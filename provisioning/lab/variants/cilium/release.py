@@ -2,7 +2,7 @@
 
 All machines share one kernel. An agent attaches programs to the links of its machine's network namespace and to the
 root of its machine's cgroup namespace, and pins them in a BPF file system that the chart mounts in that machine. So
-they all end with the machine.
+the programs are all removed with the machine.
 """
 
 from __future__ import annotations
@@ -30,25 +30,25 @@ if TYPE_CHECKING:
 
 RELEASE, NAMESPACE = "cilium", "kube-system"
 OWN = "/var/lib/cilium-lab"
-"""The folder of a node that has what the agent gets instead of `SHARED`."""
+"""The node folder with private replacements for the `SHARED` paths."""
 SHARED = ("/proc/sys/kernel", "/lib/modules")
-"""What the chart mounts into the agent, and a machine shares with this one."""
+"""Paths that the chart mounts into the agent, and that lab machines share with the host."""
 SETTINGS = ("timer_migration", "unprivileged_bpf_disabled")
-"""The agent sets these for the whole kernel. It gets files that nothing reads."""
+"""Kernel-wide sysctls that the agent writes. It gets dummy files instead, to protect the host."""
 
 
 def require_own_cgroup(lab: str, host: str, membership: str) -> None:
-    """Raise Problem unless a machine has a group of cgroup v2 to itself. membership: /proc/PID/cgroup of its PID 1."""
+    """Raise Problem unless the machine has its own v2 cgroup. ``membership`` is /proc/PID/cgroup of its PID 1."""
     group = next((line[3:] for line in membership.splitlines() if line.startswith("0::")), "")
     if not f"{group}/".startswith(f"/clusterspec/{lab}/{host}/"):
         raise Problem(
-            f"{host} has no group of cgroup v2 to itself, so Cilium would see the host's connections",
-            "mount cgroup2 at /sys/fs/cgroup/unified, and build the lab anew",
+            f"{host} has no v2 cgroup of its own, so Cilium would see the host's connections",
+            "mount cgroup2 at /sys/fs/cgroup/unified, and recreate the lab",
         )
 
 
 def confined(daemonset: str) -> str:
-    """Return the chart's template of the agents with folders of `OWN` for `SHARED`. Raises Problem."""
+    """Rewrite the agent's DaemonSet template to mount folders of `OWN` instead of `SHARED`. Raises Problem."""
     for path in SHARED:
         volume = f" path: {path}\n"
         if daemonset.count(volume) != 1:
@@ -69,9 +69,9 @@ def _chart(lab: Lab) -> Path:
 
 
 def _values(lab: Lab) -> str:
-    # The controller manager assigns the lower half to the Nodes, so whatever trusts their podCIDR is always wrong.
+    # Use the upper half. Nodes get their podCIDR from the lower half, so code that trusts podCIDR fails reliably.
     _, pool = lab.inventory.cluster.pod_network.subnets()
-    # Beside cgroup v1, the agent mounts the second hierarchy itself, and sees its machine's group as the root.
+    # On a cgroup v1 host, the agent mounts the v2 hierarchy itself and sees its machine's cgroup as the root.
     root = "/sys/fs/cgroup" if machine.hierarchies() == (machine.CGROUPS,) else "/run/cilium/cgroupv2"
     return lab.render("cilium_values.yaml", pool=pool, cgroup_root=root)
 
@@ -103,7 +103,7 @@ def install(lab: Lab) -> None:
 
 
 def lacking(lab: Lab) -> tuple[str, ...]:
-    """Return which of agents, operator and routes are not there yet."""
+    """Return the agents, operator or pod routes that are not ready yet."""
     unready = rollout.lacking(lab, NAMESPACE, "daemonset/cilium", "deployment/cilium-operator")
     return unready or cni.unrouted(lab)
 

@@ -1,1 +1,1 @@
-"""A second platform, which shares no convention with the first."""
+"""The `gateway` variant: a Gateway API platform that shares no naming or layout with the default lab."""

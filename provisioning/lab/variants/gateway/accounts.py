@@ -1,4 +1,4 @@
-"""Sign-in: the passwords, the realm with a client for each oauth2-proxy, and the test account."""
+"""SSO: the passwords, the realm with a client for each oauth2-proxy, and the test account."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ TEST_ACCOUNT = "tester"
 _PROVIDER, _MEMBERS = "accounts", "members"
 """The namespaces of the provider and of the protected applications."""
 _CLIENTS = {"doorman": "auth", "photos": "photos"}
-"""For each client the website to which a login returns."""
+"""The subdomain of each OIDC client's redirect URI."""
 
 
 def keep_passwords(lab: Lab) -> None:
@@ -63,7 +63,7 @@ def configure(lab: Lab) -> None:
 
 
 def unpublished(lab: Lab) -> tuple[str, ...]:
-    """Return why the provider does not answer at its name. If it does, Flux may start the proxies, which ask it."""
+    """Return why the identity provider is unreachable. Once it responds, let Flux start the proxies that need it."""
     if lacks := gateways.unanswered(lab, {"id": 302}):
         return lacks
     outputs.publish(lab, "realm", {"issuer": identity_provider.settings(lab).issuer})

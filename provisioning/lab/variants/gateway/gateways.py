@@ -1,4 +1,4 @@
-"""The way of a request: the router's ports, the definitions of Gateway API and of Traefik, the Gateways' addresses."""
+"""The request path: the router's port forwarding, the Gateway API and Traefik CRDs, and the Gateway addresses."""
 
 from __future__ import annotations
 
@@ -27,19 +27,19 @@ _SERVED = ("gateway.networking.k8s.io/v1/httproutes", "traefik.io/v1alpha1/traef
 
 
 def forward_ports(lab: Lab) -> None:
-    """Declare the router's forwarder."""
+    """Start nginx on the router to forward the web ports."""
     files = {"/etc/nginx/nginx.conf": lab.render("router.conf", layout=layout)}
     command = "mkdir -p /var/log/nginx /var/lib/nginx && exec nginx -c /etc/nginx/nginx.conf"
     lab.serve(layout.ROUTER, "nginx", "/bin/sh", "-c", command, files=files)
 
 
 def define(lab: Lab) -> None:
-    """Apply the definitions."""
+    """Apply the Gateway API and Traefik CRDs."""
     lab.apply(definitions((lab.artifacts.manifests / "gateway-api").glob("*.yaml")))
 
 
 def definitions(of_gateway_api: Iterable[Path]) -> str:
-    """Return the manifests in these files, and a definition of each of Traefik's kinds: it needs all to start."""
+    """Return the manifests in these files, plus a CRD for every Traefik kind, all of which Traefik needs to start."""
     texts = [file.read_text() for file in sorted(of_gateway_api)]
     return "\n---\n".join((*texts, *map(_without_schema, _TRAEFIK_KINDS)))
 
@@ -63,7 +63,7 @@ def _without_schema(kind: str) -> str:
 
 
 def served(lab: Lab) -> bool:
-    """Return True; raises CannotObserve while the API does not serve them."""
+    """Return True once the API serves the CRDs. Raises CannotObserve until then."""
     return all(lab.api().get(kind, f"/apis/{kind}") for kind in _SERVED)
 
 
@@ -78,7 +78,7 @@ def assign_addresses(lab: Lab) -> None:
 
 
 def unanswered(lab: Lab, statuses: Mapping[str, int]) -> tuple[str, ...]:
-    """Return what these websites, by their first labels, answer the workstation in place of their status."""
+    """Return the websites that do not respond with their expected HTTP status. ``statuses`` is keyed by subdomain."""
     workstation, domain = lab.vantage("workstation"), lab.inventory.cluster.domain
     answers = {site: publishing.answer(lab, workstation, f"https://{site}.{domain}/") for site in statuses}
     return tuple(

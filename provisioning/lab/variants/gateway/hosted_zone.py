@@ -1,4 +1,4 @@
-"""The zone at a DNS provider, which the cluster changes only for the challenges of its certificates."""
+"""The zone at a DNS provider, which the cluster changes only for ACME DNS-01 challenges."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.secret import Secret
 
 SITES = {"public": ("www", "id", "auth", "notes", "photos", "status"), "internal": ("metrics", "nas")}
-"""The first labels of the websites, by their Gateway. The repository has their routes."""
+"""The subdomains of the websites, by their Gateway. The repository has their routes."""
 _DATABASE = "var/lib/powerdns/pdns.sqlite3"
 KEY_NAME, KEY_NAMESPACE, KEY_SECRET = "acme-challenges", "certificates", "dns-provider"
 """The TSIG key for updates, and its Secret."""
@@ -31,7 +31,7 @@ TTL_SECONDS = 60
 
 
 def delegate(lab: Lab) -> None:
-    """Declare the server of the zones above, which delegate to the provider."""
+    """Start the server of the parent zones, with a delegation to the DNS provider."""
     (server,) = lab.dns.nameservers
     zones = parent_zone.zones(lab)
     zones["example"].append(f"{server}. IN A {layout.HOSTER_ADDRESS}")
@@ -88,9 +88,9 @@ def _make_database(lab: Lab, key: Secret) -> None:
 
 
 def resolved(lab: Lab) -> tuple[str, ...]:
-    """Return the addresses of the public Gateway, as the provider answers them.
+    """Query the DNS provider directly for the addresses of the public Gateway.
 
-    Not the public resolver: it would avoid for a minute a server that has refused it while it started.
+    The public resolver is not used, because it avoids a server for a minute after a refused query during startup.
     """
     name = f"public.{lab.inventory.cluster.domain}"
     answer = dns.query(lab.vantage("workstation"), layout.HOSTER_ADDRESS, name, "A")

@@ -1,4 +1,4 @@
-"""The lab's own units that this platform has too: the machines, Kubernetes, the public internet and Flux."""
+"""The default lab's units that the `gateway` variant reuses: machines, Kubernetes, the internet and Flux."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ if TYPE_CHECKING:
 
 
 def settings(lab: Lab) -> dict[str, str]:
-    """Return the values of the variables in the repository: what only a build knows."""
+    """Return the Flux substitution variables whose values are known only at build time."""
     return {
         "acme_authority": encoded(acme.https_authority(lab)),
         "acme_directory": lab.acme.chosen.directory,

@@ -1,4 +1,4 @@
-"""The hosts and networks of a home: nodes and a workstation behind a router, and a few machines on the internet."""
+"""The topology of a home network: nodes and a workstation behind a router, and a few machines on the internet."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _ROUTER_AT_HOME = "2001:db8:42::1"
 
 
 def topology(inventory: Strict) -> Topology:
-    """Return them. Only the router, the workstation and the visitor on the internet have IPv6."""
+    """Return the hosts and networks. Only the router, the workstation and the internet client have IPv6."""
     addresses = inventory.lab
     to_world = Route("default", str(addresses.gateway))
     nodes = (

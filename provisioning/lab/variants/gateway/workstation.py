@@ -1,4 +1,4 @@
-"""The script `workstation` in the lab's folder, by which a command meets the cluster as its owner's would."""
+"""Write the `workstation` script, which runs a command with the network access of the owner's workstation."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""The variant `monitoring`."""
+"""The `monitoring` variant: prometheus-operator and Jaeger."""

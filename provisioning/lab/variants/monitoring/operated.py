@@ -1,4 +1,4 @@
-"""The definitions and the role of prometheus-operator, from its own module, and the lab's alert rules as its object."""
+"""Install the CRDs and ClusterRole of prometheus-operator, and supply the lab's alert rules for a PrometheusRule."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 _KINDS = ("podmonitors", "probes", "prometheuses", "prometheusrules", "servicemonitors")
-"""The others would cost each API server memory; the operator starts no controller for them."""
+"""The CRDs to install. Others would waste API server memory, and the operator skips controllers without a CRD."""
 
 
 def start(lab: Lab) -> None:
-    """Apply them."""
+    """Apply the CRDs and the ClusterRole from the operator's Go module."""
     folder = lab.artifacts.manifests / "prometheus-operator"
     names = (
         *(f"monitoring.coreos.com_{kind}.yaml" for kind in _KINDS),
@@ -32,7 +32,7 @@ def start(lab: Lab) -> None:
 
 
 def served(lab: Lab) -> bool:
-    """Return True; raises CannotObserve while the API does not serve them."""
+    """Return True once the API serves the CRDs. Raises CannotObserve until then."""
     return all(lab.api().get(kind, f"/apis/monitoring.coreos.com/v1/{kind}") for kind in _KINDS)
 
 

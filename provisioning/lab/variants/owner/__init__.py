@@ -1,1 +1,1 @@
-"""The variant `owner`: the shapes of a cluster that has grown, which the default lab is too tidy to have."""
+"""The `owner` variant: irregularities of a long-lived real cluster that the default lab does not have."""

@@ -1,4 +1,4 @@
-"""A bootstrap token as Talos has one: it never expires, and two ClusterRoleBindings have the name of its group."""
+"""A Talos-style bootstrap token: it never expires, and two ClusterRoleBindings refer to its group."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The part of the CNI that enforces NetworkPolicies, as Terraform's Helm provider leaves a release."""
+"""Install the CNI's NetworkPolicy agent so that it looks like a release of Terraform's Helm provider."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _ARTIFACTS = 9090
 
 
 def install(lab: Lab) -> None:
-    """Apply the objects, and Helm's record of them."""
+    """Apply the objects and the Helm release Secret."""
     manifest = lab.render("cni_release.yaml", release=RELEASE)
     options = ("--server-side", "--force-conflicts", f"--field-manager={MANAGER}")
     lab.kubectl("apply", *options, "-f", "-", stdin=f"{manifest}\n---\n{_record(manifest)}")
@@ -51,7 +51,7 @@ def _record(manifest: str) -> str:
 
 
 def unenforced(lab: Lab) -> tuple[str, ...]:
-    """Return why Flux' artifacts are not shown to be served to their own node, and hidden from another."""
+    """Check that source-controller is reachable from its own node and blocked from another; return any problems."""
     pods = lab.api().list("the pods of source-controller", _PODS, labelSelector="app=source-controller")
     if not (pods and (address := part(pods[0], "status").get("podIP"))):
         return ("source-controller has no address",)

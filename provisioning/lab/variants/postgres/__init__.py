@@ -1,1 +1,1 @@
-"""The variant `postgres`."""
+"""The `postgres` variant: a CloudNativePG database with backups to an S3 store."""

@@ -18,12 +18,12 @@ _OBJECTS = f"/apis/postgresql.cnpg.io/v1/namespaces/{store.NAMESPACE}"
 
 
 def install_operator(lab: Lab) -> None:
-    """Apply the operator, with its definitions and webhooks."""
+    """Apply the operator, with its CRDs and webhooks."""
     lab.apply(lab.kustomize("cloudnative-pg", "cloudnative-pg"))
 
 
 def admits(lab: Lab) -> tuple[str, ...]:
-    """Return why the operator does not admit the database: its Service follows its pod with a delay."""
+    """Return why the operator's webhook does not admit the Cluster yet. Its Service is ready later than its pod."""
     if lacking := rollout.lacking(lab, "cnpg-system", "deployment/cnpg-controller-manager"):
         return lacking
     done = lab.kubectl(
@@ -53,7 +53,7 @@ def unready(lab: Lab) -> tuple[str, ...]:
     cluster = lab.api().get(f"Cluster {NAME}", f"{_OBJECTS}/clusters/{NAME}") or {}
     conditions = {condition["type"]: condition for condition in parts(cluster, "status", "conditions")}
     return tuple(
-        f"{name}: {conditions.get(name, {}).get('message')} ({part(cluster, 'status').get('phase')})"
+        f"{name}: {conditions.get(name, {}).get('message', 'not reported')} ({part(cluster, 'status').get('phase', 'no phase')})"
         for name in ("Ready", "ContinuousArchiving")
         if conditions.get(name, {}).get("status") != "True"
     )

@@ -1,4 +1,4 @@
-"""Kubernetes by the lab's own units, with volumes on the node's disk and enforced NetworkPolicies."""
+"""Build Kubernetes with the default lab's units, with volumes on the node's disk and enforced NetworkPolicies."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _PROVISIONER = variants.HERE / "gateway/platform/k8s/volumes/provisioner.yaml"
 
 
 def provide_volumes(lab: Lab) -> None:
-    """Apply local-path-provisioner as the variant `gateway` has it."""
+    """Apply local-path-provisioner, using the manifest of the `gateway` variant."""
     images = {f"image_{name.replace('-', '_')}": image for name, image in lab.artifacts.images.items()}
     lab.apply(Template(_PROVISIONER.read_text()).safe_substitute(images))
 
@@ -47,7 +47,7 @@ def enforce_policies(lab: Lab) -> None:
 
 
 def write_workstation(lab: Lab) -> None:
-    """Write the script `workstation` in the lab's folder, by which a command meets the cluster."""
+    """Write the `workstation` script, which runs a command in the workstation's network namespace."""
     script = lab.state / "workstation"
     script.write_text(
         lab.render("workstation.sh", namespace=network.NETNS / network.namespace(lab.name, "workstation"))

@@ -1,4 +1,4 @@
-"""The hosts of one network that leads nowhere else: the nodes, the object store and a workstation."""
+"""The topology of one isolated network: the nodes, the object store and a workstation."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ STORE, STORE_ADDRESS = "store", "192.168.44.20"
 
 
 def topology(inventory: Strict) -> Topology:
-    """Return them. The gateway forwards nothing; without a default route, a node would reach no Service."""
+    """Return the hosts and network. The gateway forwards nothing, but nodes need a default route to reach Services."""
     gateway = str(inventory.lab.gateway)
     routes = (Route("default", gateway),)
     nodes = (

@@ -17,14 +17,14 @@ if TYPE_CHECKING:
 
 PROGRAM, BUCKET = "rclone", "backups"
 NAMESPACE, SECRET = "shop", "object-store"
-"""The Secret with the keys `id` and `key`, beside the database."""
+"""The Secret with the keys `id` and `key`, in the database's namespace."""
 _ADDRESS = f"{layout.STORE_ADDRESS}:9000"
 URL = f"http://{_ADDRESS}"
 _KEY_ID, _KEY_FILE, _FOLDER = "shop", "/etc/rclone/s3.key", "/srv/s3"
 
 
 def share_key(lab: Lab, *namespaces: str) -> Secret:
-    """Return the key, which is made once; its Secret is copied into these namespaces."""
+    """Return the S3 secret key, creating it if necessary, and copy its Secret into these namespaces."""
     key = credentials.keep(lab, SECRET, "key", NAMESPACE, *namespaces)
     for namespace in (NAMESPACE, *namespaces):
         credentials.add(lab, SECRET, namespace, {"id": Secret(f"{SECRET}/id", _KEY_ID)})

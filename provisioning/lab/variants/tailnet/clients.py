@@ -28,7 +28,7 @@ def client(lab: Lab, host: str) -> Client:
 def start(lab: Lab) -> None:
     """Declare the daemons, and join the machines that Headscale does not know."""
     hosts = [host.name for host in lab.controlplanes]
-    # Headscale gives out its addresses in order, and the inventory has that of the VPS.
+    # Headscale assigns addresses sequentially, so the VPS must join at the position of its inventory address.
     hosts.insert(int(lab.inventory.lab.vps_tailnet) - int(control.ADDRESSES[1]), control.HOST)
     roots = {_ROOTS: control.files(lab.state)[AUTHORITY].read_text()}
     # Without /var/run, the daemon would put its socket into its working folder, where no client looks.
@@ -42,7 +42,7 @@ def start(lab: Lab) -> None:
 
 
 def join(lab: Lab, host: str) -> None:
-    """Log a machine in with a new key for one use, which is on no command line. Raises OSError."""
+    """Join a machine to the tailnet with a new single-use key, which is passed in a file. Raises OSError."""
     own, router = client(lab, host), host != control.HOST
     eventually(
         own.status,

@@ -30,7 +30,7 @@ STARTS = Timeouts(within=60.0, every=0.5)
 
 
 def files(state: Path) -> dict[str, Path]:
-    """Return the files of the credentials of the lab with this folder."""
+    """Return the paths of the Headscale API key and CA certificate in a lab's state folder."""
     return {API_KEY: state / "tailnet/api.key", AUTHORITY: state / "tailnet/ca.crt"}
 
 
@@ -46,15 +46,18 @@ def machine(lab: Lab, host: str) -> NamespaceVantage:
 
 
 def survey(lab: Lab) -> Survey:
-    """Return the lab's tailnet."""
+    """Return a probe that inspects the lab's tailnet."""
     return tailnet.survey(lab.inventory, machine(lab, HOST), files(lab.state).__getitem__)
 
 
 def headscale(lab: Lab, *words: str) -> str:
-    """Run Headscale's command line on the VPS; return its JSON, which may have a key. Raises OSError without it."""
+    """Run the Headscale CLI on the VPS and return its JSON output.
+
+    Raises OSError on failure, without the standard output, which may contain a key.
+    """
     done = machine(lab, HOST).run([f"/opt/clusterspec/bin/{PROGRAM}", *words, "--output=json"], timeout=60)
     if done.returncode:
-        raise OSError(f"`{PROGRAM} {' '.join(words)}` ended with {done.returncode}: {done.stderr.strip()}")
+        raise OSError(f"`{PROGRAM} {' '.join(words)}` exited with status {done.returncode}: {done.stderr.strip()}")
     return done.stdout
 
 

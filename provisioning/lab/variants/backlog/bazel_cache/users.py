@@ -1,4 +1,4 @@
-"""The user of the cache."""
+"""Create the credentials for the Bazel remote cache."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""Faster names: external-dns writes to the VPS' name server, by its API."""
+"""Faster DNS propagation: external-dns writes directly to the API of the DNS server on the VPS."""

@@ -1,4 +1,4 @@
-"""The VPS' name server has a zone of its own, and an API that only the tailnet reaches."""
+"""Give the DNS server on the VPS its own zone, and an API that is reachable only from the tailnet."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def start(lab: Lab) -> None:
     if not lab.inventory.tailnet:
         # With Tailscale, too, a pod's packets arrive from an address of the tailnet.
         _rule(lab, "gateway", "nat", f"POSTROUTING -o tailnet0 {port} -j MASQUERADE")
-    # It has one address only, and the metrics are read on loopback.
+    # PowerDNS binds its web server to a single address, and the metrics are read on loopback, so bind to all.
     settings = {"webserver-address": "0.0.0.0", "webserver-allow-from": "127.0.0.0/8,100.64.0.0/10"}  # noqa: S104
     servers.open_api(lab, host, "external-dns-vps", settings)
     url = f"http://{lab.inventory.lab.vps_tailnet}:{lab.front.metrics_port}"

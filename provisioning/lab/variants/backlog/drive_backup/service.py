@@ -1,4 +1,4 @@
-"""rclone's WebDAV server on the internet, which stands for Google Drive, and the first backup of it."""
+"""Run an rclone WebDAV server as a substitute for Google Drive, and wait for its first backup."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 _HOST, _PORT, _FILES, _USER = "internet", 8090, "/srv/drive", "owner"
 _NAMESPACE = "drive-backup"
-_PASSWORD = "/etc/drive/password.key"  # noqa: S105 - the path of one
+_PASSWORD = "/etc/drive/password.key"  # noqa: S105 - a file path
 
 
 def start(lab: Lab) -> None:
@@ -47,7 +47,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         gate=Gate(
             observe=lambda lab: http.get(lab.vantage("workstation"), f"http://{_address(lab)}/", timeout=5.0),
             until=lambda answer: isinstance(answer, http.Response),
-            expected="the stand-in of Google Drive answers",
+            expected="the Google Drive substitute responds",
             timeouts="registry",
         ),
     ),

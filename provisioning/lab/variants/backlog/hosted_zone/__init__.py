@@ -1,1 +1,1 @@
-"""Faster names: external-dns writes to the parent zone, at its provider."""
+"""Faster DNS propagation: external-dns writes to the parent zone at its DNS provider."""

@@ -1,4 +1,4 @@
-"""The server of the parent zone, which stands for Route 53, keeps that zone in a database and has an API."""
+"""Move the parent zone into a database and enable the PowerDNS API, as a substitute for Route 53."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def add(lab: Lab, records: Iterable[servers.Record]) -> None:
 
 
 def start(lab: Lab) -> None:
-    """Copy the zone into the database, and leave only the other zones to their files."""
+    """Copy the parent zone into the database and enable the API. The other zones stay in zone files."""
     name, host = lab.dns.parent, parent_zone.HOST
     written = (line.split() for line in parent_zone.zone(lab, name))
     records = ((owner.rstrip("."), kind, content.rstrip(".")) for owner, _, kind, content in written)
@@ -36,7 +36,7 @@ def start(lab: Lab) -> None:
         "bind-config": _OTHER_ZONES,
         "gsqlite3-database": servers.DATABASE,
         "gsqlite3-pragma-synchronous": 0,
-        # The two backends number their zones alike.
+        # Disable the zone cache, because the zone ids of the two backends collide.
         "zone-cache-refresh-interval": 0,
         "webserver-address": lab.inventory.lab.parent,
         "webserver-allow-from": topology.GATEWAY_PUBLIC,

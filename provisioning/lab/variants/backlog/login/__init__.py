@@ -1,1 +1,1 @@
-"""One login in front of applications that have none."""
+"""An SSO proxy in front of applications that have no authentication of their own."""

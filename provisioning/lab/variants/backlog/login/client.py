@@ -1,4 +1,4 @@
-"""The client of oauth2-proxy at the identity provider, and its Secrets."""
+"""The OIDC client for oauth2-proxy, and its Secrets."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""One line gives an application HTTPS."""
+"""Enable HTTPS for an application with one line of configuration."""

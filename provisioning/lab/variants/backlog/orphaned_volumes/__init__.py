@@ -1,1 +1,1 @@
-"""A destroy removes the volumes that the hypervisor keeps."""
+"""Remove the volumes that would stay on the hypervisor when the cluster is destroyed."""

@@ -1,4 +1,4 @@
-"""How the operator lists the volumes on the hypervisor."""
+"""Configure the command that lists the volumes on the hypervisor."""
 
 from __future__ import annotations
 
@@ -15,6 +15,6 @@ if TYPE_CHECKING:
 
 
 def completed(inventory: Strict, workspace: Path) -> Strict:
-    """Return the inventory with this command."""
+    """Return the inventory with `storage.list_volumes` set."""
     command = (str(workspace / checkout.FOLDER / "scripts/cluster-volumes"), "list")
     return replace(inventory, storage=replace(needed(inventory.storage, "storage"), list_volumes=command))

@@ -1,1 +1,1 @@
-"""A hook that refuses a commit by which an object has two owners."""
+"""A pre-commit hook that rejects a commit if a Kubernetes object would have two owners."""

@@ -1,4 +1,4 @@
-"""How the operator installs the hooks."""
+"""Configure the command that installs the repository's Git hooks."""
 
 from __future__ import annotations
 
@@ -13,5 +13,5 @@ if TYPE_CHECKING:
 
 
 def completed(inventory: Strict, _workspace: Path) -> Strict:
-    """Return the inventory with this command."""
+    """Return the inventory with `repository.install_hooks` set."""
     return checkout.having(inventory, install_hooks=("git", "config", "core.hooksPath", ".githooks"))

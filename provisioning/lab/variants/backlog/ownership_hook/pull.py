@@ -1,4 +1,4 @@
-"""The operator pulls Flux' own manifests. Without them the root does not render, and the hook can judge no commit."""
+"""Pull the Flux manifests into the checkout. The pre-commit hook needs them to render the root Kustomization."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 def start(lab: Lab) -> None:
-    """Bring the checkout to the commit of layer 02."""
+    """Fast-forward the checkout to the commit that layer 02 pushed."""
     lab.run(["git", "-C", lab.workspace / checkout.FOLDER, "pull", "--ff-only"])
 
 

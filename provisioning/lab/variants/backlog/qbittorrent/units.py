@@ -1,4 +1,4 @@
-"""A WireGuard server that stands for a VPN's provider, and the programs for a tracker and a peer."""
+"""A WireGuard server as a substitute for a VPN provider, and a BitTorrent tracker and peer."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _KEY, _SCRIPT = "/etc/wireguard/server.key", "/etc/wireguard/server.sh"
 
 
 def start(lab: Lab) -> None:
-    """Declare the server; give the cluster its key, and what a provider tells a customer."""
+    """Start the WireGuard server, and give the cluster its client key and connection settings."""
     kept = lab.root(_HOST) / _KEY.lstrip("/")
     key = kept.read_text() if kept.exists() else credentials.symmetric_key()
     customer = credentials.keep(lab, "wireguard", "private-key", "media", make=credentials.symmetric_key)

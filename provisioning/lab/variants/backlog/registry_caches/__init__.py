@@ -1,1 +1,1 @@
-"""A cache for each further public registry."""
+"""A pull-through cache for each additional public registry."""

@@ -1,4 +1,4 @@
-"""The first password of the database."""
+"""Store the initial password of the example database in Vault."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ NAME, PATH = "ledger_password", "ledger/database"
 
 
 def refused(lab: Lab) -> str:
-    """Store it unless Vault has one; return what Vault refused."""
+    """Store a new password unless one exists. Return Vault's error message, or "" on success."""
     if why := values.refused(lab, {PATH: {"password": values.word}}):
         return why
     outputs.publish(lab, NAME, {"ledger_secret": PATH})

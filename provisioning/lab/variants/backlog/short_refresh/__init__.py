@@ -1,1 +1,1 @@
-"""Faster names: the VPS asks the primary for changes every five minutes."""
+"""Faster DNS propagation: the VPS polls the primary server for changes every five minutes."""

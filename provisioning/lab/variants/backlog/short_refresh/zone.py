@@ -1,4 +1,4 @@
-"""A second zone on the primary, of which the VPS is a secondary too."""
+"""A second DNS zone with a short SOA refresh interval, which the VPS also serves as a secondary."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ REFRESH, RETRY = 300, 60
 
 
 def start(lab: Lab) -> None:
-    """Create the zone on both servers. They are those of the zone above, so it needs no delegation."""
+    """Create the zone on both servers. They also serve the parent zone, so no delegation is needed."""
     name, server = needed(lab.dns.short_refresh_zone, "dns"), powerdns_api.connect(lab)
     if server.get(f"zones/{name}.") is None:
         hosts = tuple(f"{one}." for one in lab.dns.nameservers)

@@ -1,1 +1,1 @@
-"""All services of the VPS are on port 443, by their names."""
+"""Serve all services of the VPS on port 443, routed by SNI."""

@@ -1,4 +1,4 @@
-"""Headscale on loopback, to which the VPS' proxy passes its name. With the variant `tailnet`, it is that one's."""
+"""Run Headscale on loopback behind the SNI proxy on the VPS, or reuse the `tailnet` variant's Headscale."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ ADDRESS = "127.0.0.1:8443"
 
 
 def start(lab: Lab) -> None:
-    """Route its name, and declare the server."""
+    """Route Headscale's hostname through the proxy, and start the server if necessary."""
     name = lab.front.own_sites[-1]
     servers.route(lab, name, ADDRESS)
     if not lab.inventory.tailnet:

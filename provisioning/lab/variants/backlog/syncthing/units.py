@@ -1,4 +1,4 @@
-"""The key of Syncthing's API, and the program for the laptop."""
+"""Create Syncthing's API key, and install a second Syncthing on the VPS to act as the user's laptop."""
 
 from __future__ import annotations
 

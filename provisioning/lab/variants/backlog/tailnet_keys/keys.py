@@ -1,4 +1,4 @@
-"""Apply the root with the keys in the operator's checkout, against Headscale on the VPS."""
+"""Apply the Terraform root module that creates tailnet pre-auth keys, against Headscale on the VPS."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _LIST = '"$0" preauthkeys list --user "$(cat "$0.user")"'
 
 def completed(inventory: Strict, workspace: Path) -> Strict:
     """Return the inventory with the commands that plan, and that list the keys."""
-    # The first line is the head of a table.
+    # Skip the table's header line.
     listing = ("sh", "-c", f'keys=$({_LIST}) && echo "$keys" | tail -n +2', str(workspace / _CLIENT))
     return checkout.having(inventory, plan=("tofu", f"-chdir={ROOT}", "plan"), list_keys=listing)
 
@@ -47,7 +47,7 @@ def _client(lab: Lab) -> Path:
     socket = lab.root("vps") / "run/headscale/headscale.sock"
     settings = file.with_suffix(".json")
     settings.write_text(json.dumps({"unix_socket": str(socket), "disable_check_updates": True}))
-    # It needs only the socket, so it gets no network.
+    # The CLI needs only the socket, so it gets no network.
     command = shlex.join(["unshare", "--net", str(lab.artifacts.bin / "headscale"), f"--config={settings}"])
     file.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
     file.chmod(0o755)
@@ -60,5 +60,5 @@ def _user(lab: Lab, client: Path) -> int:
     return int((found or json.loads(lab.run([client, "users", "create", USER, "--output=json"])))["id"])
 
 
-# Headscale runs since layer 01, by the item `sni` or the variant `tailnet`.
+# Headscale was started in layer 01, by the `sni` item or the `tailnet` variant.
 UNIT: Unit[Lab] = Unit(name="tailnet_keys", layer=Layer.SERVICES, needs=("pki",), start=start)

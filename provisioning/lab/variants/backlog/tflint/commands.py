@@ -1,4 +1,4 @@
-"""How the operator runs TFLint."""
+"""Configure the command that runs TFLint."""
 
 from __future__ import annotations
 
@@ -13,5 +13,5 @@ if TYPE_CHECKING:
 
 
 def completed(inventory: Strict, _workspace: Path) -> Strict:
-    """Return the inventory with this command."""
+    """Return the inventory with `repository.tflint` set."""
     return checkout.having(inventory, tflint=("tflint",))

@@ -1,1 +1,1 @@
-"""Traces are collected."""
+"""Collect distributed traces."""

@@ -1,1 +1,1 @@
-"""Stand-ins for the applications that the lab cannot have."""
+"""Stubs for the applications that are not available in the lab."""

@@ -1,4 +1,7 @@
-"""The values that generators made. A running cluster's are moved to Vault; for a new one they are drawn."""
+"""Store application secrets in Vault instead of using External Secrets generators.
+
+A running cluster's existing values are copied to Vault; a new cluster gets random values.
+"""
 
 from __future__ import annotations
 
@@ -36,11 +39,11 @@ SECRETS: Mapping[str, Makers] = {
     "matrix/synapse-registration-secret": {"secret": word},
     "matrix/synapse-signing-key": {"signing.key": _signing_key},
 }
-"""By their paths in Vault, which are the namespaces and names of their Secrets."""
+"""The value generators by Vault path, which is also the Secret's NAMESPACE/NAME."""
 
 
 def refused(lab: Lab, wanted: Mapping[str, Makers]) -> str:
-    """Store those that Vault lacks; return what it refused."""
+    """Store the secrets that Vault does not have yet. Return Vault's error message, or "" on success."""
     vault = vault_api.as_root(lab)
     try:
         for path, makers in wanted.items():
@@ -59,7 +62,7 @@ def _present(lab: Lab, path: str, key: str) -> str:
 
 
 def _configured(lab: Lab) -> str:
-    """The values come first: Flux applies the store as soon as the lab's own unit has finished."""
+    """Configure Vault, storing the secrets before publishing the outputs that let Flux apply the secret store."""
     try:
         vault_configuration.correct(lab)
     except vault_api.Refused as refusal:

@@ -1,4 +1,4 @@
-"""What the website needs outside the cluster: its branch, its name at the VPS, and an alias for its challenges."""
+"""Set up the website's dependencies outside the cluster."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ PAGES = Path(__file__).with_name("pages")
 
 
 def start(lab: Lab) -> None:
-    """Make them. An existing branch stays as it is."""
+    """Create the website's Git branch if it is missing, the SNI route on the VPS, and the ACME challenge CNAME."""
     name, repository = lab.dns.parent, git_server.repository(lab)
     branch = needed(needed(lab.inventory.gitops, "gitops").website_branch, "gitops")
     if not (repository / "refs/heads" / branch).exists():
