@@ -15,19 +15,21 @@ from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
-_SECONDS = 5.0
+_TIMEOUT_SECONDS = 5.0
 
 
 def astray(lab: Lab, party: str) -> tuple[str, ...]:
     """Return why the application's login does not redirect to the provider's public hostname; empty if it does."""
-    if found := publishing.uncertified(lab, party):
-        return found
-    planned = lab.inventory.relying_parties[party]
+    if problems := publishing.uncertified(lab, party):
+        return problems
+    relying_party = lab.inventory.relying_parties[party]
     provider = urlsplit(needed(lab.inventory.identity, "identity").issuer).hostname
-    walker = Walker(publishing.visitor(lab), acme.roots(lab, lab.acme.environment), timeout=_SECONDS)
-    start = APPLICATIONS[party].api.begin(walker, planned)
+    walker = Walker(publishing.visitor(lab), acme.roots(lab, lab.acme.environment), timeout=_TIMEOUT_SECONDS)
+    start = APPLICATIONS[party].api.begin(walker, relying_party)
     if not isinstance(start, Start):
-        return (f"{planned.login_start} from the internet: {start}",)
+        return (f"{relying_party.login_start} from the internet: {start}",)
     return (
-        () if start.host == provider else (f"{planned.login_start} leads to {start.host}, not to {provider}",)
+        ()
+        if start.host == provider
+        else (f"{relying_party.login_start} leads to {start.host}, not to {provider}",)
     )

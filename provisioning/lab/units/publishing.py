@@ -42,12 +42,12 @@ def unserved(
     text: str = "",
 ) -> tuple[str, ...]:
     """Return why a service's path does not respond with 200 and this text, by default to an internet client."""
-    if found := uncertified(lab, service):
-        return found
+    if problems := uncertified(lab, service):
+        return problems
     vantage, url = vantage or visitor(lab), f"https://{lab.inventory.services[service].host}{path}"
-    said = answer(lab, vantage, url)
-    served = isinstance(said, Response) and said.status == HTTPStatus.OK and text in said.text
-    return () if served else (f"{url} from {vantage.name}: {said}",)
+    response = answer(lab, vantage, url)
+    served = isinstance(response, Response) and response.status == HTTPStatus.OK and text in response.text
+    return () if served else (f"{url} from {vantage.name}: {response}",)
 
 
 def uncertified(lab: Lab, service: str) -> tuple[str, ...]:
@@ -55,6 +55,10 @@ def uncertified(lab: Lab, service: str) -> tuple[str, ...]:
     if lab.is_subset:
         return ()
     path = f"/apis/cert-manager.io/v1/namespaces/{lab.inventory.services[service].namespace}/certificates"
-    found = lab.api().list("Certificates", path)
-    lacks = tuple(f"{one['metadata']['name']}: {why}" for one in found if (why := readiness.why_not(one)))
-    return lacks if found else (f"{service} has no Certificate yet",)
+    certificates = lab.api().list("Certificates", path)
+    problems = tuple(
+        f"{certificate['metadata']['name']}: {reason}"
+        for certificate in certificates
+        if (reason := readiness.why_not(certificate))
+    )
+    return problems if certificates else (f"{service} has no Certificate yet",)

@@ -35,25 +35,29 @@ def complete(namespace: str, *names: str, timeouts: str = "workload") -> Gate[La
 def lacking(lab: Lab, namespace: str, *names: str) -> tuple[str, ...]:
     """Return why each named workload is not complete, and which pods are crash-looping."""
     api = lab.api()
-    known = {f"{found.kind.lower()}/{found.name}": found for found in workloads(api, namespace)}
-    found = [phrase for name in names if (phrase := _lacks(name, known.get(name)))]
-    if found:
-        found += [f"{_CRASHING}{pod}" for pod in pods(api, namespace) if _crash_loops(pod)]
-    return tuple(found)
+    workloads_by_name = {
+        f"{workload.kind.lower()}/{workload.name}": workload for workload in workloads(api, namespace)
+    }
+    problems = [
+        problem for name in names if (problem := _describe_problem(name, workloads_by_name.get(name)))
+    ]
+    if problems:
+        problems += [f"{_CRASHING}{pod}" for pod in pods(api, namespace) if _is_crash_looping(pod)]
+    return tuple(problems)
 
 
-def _crash_loops(pod: Pod) -> bool:
-    new = pod.started is not None and datetime.now(UTC) - pod.started < WITHIN
-    return new and pod.restarts >= CRASH_LOOP
+def _is_crash_looping(pod: Pod) -> bool:
+    is_new = pod.started is not None and datetime.now(UTC) - pod.started < WITHIN
+    return is_new and pod.restarts >= CRASH_LOOP
 
 
-def _lacks(name: str, workload: Workload | None) -> str:
+def _describe_problem(name: str, workload: Workload | None) -> str:
     if workload is None:
         return f"{name} does not exist"
     # Before its controller has counted the nodes, a DaemonSet wants no pod and would seem complete.
     return "" if workload.complete and workload.desired else str(workload)
 
 
-def abort_if(found: Sequence[str]) -> str | None:
+def abort_if(problems: Sequence[str]) -> str | None:
     """Return why waiting longer is pointless, or None."""
-    return next((phrase for phrase in found if phrase.startswith(_CRASHING)), None)
+    return next((problem for problem in problems if problem.startswith(_CRASHING)), None)

@@ -34,38 +34,38 @@ _CHARTS = ("cert-manager", "external-dns", "external-secrets", "metallb", "seale
 
 def values(lab: Lab) -> dict[str, str]:
     """Return the values by name. Lists and texts of several lines are JSON: Flux removes line breaks."""
-    found = _of_cluster(lab) | _of_services(lab)
+    variables = _cluster_values(lab) | _service_values(lab)
     if not lab.is_subset:
-        found |= _full_lab_values(lab) | _of_backups(lab)
-    for more in discovery.of_variants("variables", lab.variants):
-        found |= more(lab)
-    return found | _checksums(lab, found)
+        variables |= _full_lab_values(lab) | _backup_values(lab)
+    for variant_variables in discovery.of_variants("variables", lab.variants):
+        variables |= variant_variables(lab)
+    return variables | _checksums(lab, variables)
 
 
-def _of_cluster(lab: Lab) -> dict[str, str]:
-    cluster, names = lab.inventory.cluster, lab.dns
+def _cluster_values(lab: Lab) -> dict[str, str]:
+    cluster, dns = lab.inventory.cluster, lab.dns
     return {
         "cluster_authority": encoded(lab.pki / "shared/ca.crt"),
         "dns_expire": str(EXPIRE),
         "dns_minimum": str(MINIMUM),
-        "dns_refresh": str(int(names.refresh)),
-        "dns_retry": str(int(names.retry)),
-        "dns_transfer_clients": ",".join(map(str, names.transfer_clients)),
+        "dns_refresh": str(int(dns.refresh)),
+        "dns_retry": str(int(dns.retry)),
+        "dns_transfer_clients": ",".join(map(str, dns.transfer_clients)),
         "dns_vip": str(lab.inventory.vips.dns),
         "domain": cluster.domain,
         "images": REGISTRY,
-        "name_server": names.nameservers[0],
+        "name_server": dns.nameservers[0],
         "node_network": str(cluster.node_network),
         "pod_network": str(cluster.pod_network),
         "resolvers": ",".join(f"{address}:53" for address in lab.inventory.node.resolvers),
         "sealing_checksum": hashlib.sha256((lab.persistent / "sealing.crt").read_bytes()).hexdigest(),
         "storage_class": lab.storage.class_name,
         "vps_address": str(lab.inventory.lab.vps_public),
-        **{f"image_{_variable(name)}": reference for name, reference in lab.artifacts.images.items()},
+        **{f"image_{_variable_name(name)}": reference for name, reference in lab.artifacts.images.items()},
     }
 
 
-def _of_services(lab: Lab) -> dict[str, str]:
+def _service_values(lab: Lab) -> dict[str, str]:
     inventory, identity = lab.inventory, identity_provider.settings(lab)
     clients = [
         {"secretKey": party, "remoteRef": {"key": f"sso/{party}", "property": "client_secret"}}
@@ -82,7 +82,11 @@ def _of_services(lab: Lab) -> dict[str, str]:
         "ingress_vip": str(inventory.vips.ingress),
         "node_interface": inventory.node.interface,
         "userinfo": identity_provider.userinfo(lab),
-        **{f"{_variable(name)}_host": one.host for name, one in inventory.services.items() if one.host},
+        **{
+            f"{_variable_name(name)}_host": service.host
+            for name, service in inventory.services.items()
+            if service.host
+        },
     }
 
 
@@ -93,16 +97,16 @@ def _full_lab_values(lab: Lab) -> dict[str, str]:
         "registry_prefix": registry_mirrors.PREFIX,
         "upstream_authority": json.dumps(upstream_registry.authority(lab).read_text()),
         "upstream_registry": upstream_registry.name(lab),
-        **{f"version_{_variable(name)}": lab.artifacts.versions[name] for name in _CHARTS},
+        **{f"version_{_variable_name(name)}": lab.artifacts.versions[name] for name in _CHARTS},
     }
 
 
-def _of_backups(lab: Lab) -> dict[str, str]:
+def _backup_values(lab: Lab) -> dict[str, str]:
     return {
         "backup_store": backup_store.url(lab),
         "backup_store_known_host": backup_store.known_host(lab),
         **{
-            f"{_variable(name)}_{key}": sealed
+            f"{_variable_name(name)}_{key}": sealed
             for name in sealed_files.BACKUPS
             for key, sealed in sealed_files.encrypted(lab, name).items()
         },
@@ -111,16 +115,16 @@ def _of_backups(lab: Lab) -> dict[str, str]:
 
 def _checksums(lab: Lab, values: Mapping[str, str]) -> dict[str, str]:
     """Return FOLDER_checksum for each folder that uses it as a pod annotation, to trigger a rollout on any change."""
-    found: dict[str, str] = {}
+    checksums: dict[str, str] = {}
     for folder in sorted((lab.repository / "k8s").iterdir()):
-        name = f"{_variable(folder.name)}_checksum"
+        name = f"{_variable_name(folder.name)}_checksum"
         text = "".join(file.read_text() for file in sorted(folder.glob("*.yaml")))
         if f"${{{name}}}" in text:
-            filled = Template(text).safe_substitute({**values, **relying_parties.values(lab)})
+            substituted = Template(text).safe_substitute({**values, **relying_parties.values(lab)})
             # With a prefix, so that YAML never reads it as a number.
-            found[name] = f"sha256-{hashlib.sha256(filled.encode()).hexdigest()}"
-    return found
+            checksums[name] = f"sha256-{hashlib.sha256(substituted.encode()).hexdigest()}"
+    return checksums
 
 
-def _variable(name: str) -> str:
+def _variable_name(name: str) -> str:
     return name.replace("-", "_")

@@ -122,7 +122,7 @@ def names() -> list[str]:
 
 def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
     """Return these variants, each once and before its items; a later one overrules an earlier one. Raises Problem."""
-    loaded = tuple(_read(folder) for name in dict.fromkeys(chosen) for folder in _folders(name))
+    loaded = tuple(_read_variant(folder) for name in dict.fromkeys(chosen) for folder in _folders(name))
     for variant in loaded:
         if (variant.standalone or variant.subset) and len(loaded) > 1:
             kind = "another platform" if variant.standalone else "a smaller lab"
@@ -147,16 +147,16 @@ def having(chosen: Iterable[str], name: str) -> list[Path]:
     """Return the file or folder of this name of each variant that has it."""
     folders = (
         folder
-        for one in load(chosen)
-        for folder in (*(_folders(one.grown_from) if one.grown_from else ()), one.folder)
+        for variant in load(chosen)
+        for folder in (*(_folders(variant.grown_from) if variant.grown_from else ()), variant.folder)
     )
     return [folder / name for folder in folders if (folder / name).exists()]
 
 
 def taken(chosen: Iterable[str]) -> list[tuple[str, str]]:
     """Return the pins and images that these variants borrow, as (source variant, name) pairs."""
-    words = (word.partition("/") for one in load(chosen) for word in one.takes)
-    return list(dict.fromkeys((variant, name) for variant, _, name in words))
+    references = (reference.partition("/") for borrower in load(chosen) for reference in borrower.takes)
+    return list(dict.fromkeys((variant, name) for variant, _, name in references))
 
 
 def _folders(name: str) -> list[Path]:
@@ -165,7 +165,7 @@ def _folders(name: str) -> list[Path]:
     return [HERE / name, *sorted(file.parent for file in (HERE / name).glob(f"*/{FILE}"))]
 
 
-def _read(folder: Path) -> Variant:
+def _read_variant(folder: Path) -> Variant:
     file = folder / FILE
     try:
         data = tomllib.loads(file.read_text(encoding="utf-8"))

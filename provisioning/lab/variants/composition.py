@@ -17,37 +17,37 @@ from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.lab.variants import Edit, Variant
 
 _ROOT = "k8s/kustomization.yaml"
-_OF_FLUX = re.compile(r"k8s/([^/]+/flux-kustomization\.yaml)")
-_LISTED = re.compile(r"(?m)^  - [^/\n]+/flux-kustomization\.yaml\n")
-_MADE = re.compile(r"__pycache__|\.terraform|\.tfstate")
+_FLUX_KUSTOMIZATION = re.compile(r"k8s/([^/]+/flux-kustomization\.yaml)")
+_RESOURCE_LINE = re.compile(r"(?m)^  - [^/\n]+/flux-kustomization\.yaml\n")
+_GENERATED = re.compile(r"__pycache__|\.terraform|\.tfstate")
 
 
 def inventory(chosen: Sequence[str], file: Path = paths.LAB_INVENTORY) -> Path:
     """Return the file of a lab's inventory with these variants and their keys. Raises Problem, InventoryErrors."""
     if not chosen:
         return file
-    had = load(file).cluster.variants
-    if other := variants.standalone((*had, *chosen)):
-        return file if had else other.folder / "inventory.toml"
+    existing_variants = load(file).cluster.variants
+    if standalone_variant := variants.standalone((*existing_variants, *chosen)):
+        return file if existing_variants else standalone_variant.folder / "inventory.toml"
     document: dict[str, Any] = userfiles.toml(file)
-    for variant in variants.load(name for name in chosen if name not in had):
+    for variant in variants.load(name for name in chosen if name not in existing_variants):
         for key in variant.without_keys:
-            _drop(document, key.split("."))
+            _drop_key(document, key.split("."))
         _merge(document, variant.inventory)
         if variant.built:
             document["cluster"]["built"] = [*document["cluster"].get("built", ()), *variant.built]
-    every = document["cluster"]["variants"] = list(dict.fromkeys((*had, *chosen)))
-    for variant in variants.load(every):
-        for name in variant.inventory_with.keys() & every:
+    all_variants = document["cluster"]["variants"] = list(dict.fromkeys((*existing_variants, *chosen)))
+    for variant in variants.load(all_variants):
+        for name in variant.inventory_with.keys() & all_variants:
             _merge(document, variant.inventory_with[name])
     text = tomli_w.dumps(document).encode()
     # Runs are compared by the inventory's file name, and a smaller lab needs a history of its own.
-    name = f"{every[0]}.toml" if variants.find_subset(every) else file.name
-    return _kept("inventory", {name: (text, 0o644)}) / name
+    name = f"{all_variants[0]}.toml" if variants.find_subset(all_variants) else file.name
+    return _store_in_cache("inventory", {name: (text, 0o644)}) / name
 
 
-def _merge(table: dict[str, Any], more: Mapping[str, Any]) -> None:
-    for key, value in more.items():
+def _merge(table: dict[str, Any], overrides: Mapping[str, Any]) -> None:
+    for key, value in overrides.items():
         match table.get(key), value:
             case dict(), dict():
                 _merge(table[key], cast("dict[str, Any]", value))
@@ -57,9 +57,9 @@ def _merge(table: dict[str, Any], more: Mapping[str, Any]) -> None:
                 table[key] = value
 
 
-def _drop(table: dict[str, Any], key: Sequence[str]) -> None:
+def _drop_key(table: dict[str, Any], key: Sequence[str]) -> None:
     if key[1:]:
-        _drop(table.get(key[0], {}), key[1:])
+        _drop_key(table.get(key[0], {}), key[1:])
     else:
         table.pop(key[0], None)
 
@@ -68,67 +68,75 @@ def repository(chosen: Sequence[str]) -> Path:
     """Return the folder of the platform's repository with these variants. Raises Problem."""
     if not chosen:
         return paths.PLATFORM
-    files = {} if variants.standalone(chosen) else _files(paths.PLATFORM)
+    files = {} if variants.standalone(chosen) else _read_files(paths.PLATFORM)
     for variant in variants.load(chosen):
-        _change(files, variant)
+        _apply_variant(files, variant)
     if not files:  # a platform without GitOps
-        return _kept("platform", {"README": (b"This platform has no repository.\n", 0o644)})
-    listed = "".join(f"  - {found[1]}\n" for name in sorted(files) if (found := _OF_FLUX.fullmatch(name)))
-    files[_ROOT] = (_LISTED.sub("", files[_ROOT][0].decode()) + listed).encode(), 0o644
-    return _kept("platform", files)
+        return _store_in_cache("platform", {"README": (b"This platform has no repository.\n", 0o644)})
+    resource_lines = "".join(
+        f"  - {match[1]}\n" for name in sorted(files) if (match := _FLUX_KUSTOMIZATION.fullmatch(name))
+    )
+    files[_ROOT] = (_RESOURCE_LINE.sub("", files[_ROOT][0].decode()) + resource_lines).encode(), 0o644
+    return _store_in_cache("platform", files)
 
 
-def _change(files: dict[str, tuple[bytes, int]], variant: Variant) -> None:
+def _apply_variant(files: dict[str, tuple[bytes, int]], variant: Variant) -> None:
     for path in variant.without_files:
-        if not (gone := [name for name in files if Path(name).is_relative_to(path)]):
-            raise _outdated(variant, f"platform/{path} does not exist")
-        for name in gone:
+        if not (removed_files := [name for name in files if Path(name).is_relative_to(path)]):
+            raise _outdated_variant_error(variant, f"platform/{path} does not exist")
+        for name in removed_files:
             del files[name]
-    for word in variant.takes:
-        other, _, name = word.partition("/")
-        taken = _files(variants.HERE / other / "platform/k8s" / name)
+    for reference in variant.takes:
+        other, _, name = reference.partition("/")
+        borrowed = _read_files(variants.HERE / other / "platform/k8s" / name)
         # Existing files win: the other variant may already have added and edited them.
-        files.update({f"k8s/{name}/{path}": one for path, one in taken.items()} | files)
-    files.update(_files(variant.folder / "platform"))
+        files.update({f"k8s/{name}/{path}": entry for path, entry in borrowed.items()} | files)
+    files.update(_read_files(variant.folder / "platform"))
     for edit in variant.edits:
         text, mode = files.get(edit.file, (b"", 0))
-        files[edit.file] = _edited(text.decode(), edit, variant).encode(), mode
+        files[edit.file] = _apply_edit(text.decode(), edit, variant).encode(), mode
 
 
-def _files(folder: Path) -> dict[str, tuple[bytes, int]]:
+def _read_files(folder: Path) -> dict[str, tuple[bytes, int]]:
     """Return the content and the mode of each file, by its path."""
-    named = {path.relative_to(folder).as_posix(): path for path in folder.rglob("*") if path.is_file()}
+    paths_by_name = {
+        path.relative_to(folder).as_posix(): path for path in folder.rglob("*") if path.is_file()
+    }
     return {
         name: (path.read_bytes(), 0o755 if path.stat().st_mode & 0o100 else 0o644)
-        for name, path in named.items()
-        if not _MADE.search(name)
+        for name, path in paths_by_name.items()
+        if not _GENERATED.search(name)
     }
 
 
-def _edited(text: str, edit: Edit, variant: Variant) -> str:
+def _apply_edit(text: str, edit: Edit, variant: Variant) -> str:
     if text.count(edit.text) != 1:
-        raise _outdated(variant, f"platform/{edit.file} has {edit.text!r} {text.count(edit.text)} times")
+        raise _outdated_variant_error(
+            variant, f"platform/{edit.file} has {edit.text!r} {text.count(edit.text)} times"
+        )
     before, _, after = text.partition(edit.text)
     if edit.until is not None:
         if edit.until not in after:
-            raise _outdated(variant, f"platform/{edit.file} has no {edit.until!r} after {edit.text!r}")
+            raise _outdated_variant_error(
+                variant, f"platform/{edit.file} has no {edit.until!r} after {edit.text!r}"
+            )
         after = after[after.index(edit.until) :] if edit.until else ""
     return before + edit.by + after
 
 
-def _outdated(variant: Variant, why: str) -> Problem:
+def _outdated_variant_error(variant: Variant, reason: str) -> Problem:
     return Problem(
-        f"the variant {variant.name} does not fit: {why}", f"correct {variant.folder / variants.FILE}"
+        f"the variant {variant.name} does not fit: {reason}", f"correct {variant.folder / variants.FILE}"
     )
 
 
-def _kept(what: str, files: Mapping[str, tuple[bytes, int]]) -> Path:
+def _store_in_cache(entry_name: str, files: Mapping[str, tuple[bytes, int]]) -> Path:
     def make(entry: Path) -> None:
         for name, (content, mode) in files.items():
-            file = entry / what / name
+            file = entry / entry_name / name
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_bytes(content)
             file.chmod(mode)
 
     key = cache.key({f"{name} {mode:o}": content for name, (content, mode) in files.items()})
-    return cache.Store(cache.default_root() / "variants").obtain(what, key, make) / what
+    return cache.Store(cache.default_root() / "variants").obtain(entry_name, key, make) / entry_name

@@ -27,10 +27,10 @@ def mirror(lab: Lab, registry: str = "") -> str:
 def start(lab: Lab) -> None:
     """Write the mirrors of each node."""
     for registry in upstream_registry.names(lab):
-        _write(lab, registry)
+        _write_mirror_config(lab, registry)
 
 
-def _write(lab: Lab, registry: str) -> None:
+def _write_mirror_config(lab: Lab, registry: str) -> None:
     """Write one mirror, with the root certificates for both registries."""
     folder = f"/etc/containerd/certs.d/{registry}"
     trusted = {
@@ -45,8 +45,8 @@ def _write(lab: Lab, registry: str) -> None:
         mirror_authority=f"{folder}/mirror.pem",
     )
     # For the images that are pushed to the platform's registry.
-    own = f"/etc/containerd/certs.d/{lab.inventory.services['registry'].host}"
-    trusted[f"{own}/ca.crt"] = trusted[f"{folder}/mirror.pem"]
+    platform_registry_folder = f"/etc/containerd/certs.d/{lab.inventory.services['registry'].host}"
+    trusted[f"{platform_registry_folder}/ca.crt"] = trusted[f"{folder}/mirror.pem"]
     for host in lab.nodes:
         for path, text in {**trusted, f"{folder}/hosts.toml": hosts}.items():
             lab.write(host.name, path, text)

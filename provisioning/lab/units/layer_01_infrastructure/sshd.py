@@ -29,10 +29,10 @@ def start(lab: Lab) -> None:
 
 def silent(lab: Lab) -> list[str]:
     """Return the hosts whose ssh server does not accept connections from the internet."""
-    return [host for host in HOSTS if not _listens(lab, host)]
+    return [host for host in HOSTS if not _is_listening(lab, host)]
 
 
-def _listens(lab: Lab, host: str) -> bool:
+def _is_listening(lab: Lab, host: str) -> bool:
     try:
         lab.vantage("internet").dial(lab.topology.host(host).address, 22, timeout=2).close()
     except OSError:

@@ -52,7 +52,8 @@ def start(lab: Lab) -> None:
     if not server.with_suffix(".crt").exists():
         certificates.sign(authority(lab).with_suffix(""), server, name(lab), serves=names(lab))
     files = {
-        f"/etc/registry/https.{end}": server.with_suffix(f".{end}").read_text() for end in ("crt", "key")
+        f"/etc/registry/https.{extension}": server.with_suffix(f".{extension}").read_text()
+        for extension in ("crt", "key")
     }
     configuration = "/etc/registry/config.yml"
     files[configuration] = lab.render(

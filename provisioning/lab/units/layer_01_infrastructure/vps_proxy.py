@@ -32,8 +32,8 @@ def start(lab: Lab) -> None:
         files={
             "/etc/nginx/nginx.conf": lab.render("public/nginx.conf"),
             **{
-                f"/etc/nginx/own_sites.{end}": (lab.pki / f"own-sites.{end}").read_text()
-                for end in ("crt", "key")
+                f"/etc/nginx/own_sites.{extension}": (lab.pki / f"own-sites.{extension}").read_text()
+                for extension in ("crt", "key")
             },
         },
     )
@@ -42,8 +42,8 @@ def start(lab: Lab) -> None:
 def shown(lab: Lab) -> str:
     """Return the subject of the certificate that the VPS presents for an unknown hostname, or "" on failure."""
     address = str(lab.inventory.lab.vps_public)
-    seen = tls.handshake(lab.vantage("internet"), address, 443, _UNKNOWN, timeout=2)
-    return seen.subject if isinstance(seen, Handshake) else ""
+    handshake = tls.handshake(lab.vantage("internet"), address, 443, _UNKNOWN, timeout=2)
+    return handshake.subject if isinstance(handshake, Handshake) else ""
 
 
 UNIT: Unit[Lab] = Unit(

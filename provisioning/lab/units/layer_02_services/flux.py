@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 ROOT = "flux-system"
 """The name of the namespace, the GitRepository, the root Kustomization and the Secret with the deploy key."""
-_ASKED = "reconcile.fluxcd.io/requestedAt"
+_RECONCILE_ANNOTATION = "reconcile.fluxcd.io/requestedAt"
 _SOURCE = f"/apis/source.toolkit.fluxcd.io/v1/namespaces/{ROOT}/gitrepositories/{ROOT}"
 
 
@@ -32,31 +32,31 @@ def start(lab: Lab) -> None:
 
 def install(lab: Lab, values: Mapping[str, str]) -> None:
     """Apply the Flux controllers, the substitution variables, the GitRepository and the root Kustomization."""
-    access = {
+    git_credentials = {
         "identity": encoded(lab.persistent / "deploy"),
         "identity.pub": encoded(lab.persistent / "deploy.pub"),
         "known_hosts": encoded(repository.known_hosts(lab)),
     }
     manifests = (
         lab.kustomize("flux", *CONTROLLERS, controllers=CONTROLLERS),
-        lab.render("flux_settings.yaml", settings=values, access=access),
+        lab.render("flux_settings.yaml", settings=values, access=git_credentials),
         git_server.SYNC.read_text(),
     )
     lab.apply("\n---\n".join(manifests))
-    _prompt(lab)
+    _request_reconcile(lab)
 
 
-def _prompt(lab: Lab) -> None:
+def _request_reconcile(lab: Lab) -> None:
     """Request an immediate fetch if the GitRepository is behind the Git server."""
-    found = lab.api().get(f"GitRepository {ROOT}", _SOURCE) or {}
-    revision = str(part(found, "status", "artifact").get("revision", ""))
+    git_repository = lab.api().get(f"GitRepository {ROOT}", _SOURCE) or {}
+    revision = str(part(git_repository, "status", "artifact").get("revision", ""))
     if revision and not revision.endswith(git_server.head(lab)):
         lab.kubectl(
             "annotate",
             "--overwrite",
             f"--namespace={ROOT}",
             f"gitrepository/{ROOT}",
-            f"{_ASKED}={datetime.now(UTC).isoformat()}",
+            f"{_RECONCILE_ANNOTATION}={datetime.now(UTC).isoformat()}",
         )
 
 

@@ -28,8 +28,8 @@ def unmeasured(lab: Lab) -> tuple[str, ...]:
 def unanswered(lab: Lab) -> tuple[str, ...]:
     """Return why HTTP gets no response at the ingress VIP. Any response shows that the LAN reaches a pod."""
     url = f"http://{lab.inventory.vips.ingress}/"
-    answer = http.get(lab.vantage("workstation"), url, timeout=3.0)
-    return () if isinstance(answer, http.Response) else (f"{url} from the workstation: {answer}",)
+    response = http.get(lab.vantage("workstation"), url, timeout=3.0)
+    return () if isinstance(response, http.Response) else (f"{url} from the workstation: {response}",)
 
 
 MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {

@@ -34,8 +34,8 @@ def start(lab: Lab) -> None:
     if not certificate.with_suffix(".crt").exists():
         pki.sign(lab, certificate, "metrics-server", serves=("metrics-server.kube-system.svc",))
     pair = {
-        name: encoded(certificate.with_suffix(f".{end}"))
-        for name, end in (("certificate", "crt"), ("key", "key"))
+        name: encoded(certificate.with_suffix(f".{extension}"))
+        for name, extension in (("certificate", "crt"), ("key", "key"))
     }
     lab.apply(lab.render("metrics_server_certificate.yaml", **pair))
 

@@ -71,7 +71,7 @@ def key(lab: Lab) -> Secret:
 
 def connect(lab: Lab) -> PowerDns:
     """Return the API of the cluster's PowerDNS, called from a control-plane node. Raises CannotObserve as `Api.get`."""
-    vantage, found = lab.vantage(lab.controlplanes[0].name), service(lab.api(), NAMESPACE, _SERVICE)
-    if found is None:
+    vantage, api_service = lab.vantage(lab.controlplanes[0].name), service(lab.api(), NAMESPACE, _SERVICE)
+    if api_service is None:
         raise CannotObserve("PowerDNS' API", vantage.name, f"there is no Service {NAMESPACE}/{_SERVICE}")
-    return PowerDns(vantage, found.cluster_ip, key(lab))
+    return PowerDns(vantage, api_service.cluster_ip, key(lab))

@@ -35,11 +35,11 @@ def root(lab: Lab) -> str:
 
 def root_file(lab: Lab) -> Path:
     """Return a file with the root certificate, for clients outside the cluster. Raises as `root`."""
-    file, now = lab.state / "internal-root.pem", root(lab)
-    if not (file.exists() and file.read_text() == now):
-        new = file.with_suffix(".new")
-        new.write_text(now)
-        new.replace(file)
+    file, current_pem = lab.state / "internal-root.pem", root(lab)
+    if not (file.exists() and file.read_text() == current_pem):
+        temporary = file.with_suffix(".new")
+        temporary.write_text(current_pem)
+        temporary.replace(file)
     return file
 
 

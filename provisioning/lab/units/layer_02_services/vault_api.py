@@ -50,11 +50,11 @@ class Vault:
         self, method: str, path: str, body: object = None, *, timeout: float = _TIMEOUT
     ) -> dict[str, Any]:
         """Send a write request and return the response body. ``timeout`` is in seconds."""
-        said = self._request(method, path, body, timeout)
-        if said is None:
+        response = self._request(method, path, body, timeout)
+        if response is None:
             msg = f"Vault returned 404 for {method} {path}"
             raise Refused(msg)
-        return said
+        return response
 
     def _request(self, method: str, path: str, body: object, timeout: float) -> dict[str, Any] | None:
         reply = http.request(
@@ -71,12 +71,12 @@ class Vault:
         if reply.status == _NOT_FOUND:
             return None
         if reply.status not in _OK:
-            msg = f"Vault refused {method} {path} ({reply.status}): {_words(reply)}"
+            msg = f"Vault refused {method} {path} ({reply.status}): {_error_text(reply)}"
             raise Refused(msg)
         return reply.json() if reply.body else {}
 
 
-def _words(reply: http.Response) -> str:
+def _error_text(reply: http.Response) -> str:
     try:
         return "; ".join(map(str, reply.json()["errors"]))
     except (ValueError, LookupError, TypeError):
@@ -88,9 +88,9 @@ def namespace(lab: Lab) -> str:
     return lab.inventory.services["vault"].namespace
 
 
-def address(within: str, name: str = SERVICE) -> str:
+def address(vault_namespace: str, name: str = SERVICE) -> str:
     """Return the URL of Vault, or of one server, inside the cluster."""
-    return f"https://{name}.{within}.svc.cluster.local:{_PORT}"
+    return f"https://{name}.{vault_namespace}.svc.cluster.local:{_PORT}"
 
 
 def connect(lab: Lab, name: str = SERVICE, *, token: Secret | None = None) -> Vault:
@@ -98,9 +98,9 @@ def connect(lab: Lab, name: str = SERVICE, *, token: Secret | None = None) -> Va
 
     Without a token, requests are anonymous. Raises CannotObserve as `Api.get`.
     """
-    within = namespace(lab)
+    vault_namespace = namespace(lab)
     vantage = replace(lab.vantage(lab.controlplanes[0].name), nameservers=(lab.cluster_dns,))
-    return Vault(vantage, address(within, name), trust.root_file(lab), token)
+    return Vault(vantage, address(vault_namespace, name), trust.root_file(lab), token)
 
 
 def root_token(lab: Lab) -> Secret | None:

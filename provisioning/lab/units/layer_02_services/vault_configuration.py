@@ -43,9 +43,9 @@ def roles(lab: Lab) -> dict[str, dict[str, Any]]:
     }
 
 
-def _role(account: str, namespace: str, policy: str) -> dict[str, Any]:
+def _role(service_account: str, namespace: str, policy: str) -> dict[str, Any]:
     return {
-        "bound_service_account_names": [account],
+        "bound_service_account_names": [service_account],
         "bound_service_account_namespaces": [namespace],
         "audience": AUDIENCE,
         "token_policies": [policy],
@@ -53,38 +53,40 @@ def _role(account: str, namespace: str, policy: str) -> dict[str, Any]:
     }
 
 
-def differing(known: Mapping[str, Any], wanted: Mapping[str, Any]) -> bool:
+def differing(current: Mapping[str, Any], wanted: Mapping[str, Any]) -> bool:
     """Return whether any current setting differs from its desired value."""
-    return any(known.get(key) != value for key, value in wanted.items())
+    return any(current.get(key) != value for key, value in wanted.items())
 
 
 def correct(lab: Lab) -> None:
     """Create or update Vault's mounts, policies, roles and client secrets. Raises CannotObserve or Refused."""
     vault = vault_api.as_root(lab)
-    if f"{KV}/" not in _data(vault, "sys/mounts"):
+    if f"{KV}/" not in _read_data(vault, "sys/mounts"):
         vault.send("POST", f"sys/mounts/{KV}", {"type": "kv", "options": {"version": "2"}})
-    if f"{KUBERNETES}/" not in _data(vault, "sys/auth"):
+    if f"{KUBERNETES}/" not in _read_data(vault, "sys/auth"):
         vault.send("POST", f"sys/auth/{KUBERNETES}", {"type": "kubernetes"})
     # Vault verifies the tokens at the API with its own service account.
-    _set(vault, f"auth/{KUBERNETES}/config", {"kubernetes_host": "https://kubernetes.default.svc"})
+    _write_if_changed(
+        vault, f"auth/{KUBERNETES}/config", {"kubernetes_host": "https://kubernetes.default.svc"}
+    )
     for name, policy in POLICIES.items():
-        _set(vault, f"sys/policies/acl/{name}", {"policy": policy})
+        _write_if_changed(vault, f"sys/policies/acl/{name}", {"policy": policy})
     for name, role in roles(lab).items():
-        _set(vault, f"auth/{KUBERNETES}/role/{name}", role)
+        _write_if_changed(vault, f"auth/{KUBERNETES}/role/{name}", role)
     for name, party in lab.inventory.relying_parties.items():
-        _draw_once(vault, f"sso/{name}", party.client_id)
+        _ensure_client_secret(vault, f"sso/{name}", party.client_id)
 
 
-def _data(vault: Vault, path: str) -> dict[str, Any]:
+def _read_data(vault: Vault, path: str) -> dict[str, Any]:
     return (vault.get(path) or {}).get("data") or {}
 
 
-def _set(vault: Vault, path: str, wanted: Mapping[str, Any]) -> None:
-    if differing(_data(vault, path), wanted):
+def _write_if_changed(vault: Vault, path: str, wanted: Mapping[str, Any]) -> None:
+    if differing(_read_data(vault, path), wanted):
         vault.send("POST", path, wanted)
 
 
-def _draw_once(vault: Vault, path: str, client_id: str) -> None:
+def _ensure_client_secret(vault: Vault, path: str, client_id: str) -> None:
     if vault.get(f"{KV}/data/{path}") is None:
         data = {"client_id": client_id, "client_secret": secrets.token_urlsafe(32)}
         # With cas=0, Vault rejects the write if the path exists, as it may when the read came from a stale replica.

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 STABLE = "1s"
 """How long a server must be stable before it becomes a voter. The default is 10 s."""
-_INITIALIZED = 90.0
+_INIT_TIMEOUT = 90.0
 """The timeout of an initialization in seconds."""
 
 
@@ -42,14 +42,16 @@ def lacking(lab: Lab) -> tuple[str, ...]:
     if not workloads(lab.api(), vault_api.namespace(lab)):
         return ("Flux has not applied Vault yet",)
     try:
-        return together(lab, tuple(_replica(lab, name) for name in REPLICAS))
+        return together(lab, tuple(_read_replica(lab, name) for name in REPLICAS))
     except Refused as refusal:
         return (str(refusal),)
 
 
-def _replica(lab: Lab, name: str) -> Replica:
-    said = vault_api.connect(lab, name).get("sys/seal-status") or {}
-    return Replica(name, initialized=bool(said.get("initialized")), sealed=bool(said.get("sealed", True)))
+def _read_replica(lab: Lab, name: str) -> Replica:
+    response = vault_api.connect(lab, name).get("sys/seal-status") or {}
+    return Replica(
+        name, initialized=bool(response.get("initialized")), sealed=bool(response.get("sealed", True))
+    )
 
 
 def together(lab: Lab, replicas: tuple[Replica, ...]) -> tuple[str, ...]:
@@ -57,51 +59,53 @@ def together(lab: Lab, replicas: tuple[Replica, ...]) -> tuple[str, ...]:
 
     Raises CannotObserve or Refused if a Vault request fails.
     """
-    within = vault_api.namespace(lab)
-    if not any(one.initialized for one in replicas):
+    namespace = vault_api.namespace(lab)
+    if not any(replica.initialized for replica in replicas):
         _initialize(lab, replicas[0].name)
         return ("the first replica was initialized just now",)
-    leader = next((one.name for one in replicas if one.initialized and not one.sealed), None)
+    leader = next((replica.name for replica in replicas if replica.initialized and not replica.sealed), None)
     if leader is None:
         return ("no replica is unsealed",)
     vault = vault_api.as_root(lab)
-    _trust_sooner(vault)
-    for one in replicas:
-        if not one.initialized:
+    _shorten_stabilization(vault)
+    for replica in replicas:
+        if not replica.initialized:
             body = {
-                "leader_api_addr": vault_api.address(within, leader),
+                "leader_api_addr": vault_api.address(namespace, leader),
                 "leader_ca_cert": vault.roots.read_text(),
                 "retry": False,
             }
-            vault_api.connect(lab, one.name).send("POST", "sys/storage/raft/join", body)
-    sealed = tuple(f"{one.name} is sealed" for one in replicas if one.initialized and one.sealed)
+            vault_api.connect(lab, replica.name).send("POST", "sys/storage/raft/join", body)
+    sealed = tuple(
+        f"{replica.name} is sealed" for replica in replicas if replica.initialized and replica.sealed
+    )
     return sealed or not_voting(vault.get("sys/storage/raft/configuration") or {})
 
 
 def not_voting(configuration: dict[str, Any]) -> tuple[str, ...]:
     """Return the reason for each server that does not vote, from the answer of sys/storage/raft/configuration."""
     servers = configuration.get("data", {}).get("config", {}).get("servers", ())
-    voters = {one["node_id"] for one in servers if one.get("voter")}
+    voters = {server["node_id"] for server in servers if server.get("voter")}
     return tuple(f"{name} does not vote yet" for name in REPLICAS if name not in voters)
 
 
 def _initialize(lab: Lab, name: str) -> None:
     # The servers unseal themselves (auto-unseal); the recovery keys are for a lost root token.
     # The token is in this one answer only, and is lost if the request times out.
-    said = vault_api.connect(lab, name).send(
-        "PUT", "sys/init", {"recovery_shares": 1, "recovery_threshold": 1}, timeout=_INITIALIZED
+    response = vault_api.connect(lab, name).send(
+        "PUT", "sys/init", {"recovery_shares": 1, "recovery_threshold": 1}, timeout=_INIT_TIMEOUT
     )
     values = {
-        ROOT_TOKEN: Secret(ROOT_TOKEN, said["root_token"]),
-        "recovery-key": Secret("recovery-key", said["recovery_keys_base64"][0]),
+        ROOT_TOKEN: Secret(ROOT_TOKEN, response["root_token"]),
+        "recovery-key": Secret("recovery-key", response["recovery_keys_base64"][0]),
     }
     credentials.add(lab, KEYS, vault_api.namespace(lab), values)
 
 
-def _trust_sooner(vault: vault_api.Vault) -> None:
+def _shorten_stabilization(vault: vault_api.Vault) -> None:
     path = "sys/storage/raft/autopilot/configuration"
-    known = (vault.get(path) or {}).get("data", {})
-    if known.get("server_stabilization_time") != STABLE:
+    autopilot = (vault.get(path) or {}).get("data", {})
+    if autopilot.get("server_stabilization_time") != STABLE:
         vault.send("POST", path, {"server_stabilization_time": STABLE})
 
 

@@ -32,22 +32,22 @@ def encoded(lab: Lab) -> dict[str, str]:
     folder = lab.pki / "metallb-webhook"
     if not (folder / "complete").exists():
         folder.mkdir(parents=True, exist_ok=True, mode=0o700)
-        _make(folder)
+        _create_certificates(folder)
         (folder / "complete").touch()
     files = ("ca.crt", "ca.key", "tls.crt", "tls.key")
     return {name.replace(".", "_"): base64.b64encode((folder / name).read_bytes()).decode() for name in files}
 
 
-def _make(folder: Path) -> None:
+def _create_certificates(folder: Path) -> None:
     # MetalLB reads only RSA keys in the PKCS 1 format.
     authority_key, key = (rsa.generate_private_key(public_exponent=65537, key_size=2048) for _ in range(2))
     issuer = x509.Name(
         [*certificates.named(AUTHORITY), x509.NameAttribute(x509.NameOID.ORGANIZATION_NAME, ORGANISATION)]
     )
-    authority = _begun(issuer, issuer, authority_key, AUTHORITY).add_extension(
+    authority = _certificate_builder(issuer, issuer, authority_key, AUTHORITY).add_extension(
         x509.BasicConstraints(ca=True, path_length=None), critical=True
     )
-    certificate = _begun(certificates.named(SERVICE), issuer, key, SERVICE).add_extension(
+    certificate = _certificate_builder(certificates.named(SERVICE), issuer, key, SERVICE).add_extension(
         x509.ExtendedKeyUsage([x509.oid.ExtendedKeyUsageOID.SERVER_AUTH]), critical=False
     )
     for name, builder, private in (("ca", authority, authority_key), ("tls", certificate, key)):
@@ -55,7 +55,7 @@ def _make(folder: Path) -> None:
         certificates.write(folder / name, signed, private, serialization.PrivateFormat.TraditionalOpenSSL)
 
 
-def _begun(
+def _certificate_builder(
     subject: x509.Name, issuer: x509.Name, key: rsa.RSAPrivateKey, name: str
 ) -> x509.CertificateBuilder:
     alternatives = x509.SubjectAlternativeName([x509.DNSName(name)])

@@ -40,12 +40,12 @@ def wanted(inventory: Strict) -> dict[tuple[str, str], tuple[str, ...]]:
 
     The serial is that of a new zone: today's date, so that the secondary considers a rebuilt zone newer.
     """
-    plan = inventory.dns
-    if plan is None:
+    dns_settings = inventory.dns
+    if dns_settings is None:
         msg = "this inventory does not describe a lab: [dns] is missing"
         raise ValueError(msg)
-    zone, names = f"{inventory.cluster.domain}.", [f"{name}." for name in plan.nameservers]
-    times = (int(plan.refresh), int(plan.retry), EXPIRE, MINIMUM)
+    zone, names = f"{inventory.cluster.domain}.", [f"{name}." for name in dns_settings.nameservers]
+    times = (int(dns_settings.refresh), int(dns_settings.retry), EXPIRE, MINIMUM)
     serial = f"{dt.datetime.now(dt.UTC):%Y%m%d}00"
     return {
         (zone, "SOA"): (f"{names[0]} hostmaster.{zone} {serial} {' '.join(map(str, times))}",),
@@ -60,8 +60,8 @@ def differing(
 ) -> Iterator[dict[str, Any]]:
     """Yield the PowerDNS RRset changes that add or correct `records` in `zone`, which is None for a new zone."""
     present = {
-        (one["name"], one["type"]): tuple(sorted(record["content"] for record in one["records"]))
-        for one in (zone or {}).get("rrsets", ())
+        (rrset["name"], rrset["type"]): tuple(sorted(record["content"] for record in rrset["records"]))
+        for rrset in (zone or {}).get("rrsets", ())
     }
     for (name, kind), contents in records.items():
         if _without_serial(kind, present.get((name, kind), ())) != _without_serial(kind, contents):
@@ -79,7 +79,10 @@ def differing(
 
 def _without_serial(kind: str, contents: Iterable[str]) -> list[list[str]]:
     fields = [content.split() for content in contents]
-    return [[*one[:_SERIAL], *one[_SERIAL + 1 :]] if kind == "SOA" else one for one in fields]
+    return [
+        [*record_fields[:_SERIAL], *record_fields[_SERIAL + 1 :]] if kind == "SOA" else record_fields
+        for record_fields in fields
+    ]
 
 
 def _with_serial(kind: str, contents: Iterable[str], serial: int | None) -> Iterator[str]:
@@ -101,7 +104,7 @@ def correct(lab: Lab) -> None:
         server.send("PATCH", path, {"rrsets": records})
     if zone is not None and any(zone.get(key) != value for key, value in SETTINGS.items()):
         server.send("PUT", path, SETTINGS)
-    _let_updates_in(lab, server, path)
+    _allow_dynamic_updates(lab, server, path)
 
 
 def ensure_tsig_key(lab: Lab) -> Secret:
@@ -112,17 +115,17 @@ def ensure_tsig_key(lab: Lab) -> Secret:
     )
 
 
-def _let_updates_in(lab: Lab, server: PowerDns, path: str) -> None:
+def _allow_dynamic_updates(lab: Lab, server: PowerDns, path: str) -> None:
     key = ensure_tsig_key(lab).reveal()
     body = {"name": UPDATER, "algorithm": "hmac-sha256", "key": key}
-    known = server.get(f"tsigkeys/{UPDATER}.")
-    if known is None:
+    existing_key = server.get(f"tsigkeys/{UPDATER}.")
+    if existing_key is None:
         server.send("POST", "tsigkeys", body)
-    elif known.get("key") != key:
+    elif existing_key.get("key") != key:
         server.send("PUT", f"tsigkeys/{UPDATER}.", body)
     for kind, value in METADATA.items():
-        found = server.get(f"{path}/metadata/{kind}")
-        if found is None or found.get("metadata") != [value]:
+        metadata = server.get(f"{path}/metadata/{kind}")
+        if metadata is None or metadata.get("metadata") != [value]:
             server.send("PUT", f"{path}/metadata/{kind}", {"kind": kind, "metadata": [value]})
 
 
@@ -136,18 +139,22 @@ def silent(lab: Lab) -> tuple[str, ...]:
         correct(lab)
     except OSError as error:
         return (str(error),)
-    found = {"udp": _soa(lab, tcp=False), "tcp": _soa(lab, tcp=True)}
-    wrong = tuple(f"{transport}: {answer}" for transport, (right, answer) in found.items() if not right)
-    if not wrong:
+    soa_checks = {"udp": _check_soa(lab, tcp=False), "tcp": _check_soa(lab, tcp=True)}
+    problems = tuple(
+        f"{transport}: {answer}"
+        for transport, (is_authoritative, answer) in soa_checks.items()
+        if not is_authoritative
+    )
+    if not problems:
         outputs.publish(lab, "zone", OUTPUTS)
-    return wrong
+    return problems
 
 
-def _soa(lab: Lab, *, tcp: bool) -> tuple[bool, str]:
+def _check_soa(lab: Lab, *, tcp: bool) -> tuple[bool, str]:
     vip, zone = str(lab.inventory.vips.dns), lab.inventory.cluster.domain
     answer = dns.query(lab.vantage("workstation"), vip, zone, "SOA", tcp=tcp, timeout=2)
-    right = isinstance(answer, dns.Answer) and answer.authoritative and bool(answer.data("SOA"))
-    return right, str(answer)
+    is_authoritative = isinstance(answer, dns.Answer) and answer.authoritative and bool(answer.data("SOA"))
+    return is_authoritative, str(answer)
 
 
 UNIT: Unit[Lab] = Unit(

@@ -21,19 +21,23 @@ def lacking(lab: Lab) -> tuple[str, ...]:
     """Return what prevents a pod, or a client on the internet, from reading the provider's discovery document."""
     return (
         publishing.uncertified(lab, "identity")
-        or _unseen(lab, publishing.inside(lab))
-        or _unseen(lab, publishing.visitor(lab))
+        or _check_discovery(lab, publishing.inside(lab))
+        or _check_discovery(lab, publishing.visitor(lab))
     )
 
 
-def _unseen(lab: Lab, vantage: NamespaceVantage) -> tuple[str, ...]:
+def _check_discovery(lab: Lab, vantage: NamespaceVantage) -> tuple[str, ...]:
     issuer = identity_provider.settings(lab).issuer
     url = f"{issuer}/.well-known/openid-configuration"
-    answer = publishing.answer(lab, vantage, url)
-    if not isinstance(answer, Response) or answer.status != HTTPStatus.OK:
-        return (f"{url} from {vantage.name}: {answer}",)
-    said = (parsed(answer.body) or {}).get("issuer")
-    return () if said == issuer else (f"the discovery document's issuer is {said or 'missing'}; expected {issuer}",)
+    response = publishing.answer(lab, vantage, url)
+    if not isinstance(response, Response) or response.status != HTTPStatus.OK:
+        return (f"{url} from {vantage.name}: {response}",)
+    actual_issuer = (parsed(response.body) or {}).get("issuer")
+    return (
+        ()
+        if actual_issuer == issuer
+        else (f"the discovery document's issuer is {actual_issuer or 'missing'}; expected {issuer}",)
+    )
 
 
 UNIT: Unit[Lab] = Unit(

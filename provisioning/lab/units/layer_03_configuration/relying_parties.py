@@ -52,7 +52,7 @@ def client(party: RelyingParty, secret: Secret, scopes: tuple[str, ...] = ()) ->
     As on the real platform, users are not asked for consent, because all clients are first-party.
     scopes: additional optional scopes.
     """
-    back = urlsplit(party.redirect_uri)
+    redirect = urlsplit(party.redirect_uri)
     return {
         "clientId": party.client_id,
         "protocol": "openid-connect",
@@ -67,7 +67,7 @@ def client(party: RelyingParty, secret: Secret, scopes: tuple[str, ...] = ()) ->
         "frontchannelLogout": False,
         "redirectUris": [party.redirect_uri],
         "webOrigins": [],
-        "attributes": {"post.logout.redirect.uris": f"{back.scheme}://{back.netloc}/*"},
+        "attributes": {"post.logout.redirect.uris": f"{redirect.scheme}://{redirect.netloc}/*"},
         "defaultClientScopes": ["basic"],
         "optionalClientScopes": [*(scope for scope in party.scopes if scope != "openid"), *scopes],
     }

@@ -30,15 +30,15 @@ def configure(lab: Lab) -> str:
         if f"{MOUNT}/" not in part(vault.get("sys/auth") or {}, "data"):
             vault.send("POST", f"sys/auth/{MOUNT}", {"type": "oidc"})
         vault.send("POST", f"sys/auth/{MOUNT}/tune", {"listing_visibility": "unauth", **_LIFETIMES})
-        vault.send("POST", f"auth/{MOUNT}/config", _provider(lab))
-        vault.send("POST", f"auth/{MOUNT}/role/{_role_name(lab)}", _role(lab))
-        _administrators(lab, vault)
+        vault.send("POST", f"auth/{MOUNT}/config", _provider_config(lab))
+        vault.send("POST", f"auth/{MOUNT}/role/{_role_name(lab)}", _role_config(lab))
+        _map_admin_group(lab, vault)
     except vault_api.Refused as refusal:
         return str(refusal)
     return ""
 
 
-def _provider(lab: Lab) -> dict[str, Any]:
+def _provider_config(lab: Lab) -> dict[str, Any]:
     party = lab.inventory.relying_parties[PARTY]
     secret = credentials.given(lab, SECRET, "client_secret", vault_api.namespace(lab))
     return {
@@ -54,7 +54,7 @@ def _role_name(lab: Lab) -> str:
     return lab.inventory.relying_parties[PARTY].role or "default"
 
 
-def _role(lab: Lab) -> dict[str, Any]:
+def _role_config(lab: Lab) -> dict[str, Any]:
     party = lab.inventory.relying_parties[PARTY]
     return {
         "role_type": "oidc",
@@ -71,25 +71,25 @@ def _role(lab: Lab) -> dict[str, Any]:
     }
 
 
-def _administrators(lab: Lab, vault: Vault) -> None:
+def _map_admin_group(lab: Lab, vault: Vault) -> None:
     """Map the provider's admin group to an external group of Vault, whose members are updated at each login."""
     name = lab.inventory.relying_parties[PARTY].admin_group
     if name is None:
         return
     group = {"name": name, "type": "external", "policies": [vault_configuration.ADMIN]}
     vault.send("POST", f"identity/group/name/{name}", group)
-    known = part(vault.get(f"identity/group/name/{name}") or {}, "data")
+    stored_group = part(vault.get(f"identity/group/name/{name}") or {}, "data")
     accessor = part(vault.get("sys/auth") or {}, "data", f"{MOUNT}/").get("accessor")
-    alias: dict[str, Any] = known.get("alias") or {}
+    alias: dict[str, Any] = stored_group.get("alias") or {}
     if (alias.get("name"), alias.get("mount_accessor")) != (name, accessor):
-        body = {"name": name, "mount_accessor": accessor, "canonical_id": known.get("id")}
+        body = {"name": name, "mount_accessor": accessor, "canonical_id": stored_group.get("id")}
         vault.send("POST", "identity/group-alias", body)
 
 
 def lacking(lab: Lab) -> tuple[str, ...]:
     """Apply the auth method, and return what prevents a client on the internet from reaching the login page."""
-    refused = configure(lab)
-    return (refused,) if refused else login_start.astray(lab, PARTY)
+    error = configure(lab)
+    return (error,) if error else login_start.astray(lab, PARTY)
 
 
 UNIT: Unit[Lab] = Unit(

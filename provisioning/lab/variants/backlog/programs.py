@@ -18,9 +18,9 @@ def tree(lab: Lab, name: str) -> Path:
     """Return the folder of an `[[unpacked]]` or `[[python]]` pin on this machine."""
     pinned = pins.load(variants=lab.variants)
     series = {pin.package: pin.series for pin in pinned.packages}
-    every = trees.of(pinned, toolchain.find(pinned.toolchain), series, lab.artifacts.system)
-    (found,) = (one for one in every if one.name == name)
-    return Place(cache.default_root()).store.entry(name, found.key)
+    all_trees = trees.of(pinned, toolchain.find(pinned.toolchain), series, lab.artifacts.system)
+    (matching_tree,) = (candidate for candidate in all_trees if candidate.name == name)
+    return Place(cache.default_root()).store.entry(name, matching_tree.key)
 
 
 def on_machine(lab: Lab, path: Path) -> PurePosixPath:

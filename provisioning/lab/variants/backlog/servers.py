@@ -50,8 +50,8 @@ def open_api(lab: Lab, host: str, client: str, settings: Mapping[str, object]) -
     """Enable the API of a host's PowerDNS, and store its key for external-dns in the Secret named ``client``."""
     key = credentials.keep(lab, client, "api-key", "external-dns")
     uncached = dict.fromkeys(("cache-ttl", "query-cache-ttl", "negquery-cache-ttl"), 0)
-    every = {"api": "yes", "api-key": key.reveal(), "webserver": "yes", **uncached, **settings}
-    text = "".join(f"{name}={value}\n" for name, value in every.items())
+    all_settings = {"api": "yes", "api-key": key.reveal(), "webserver": "yes", **uncached, **settings}
+    text = "".join(f"{name}={value}\n" for name, value in all_settings.items())
     _configure(lab, host, "pdns", "/etc/powerdns/pdns.d/api.conf", text, "-r")
 
 
@@ -62,8 +62,8 @@ def route(lab: Lab, name: str, to: str) -> None:
     )
 
 
-def _configure(lab: Lab, host: str, program: str, path: str, text: str, order: str) -> None:
+def _configure(lab: Lab, host: str, program: str, path: str, text: str, reload_flag: str) -> None:
     file = lab.root(host) / path.lstrip("/")
     if not file.exists() or file.read_text() != text:
         lab.write(host, path, text, mode=0o600)
-        supervisor.order(lab.root(host), program, order)
+        supervisor.order(lab.root(host), program, reload_flag)

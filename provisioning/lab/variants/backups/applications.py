@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 PHOTOS, DOCUMENTS = "photos", "documents"
 
 
-def _unit(name: str, annotations: Mapping[str, str]) -> Unit[Lab]:
+def _application_unit(name: str, annotations: Mapping[str, str]) -> Unit[Lab]:
     def start(lab: Lab) -> None:
         lab.apply(lab.render("application.yaml", name=name, annotations=annotations))
 
@@ -28,4 +28,7 @@ def _unit(name: str, annotations: Mapping[str, str]) -> Unit[Lab]:
     )
 
 
-UNITS = (_unit(PHOTOS, {"backup.velero.io/backup-volumes": "data"}), _unit(DOCUMENTS, {}))
+UNITS = (
+    _application_unit(PHOTOS, {"backup.velero.io/backup-volumes": "data"}),
+    _application_unit(DOCUMENTS, {}),
+)

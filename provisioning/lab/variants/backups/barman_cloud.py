@@ -23,23 +23,26 @@ NAMESPACE, SERVICE = "cnpg-system", "barman-cloud"
 
 def install(lab: Lab) -> None:
     """Apply the plugin's operator, with the certificates for mutual TLS with CloudNativePG."""
-    pairs = {side: _pair(lab, side) for side in ("server", "client")}
-    sidecar = _encoded(lab.artifacts.images["barman-cloud-sidecar"].encode())
+    pairs = {side: _ensure_key_pair(lab, side) for side in ("server", "client")}
+    sidecar = _encode_base64(lab.artifacts.images["barman-cloud-sidecar"].encode())
     lab.apply(lab.kustomize(SERVICE, SERVICE, namespace=NAMESPACE, certificates=pairs, sidecar=sidecar))
 
 
-def _pair(lab: Lab, side: str) -> dict[str, str]:
+def _ensure_key_pair(lab: Lab, side: str) -> dict[str, str]:
     """Return TLS Secret data. The certificate is self-signed, because each side uses the other's as its CA."""
     target = lab.pki / SERVICE / side
     if not target.with_suffix(".crt").exists():
         key, name = ec.generate_private_key(ec.SECP256R1()), certificates.named(f"{SERVICE}-{side}")
         names = x509.SubjectAlternativeName([x509.DNSName(SERVICE)])
-        begun = certificates.begun(name, name, key).add_extension(names, critical=False)
-        certificates.write(target, begun.sign(key, hashes.SHA256()), key)
-    return {f"tls{end}": _encoded(target.with_suffix(end).read_bytes()) for end in (".crt", ".key")}
+        builder = certificates.begun(name, name, key).add_extension(names, critical=False)
+        certificates.write(target, builder.sign(key, hashes.SHA256()), key)
+    return {
+        f"tls{extension}": _encode_base64(target.with_suffix(extension).read_bytes())
+        for extension in (".crt", ".key")
+    }
 
 
-def _encoded(content: bytes) -> str:
+def _encode_base64(content: bytes) -> str:
     return base64.b64encode(content).decode()
 
 
@@ -51,8 +54,8 @@ def create(lab: Lab) -> None:
 
 UNITS: tuple[Unit[Lab], ...] = (
     *(
-        replace(one, needs=(*one.needs, "barman_cloud"), start=create) if one.name == "database" else one
-        for one in database.UNITS
+        replace(unit, needs=(*unit.needs, "barman_cloud"), start=create) if unit.name == "database" else unit
+        for unit in database.UNITS
     ),
     Unit(
         name="barman_cloud",

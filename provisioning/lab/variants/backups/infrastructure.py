@@ -23,6 +23,9 @@ def provide_volumes(lab: Lab) -> None:
 
 
 UNITS: tuple[Unit[Lab], ...] = (
-    *(replace(one, start=provide_volumes) if one.name == "volumes" else one for one in infrastructure.UNITS),
+    *(
+        replace(unit, start=provide_volumes) if unit.name == "volumes" else unit
+        for unit in infrastructure.UNITS
+    ),
     store.UNIT,
 )

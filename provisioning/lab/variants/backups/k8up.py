@@ -35,7 +35,7 @@ def outcome(lab: Lab) -> str:
     """Return the reason of the first Backup's condition `Completed`; empty before it has one."""
     path = f"/apis/k8up.io/v1/namespaces/{DOCUMENTS}/backups/{FIRST}"
     conditions = parts(lab.api().get(f"Backup {FIRST}", path) or {}, "status", "conditions")
-    return next((one["reason"] for one in conditions if one["type"] == "Completed"), "")
+    return next((condition["reason"] for condition in conditions if condition["type"] == "Completed"), "")
 
 
 UNITS: tuple[Unit[Lab], ...] = (
@@ -53,10 +53,10 @@ UNITS: tuple[Unit[Lab], ...] = (
         start=schedule,
         gate=Gate(
             observe=outcome,
-            until=lambda found: found == "Succeeded",
+            until=lambda reason: reason == "Succeeded",
             expected="K8up's first Backup has succeeded",
             timeouts="backup",
-            abort_if=lambda found: "the Backup has failed" if found == "Failed" else None,
+            abort_if=lambda reason: "the Backup has failed" if reason == "Failed" else None,
         ),
     ),
 )

@@ -34,20 +34,22 @@ _OPTIONS = (
 _FAILED = ("PartiallyFailed", "Failed", "FailedValidation")
 
 
-def _velero(lab: Lab, *arguments: str, stdin: str = "") -> None:
+def _run_velero(lab: Lab, *arguments: str, stdin: str = "") -> None:
     argv = [str(lab.artifacts.bin / "velero"), f"--kubeconfig={lab.kubeconfig}", *arguments]
-    done = lab.vantage("workstation").run(argv, timeout=300.0, stdin=stdin.encode())
-    if done.returncode != 0:
-        msg = f"`velero {arguments[0]}` failed: {done.stderr.strip()}"
+    process = lab.vantage("workstation").run(argv, timeout=300.0, stdin=stdin.encode())
+    if process.returncode != 0:
+        msg = f"`velero {arguments[0]}` failed: {process.stderr.strip()}"
         raise OSError(msg)
 
 
 def install(lab: Lab) -> None:
     """Install the server and the node agent with the key of the object store, and apply the storage location."""
-    name, key = (credentials.given(lab, store.SECRET, one, store.NAMESPACE) for one in ("id", "key"))
+    name, key = (
+        credentials.given(lab, store.SECRET, secret_key, store.NAMESPACE) for secret_key in ("id", "key")
+    )
     lab.apply(lab.render("velero_settings.yaml", namespace=NAMESPACE))
     images = lab.artifacts.images
-    _velero(
+    _run_velero(
         lab,
         *("install", "--apply", "--secret-file=/dev/stdin", *_OPTIONS),
         f"--image={images['velero']}",
@@ -59,12 +61,14 @@ def install(lab: Lab) -> None:
 
 def unready(lab: Lab) -> tuple[str, ...]:
     """Return what is not rolled out, or why the storage location is not available."""
-    if lacking := rollout.lacking(lab, NAMESPACE, "deployment/velero", "daemonset/node-agent"):
-        return lacking
-    what = f"BackupStorageLocation {LOCATION}"
-    status = part(lab.api().get(what, f"{_OBJECTS}/backupstoragelocations/{LOCATION}") or {}, "status")
+    if problems := rollout.lacking(lab, NAMESPACE, "deployment/velero", "daemonset/node-agent"):
+        return problems
+    object_name = f"BackupStorageLocation {LOCATION}"
+    status = part(lab.api().get(object_name, f"{_OBJECTS}/backupstoragelocations/{LOCATION}") or {}, "status")
     return (
-        () if status.get("phase") == "Available" else (f"{what}: {status.get('message', 'not validated')}",)
+        ()
+        if status.get("phase") == "Available"
+        else (f"{object_name}: {status.get('message', 'not validated')}",)
     )
 
 
@@ -72,7 +76,7 @@ def schedule(lab: Lab) -> None:
     """Apply the Schedule, and start its first Backup unless that exists."""
     lab.apply(lab.render("velero_schedule.yaml", name=PHOTOS, namespace=NAMESPACE, location=LOCATION))
     if phase(lab) is None:
-        _velero(lab, "backup", "create", FIRST, f"--from-schedule={PHOTOS}")
+        _run_velero(lab, "backup", "create", FIRST, f"--from-schedule={PHOTOS}")
 
 
 def phase(lab: Lab) -> str | None:
@@ -81,8 +85,8 @@ def phase(lab: Lab) -> str | None:
     return None if backup is None else part(backup, "status").get("phase", "New")
 
 
-def _failed(found: str | None) -> str | None:
-    return f"the Backup is {found}" if found in _FAILED else None
+def _failure_reason(backup_phase: str | None) -> str | None:
+    return f"the Backup is {backup_phase}" if backup_phase in _FAILED else None
 
 
 UNITS: tuple[Unit[Lab], ...] = (
@@ -105,10 +109,10 @@ UNITS: tuple[Unit[Lab], ...] = (
         start=schedule,
         gate=Gate(
             observe=phase,
-            until=lambda found: found == "Completed",
+            until=lambda backup_phase: backup_phase == "Completed",
             expected="Velero's first Backup is completed",
             timeouts="backup",
-            abort_if=_failed,
+            abort_if=_failure_reason,
         ),
     ),
 )

@@ -57,7 +57,7 @@ def confined(daemonset: str) -> str:
     return daemonset
 
 
-def _chart(lab: Lab) -> Path:
+def _prepare_chart(lab: Lab) -> Path:
     folder = lab.state / "charts"
     shutil.rmtree(folder / RELEASE, ignore_errors=True)
     (archive,) = (lab.artifacts.manifests / manifests.CHARTS).glob(f"{RELEASE}-*.tgz")
@@ -68,7 +68,7 @@ def _chart(lab: Lab) -> Path:
     return folder / RELEASE
 
 
-def _values(lab: Lab) -> str:
+def _render_values(lab: Lab) -> str:
     # Use the upper half. Nodes get their podCIDR from the lower half, so code that trusts podCIDR fails reliably.
     _, pool = lab.inventory.cluster.pod_network.subnets()
     # On a cgroup v1 host, the agent mounts the v2 hierarchy itself and sees its machine's cgroup as the root.
@@ -76,30 +76,34 @@ def _values(lab: Lab) -> str:
     return lab.render("cilium_values.yaml", pool=pool, cgroup_root=root)
 
 
-def _helm(lab: Lab, *words: str, stdin: str = "") -> Completed:
+def _run_helm(lab: Lab, *arguments: str, stdin: str = "") -> Completed:
     helm = (str(lab.artifacts.bin / "helm"), f"--kubeconfig={lab.kubeconfig}", f"--namespace={NAMESPACE}")
-    return lab.vantage("workstation").run([*helm, *words], timeout=180.0, stdin=stdin.encode())
+    return lab.vantage("workstation").run([*helm, *arguments], timeout=180.0, stdin=stdin.encode())
 
 
-def _installed(lab: Lab, values: str) -> bool:
-    done = _helm(lab, "status", RELEASE, "--output=json")
-    if done.returncode:
+def _is_installed(lab: Lab, values: str) -> bool:
+    process = _run_helm(lab, "status", RELEASE, "--output=json")
+    if process.returncode:
         return False
-    found = json.loads(done.stdout)
-    return found["info"]["status"] == "deployed" and found["config"] == yaml.safe_load(values)
+    release = json.loads(process.stdout)
+    return release["info"]["status"] == "deployed" and release["config"] == yaml.safe_load(values)
 
 
 def install(lab: Lab) -> None:
     """Install the release unless it has these values, as Terraform's Helm provider does."""
-    for one in machine.running(lab.name):
-        require_own_cgroup(lab.name, one.host, Path(f"/proc/{one.pid}/cgroup").read_text())
+    for running_machine in machine.running(lab.name):
+        require_own_cgroup(
+            lab.name, running_machine.host, Path(f"/proc/{running_machine.pid}/cgroup").read_text()
+        )
     for host in lab.nodes:
         for name in SETTINGS:
             lab.write(host.name, f"{OWN}/kernel/{name}", "")
-    if not _installed(lab, values := _values(lab)):
-        done = _helm(lab, "upgrade", "--install", RELEASE, str(_chart(lab)), "--values=-", stdin=values)
-        if done.returncode:
-            raise OSError(str(done))
+    if not _is_installed(lab, values := _render_values(lab)):
+        process = _run_helm(
+            lab, "upgrade", "--install", RELEASE, str(_prepare_chart(lab)), "--values=-", stdin=values
+        )
+        if process.returncode:
+            raise OSError(str(process))
 
 
 def lacking(lab: Lab) -> tuple[str, ...]:

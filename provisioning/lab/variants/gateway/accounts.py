@@ -64,8 +64,8 @@ def configure(lab: Lab) -> None:
 
 def unpublished(lab: Lab) -> tuple[str, ...]:
     """Return why the identity provider is unreachable. Once it responds, let Flux start the proxies that need it."""
-    if lacks := gateways.unanswered(lab, {"id": 302}):
-        return lacks
+    if problems := gateways.unanswered(lab, {"id": 302}):
+        return problems
     outputs.publish(lab, "realm", {"issuer": identity_provider.settings(lab).issuer})
     return ()
 

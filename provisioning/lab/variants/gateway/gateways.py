@@ -41,10 +41,10 @@ def define(lab: Lab) -> None:
 def definitions(of_gateway_api: Iterable[Path]) -> str:
     """Return the manifests in these files, plus a CRD for every Traefik kind, all of which Traefik needs to start."""
     texts = [file.read_text() for file in sorted(of_gateway_api)]
-    return "\n---\n".join((*texts, *map(_without_schema, _TRAEFIK_KINDS)))
+    return "\n---\n".join((*texts, *map(_schemaless_crd, _TRAEFIK_KINDS)))
 
 
-def _without_schema(kind: str) -> str:
+def _schemaless_crd(kind: str) -> str:
     plural = f"{kind.lower()}s"
     schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
     return yaml.safe_dump(
@@ -80,11 +80,11 @@ def assign_addresses(lab: Lab) -> None:
 def unanswered(lab: Lab, statuses: Mapping[str, int]) -> tuple[str, ...]:
     """Return the websites that do not respond with their expected HTTP status. ``statuses`` is keyed by subdomain."""
     workstation, domain = lab.vantage("workstation"), lab.inventory.cluster.domain
-    answers = {site: publishing.answer(lab, workstation, f"https://{site}.{domain}/") for site in statuses}
+    responses = {site: publishing.answer(lab, workstation, f"https://{site}.{domain}/") for site in statuses}
     return tuple(
-        f"{site}.{domain}: {answer}"
-        for site, answer in answers.items()
-        if not isinstance(answer, Response) or answer.status != statuses[site]
+        f"{site}.{domain}: {response}"
+        for site, response in responses.items()
+        if not isinstance(response, Response) or response.status != statuses[site]
     )
 
 

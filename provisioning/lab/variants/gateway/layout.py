@@ -22,13 +22,13 @@ _ROUTER_AT_HOME = "2001:db8:42::1"
 def topology(inventory: Strict) -> Topology:
     """Return the hosts and networks. Only the router, the workstation and the internet client have IPv6."""
     addresses = inventory.lab
-    to_world = Route("default", str(addresses.gateway))
+    default_route = Route("default", str(addresses.gateway))
     nodes = (
         Host(
             node.name,
             node.role,
             (Nic(inventory.node.interface, "lan", str(node.address)),),
-            (to_world,),
+            (default_route,),
             forwards=True,
         )
         for node in inventory.nodes
@@ -48,7 +48,7 @@ def topology(inventory: Strict) -> Topology:
         "workstation",
         "workstation",
         (Nic("eth0", "lan", str(addresses.workstation), "2001:db8:42::10"),),
-        (to_world, Route("default", _ROUTER_AT_HOME)),
+        (default_route, Route("default", _ROUTER_AT_HOME)),
     )
     outside = (
         Host("internet", "internet", (Nic("eth0", "public", str(addresses.internet), "2001:db8:113::10"),)),

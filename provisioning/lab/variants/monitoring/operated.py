@@ -40,7 +40,9 @@ def variables(_lab: Lab) -> dict[str, str]:
     """Return the groups of the default lab's rule files."""
     files = yaml.safe_load((paths.PLATFORM / "k8s/monitoring-stack/rules.yaml").read_text())["data"]
     return {
-        "alert_rules": json.dumps([one for text in files.values() for one in yaml.safe_load(text)["groups"]])
+        "alert_rules": json.dumps(
+            [group for text in files.values() for group in yaml.safe_load(text)["groups"]]
+        )
     }
 
 

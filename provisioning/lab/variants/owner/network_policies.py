@@ -21,17 +21,17 @@ RELEASE = "flannel"
 MANAGER = "terraform-provider-helm_v3.1.0_x5"
 """Helm names its field manager after the running program."""
 _PODS = "/api/v1/namespaces/flux-system/pods"
-_ARTIFACTS = 9090
+_ARTIFACT_PORT = 9090
 
 
 def install(lab: Lab) -> None:
     """Apply the objects and the Helm release Secret."""
     manifest = lab.render("cni_release.yaml", release=RELEASE)
     options = ("--server-side", "--force-conflicts", f"--field-manager={MANAGER}")
-    lab.kubectl("apply", *options, "-f", "-", stdin=f"{manifest}\n---\n{_record(manifest)}")
+    lab.kubectl("apply", *options, "-f", "-", stdin=f"{manifest}\n---\n{_release_secret(manifest)}")
 
 
-def _record(manifest: str) -> str:
+def _release_secret(manifest: str) -> str:
     release = {
         "name": RELEASE,
         "namespace": "kube-system",
@@ -55,11 +55,11 @@ def unenforced(lab: Lab) -> tuple[str, ...]:
     pods = lab.api().list("the pods of source-controller", _PODS, labelSelector="app=source-controller")
     if not (pods and (address := part(pods[0], "status").get("podIP"))):
         return ("source-controller has no address",)
-    url, own = f"http://{address}:{_ARTIFACTS}/", part(pods[0], "spec")["nodeName"]
-    other = next(host.name for host in lab.nodes if host.name != own)
-    answers = {node: http.get(lab.vantage(node), url, timeout=2.0) for node in (own, other)}
-    enforced = isinstance(answers[own], http.Response) and isinstance(answers[other], TimedOut)
-    return () if enforced else tuple(f"{url} from {node}: {answer}" for node, answer in answers.items())
+    url, pod_node = f"http://{address}:{_ARTIFACT_PORT}/", part(pods[0], "spec")["nodeName"]
+    other_node = next(host.name for host in lab.nodes if host.name != pod_node)
+    responses = {node: http.get(lab.vantage(node), url, timeout=2.0) for node in (pod_node, other_node)}
+    enforced = isinstance(responses[pod_node], http.Response) and isinstance(responses[other_node], TimedOut)
+    return () if enforced else tuple(f"{url} from {node}: {response}" for node, response in responses.items())
 
 
 UNITS: tuple[Unit[Lab], ...] = (

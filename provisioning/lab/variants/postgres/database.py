@@ -24,28 +24,28 @@ def install_operator(lab: Lab) -> None:
 
 def admits(lab: Lab) -> tuple[str, ...]:
     """Return why the operator's webhook does not admit the Cluster yet. Its Service is ready later than its pod."""
-    if lacking := rollout.lacking(lab, "cnpg-system", "deployment/cnpg-controller-manager"):
-        return lacking
-    done = lab.kubectl(
+    if problems := rollout.lacking(lab, "cnpg-system", "deployment/cnpg-controller-manager"):
+        return problems
+    process = lab.kubectl(
         "apply",
         "--server-side",
         "--force-conflicts",
         "--dry-run=server",
         "-f",
         "-",
-        stdin=_cluster(lab),
+        stdin=_render_cluster(lab),
         check=False,
     )
-    return (done.stderr.strip(),) if done.returncode else ()
+    return (process.stderr.strip(),) if process.returncode else ()
 
 
-def _cluster(lab: Lab, instances: int = INSTANCES) -> str:
+def _render_cluster(lab: Lab, instances: int = INSTANCES) -> str:
     return lab.render("database.yaml", name=NAME, instances=instances, store=store)
 
 
 def create(lab: Lab, instances: int = INSTANCES) -> None:
     """Apply the Cluster."""
-    lab.apply(_cluster(lab, instances))
+    lab.apply(_render_cluster(lab, instances))
 
 
 def unready(lab: Lab) -> tuple[str, ...]:
@@ -53,7 +53,8 @@ def unready(lab: Lab) -> tuple[str, ...]:
     cluster = lab.api().get(f"Cluster {NAME}", f"{_OBJECTS}/clusters/{NAME}") or {}
     conditions = {condition["type"]: condition for condition in parts(cluster, "status", "conditions")}
     return tuple(
-        f"{name}: {conditions.get(name, {}).get('message', 'not reported')} ({part(cluster, 'status').get('phase', 'no phase')})"
+        f"{name}: {conditions.get(name, {}).get('message', 'not reported')} "
+        f"({part(cluster, 'status').get('phase', 'no phase')})"
         for name in ("Ready", "ContinuousArchiving")
         if conditions.get(name, {}).get("status") != "True"
     )
@@ -100,7 +101,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         start=schedule,
         gate=Gate(
             observe=phases,
-            until=lambda found: "completed" in found,
+            until=lambda backup_phases: "completed" in backup_phases,
             expected="a Backup is completed",
             timeouts="database",
         ),

@@ -35,36 +35,36 @@ def start(lab: Lab) -> None:
     serve = f"mkdir -p /var/run && exec {PROGRAM} --state={STATE} --tun={INTERFACE} --port={PORT}"
     for host in hosts:
         lab.serve(host, PROGRAM, "/bin/sh", "-c", serve, files=roots, SSL_CERT_FILE=_ROOTS)
-    known = {one["name"] for one in json.loads(control.headscale(lab, "nodes", "list")) or ()}
+    registered = {node["name"] for node in json.loads(control.headscale(lab, "nodes", "list")) or ()}
     for host in hosts:
-        if host not in known:
+        if host not in registered:
             join(lab, host)
 
 
 def join(lab: Lab, host: str) -> None:
     """Join a machine to the tailnet with a new single-use key, which is passed in a file. Raises OSError."""
-    own, router = client(lab, host), host != control.HOST
+    tailscale, is_router = client(lab, host), host != control.HOST
     eventually(
-        own.status,
+        tailscale.status,
         lambda status: status.state != NO_DAEMON,
         expected=f"{PROGRAM} of {host} answers",
         timeouts=control.STARTS,
     )
     (user,) = json.loads(control.headscale(lab, "users", "list"))
-    tags = (f"--tags={control.TAG}",) if router else ()
-    made = json.loads(control.headscale(lab, "preauthkeys", "create", f"--user={user['id']}", *tags))
+    tags = (f"--tags={control.TAG}",) if is_router else ()
+    auth_key = json.loads(control.headscale(lab, "preauthkeys", "create", f"--user={user['id']}", *tags))
     flags = (
         *("--reset", "--force-reauth", "--timeout=60s", f"--auth-key=file:{_KEY}"),
         *(f"--login-server={control.settings(lab).control}", "--accept-dns=false"),
-        f"--advertise-routes={lab.inventory.routes.advertised}" if router else "--accept-routes",
+        f"--advertise-routes={lab.inventory.routes.advertised}" if is_router else "--accept-routes",
     )
-    file = lab.write(host, _KEY, made["key"], mode=0o600)
+    file = lab.write(host, _KEY, auth_key["key"], mode=0o600)
     try:
-        done = own.vantage.run([*own.command, "up", *flags], timeout=70)
+        process = tailscale.vantage.run([*tailscale.command, "up", *flags], timeout=70)
     finally:
         file.unlink()
-    if done.returncode:
-        raise OSError(f"{host} cannot join the tailnet: {done}")
+    if process.returncode:
+        raise OSError(f"{host} cannot join the tailnet: {process}")
 
 
 UNIT: Unit[Lab] = Unit(

@@ -50,24 +50,28 @@ def survey(lab: Lab) -> Survey:
     return tailnet.survey(lab.inventory, machine(lab, HOST), files(lab.state).__getitem__)
 
 
-def headscale(lab: Lab, *words: str) -> str:
+def headscale(lab: Lab, *arguments: str) -> str:
     """Run the Headscale CLI on the VPS and return its JSON output.
 
     Raises OSError on failure, without the standard output, which may contain a key.
     """
-    done = machine(lab, HOST).run([f"/opt/clusterspec/bin/{PROGRAM}", *words, "--output=json"], timeout=60)
-    if done.returncode:
-        raise OSError(f"`{PROGRAM} {' '.join(words)}` exited with status {done.returncode}: {done.stderr.strip()}")
-    return done.stdout
+    process = machine(lab, HOST).run(
+        [f"/opt/clusterspec/bin/{PROGRAM}", *arguments, "--output=json"], timeout=60
+    )
+    if process.returncode:
+        raise OSError(
+            f"`{PROGRAM} {' '.join(arguments)}` exited with status {process.returncode}: {process.stderr.strip()}"
+        )
+    return process.stdout
 
 
 def start(lab: Lab) -> None:
     """Declare the server; create the user and the API key unless they exist."""
     url, (key, ca) = urlsplit(settings(lab).control), files(lab.state).values()
-    own, name = ca.with_name("control.crt"), url.hostname or ""
+    server_certificate, name = ca.with_name("control.crt"), url.hostname or ""
     certificates.authority(ca, "the lab's authority for the tailnet")
-    if not own.exists():
-        certificates.sign(ca, own, name, serves=(name,))
+    if not server_certificate.exists():
+        certificates.sign(ca, server_certificate, name, serves=(name,))
     values = {"url": url.geturl(), "port": url.port, "addresses": ADDRESSES, "user": USER, "tag": TAG}
     lab.serve(
         HOST,
@@ -78,7 +82,10 @@ def start(lab: Lab) -> None:
         files={
             "/etc/headscale/config.yaml": lab.render("tailnet/headscale.yaml", **values),
             "/etc/headscale/policy.json": lab.render("tailnet/policy.json", **values),
-            **{f"/etc/headscale/tls{end}": own.with_suffix(end).read_text() for end in (".crt", ".key")},
+            **{
+                f"/etc/headscale/tls{extension}": server_certificate.with_suffix(extension).read_text()
+                for extension in (".crt", ".key")
+            },
         },
     )
     eventually(
@@ -104,7 +111,7 @@ UNIT: Unit[Lab] = Unit(
     start=start,
     gate=Gate(
         observe=lambda lab: survey(lab).control.own_key(),
-        until=lambda found: not isinstance(found, NetworkFailure),
+        until=lambda response: not isinstance(response, NetworkFailure),
         expected="Headscale accepts the API key",
         timeouts="tailnet",
     ),

@@ -23,10 +23,10 @@ def start(lab: Lab) -> None:
     servers.zone(lab, host, name, servers.head(name, lab.dns.nameservers))
     provider.add(lab, ((name, "NS", server) for server in lab.dns.nameservers))
     port = f"-p tcp --dport {lab.front.metrics_port}"
-    _rule(lab, host, "filter", f"INPUT -d {lab.inventory.lab.vps_public} {port} -j REJECT")
+    _ensure_iptables_rule(lab, host, "filter", f"INPUT -d {lab.inventory.lab.vps_public} {port} -j REJECT")
     if not lab.inventory.tailnet:
         # With Tailscale, too, a pod's packets arrive from an address of the tailnet.
-        _rule(lab, "gateway", "nat", f"POSTROUTING -o tailnet0 {port} -j MASQUERADE")
+        _ensure_iptables_rule(lab, "gateway", "nat", f"POSTROUTING -o tailnet0 {port} -j MASQUERADE")
     # PowerDNS binds its web server to a single address, and the metrics are read on loopback, so bind to all.
     settings = {"webserver-address": "0.0.0.0", "webserver-allow-from": "127.0.0.0/8,100.64.0.0/10"}  # noqa: S104
     servers.open_api(lab, host, "external-dns-vps", settings)
@@ -34,12 +34,12 @@ def start(lab: Lab) -> None:
     outputs.publish(lab, "vps-api", {"direct_zone": name, "vps_api": url})
 
 
-def _rule(lab: Lab, host: str, table: str, rule: str) -> None:
-    space = network.namespace(lab.name, host)
+def _ensure_iptables_rule(lab: Lab, host: str, table: str, rule: str) -> None:
+    netns = network.namespace(lab.name, host)
     try:
-        network.within(space, ["iptables", "-t", table, "-C", *rule.split()])
+        network.within(netns, ["iptables", "-t", table, "-C", *rule.split()])
     except OSError:
-        network.within(space, ["iptables", "-t", table, "-A", *rule.split()])
+        network.within(netns, ["iptables", "-t", table, "-A", *rule.split()])
 
 
 UNIT: Unit[Lab] = Unit(

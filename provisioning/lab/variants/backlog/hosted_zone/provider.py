@@ -26,8 +26,8 @@ def add(lab: Lab, records: Iterable[servers.Record]) -> None:
 def start(lab: Lab) -> None:
     """Copy the parent zone into the database and enable the API. The other zones stay in zone files."""
     name, host = lab.dns.parent, parent_zone.HOST
-    written = (line.split() for line in parent_zone.zone(lab, name))
-    records = ((owner.rstrip("."), kind, content.rstrip(".")) for owner, _, kind, content in written)
+    record_fields = (line.split() for line in parent_zone.zone(lab, name))
+    records = ((owner.rstrip("."), kind, content.rstrip(".")) for owner, _, kind, content in record_fields)
     add(lab, (*servers.head(name, [parent_zone.SERVER.rstrip(".")]), *records))
     zones = (lab.root(host) / "etc/powerdns/named.conf").read_text().splitlines(keepends=True)
     lab.write(host, _OTHER_ZONES, "".join(line for line in zones if f'"{name}"' not in line))

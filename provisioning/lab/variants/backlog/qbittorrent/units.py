@@ -22,29 +22,29 @@ _KEY, _SCRIPT = "/etc/wireguard/server.key", "/etc/wireguard/server.sh"
 
 def start(lab: Lab) -> None:
     """Start the WireGuard server, and give the cluster its client key and connection settings."""
-    kept = lab.root(_HOST) / _KEY.lstrip("/")
-    key = kept.read_text() if kept.exists() else credentials.symmetric_key()
-    customer = credentials.keep(lab, "wireguard", "private-key", "media", make=credentials.symmetric_key)
+    key_file = lab.root(_HOST) / _KEY.lstrip("/")
+    key = key_file.read_text() if key_file.exists() else credentials.symmetric_key()
+    client_key = credentials.keep(lab, "wireguard", "private-key", "media", make=credentials.symmetric_key)
     script = lab.render(
         "vpn_provider.sh",
         programs=on_machine(lab, tree(lab, "wireguard") / "usr/bin"),
         port=_PORT,
         key=_KEY,
         customer=_CUSTOMER,
-        customer_key=_public(customer.reveal()),
+        customer_key=_derive_public_key(client_key.reveal()),
     )
     lab.serve(_HOST, "vpn", "/bin/sh", _SCRIPT, files={_KEY: key, _SCRIPT: script})
-    told = {
+    connection_settings = {
         "vpn_address": _CUSTOMER,
         "vpn_port": str(_PORT),
-        "vpn_public_key": _public(key),
+        "vpn_public_key": _derive_public_key(key),
         "vpn_resolver": str(lab.inventory.lab.resolver),
         "vpn_server": str(lab.inventory.lab.parent),
     }
-    outputs.publish(lab, "vpn_provider", told)
+    outputs.publish(lab, "vpn_provider", connection_settings)
 
 
-def _public(private: str) -> str:
+def _derive_public_key(private: str) -> str:
     key = X25519PrivateKey.from_private_bytes(base64.b64decode(private))
     return base64.b64encode(key.public_key().public_bytes_raw()).decode()
 

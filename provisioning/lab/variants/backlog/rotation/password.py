@@ -17,8 +17,8 @@ NAME, PATH = "ledger_password", "ledger/database"
 
 def refused(lab: Lab) -> str:
     """Store a new password unless one exists. Return Vault's error message, or "" on success."""
-    if why := values.refused(lab, {PATH: {"password": values.word}}):
-        return why
+    if error := values.refused(lab, {PATH: {"password": values.word}}):
+        return error
     outputs.publish(lab, NAME, {"ledger_secret": PATH})
     return ""
 

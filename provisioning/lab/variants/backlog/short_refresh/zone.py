@@ -22,7 +22,7 @@ def start(lab: Lab) -> None:
     """Create the zone on both servers. They also serve the parent zone, so no delegation is needed."""
     name, server = needed(lab.dns.short_refresh_zone, "dns"), powerdns_api.connect(lab)
     if server.get(f"zones/{name}.") is None:
-        hosts = tuple(f"{one}." for one in lab.dns.nameservers)
+        hosts = tuple(f"{nameserver}." for nameserver in lab.dns.nameservers)
         soa = (
             f"{hosts[0]} hostmaster.{name}. 1 {REFRESH} {RETRY} {powerdns_api.EXPIRE} {powerdns_api.MINIMUM}"
         )

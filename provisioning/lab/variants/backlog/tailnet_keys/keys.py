@@ -32,8 +32,8 @@ def completed(inventory: Strict, workspace: Path) -> Strict:
 
 def start(lab: Lab) -> None:
     """Give each node of this cluster a key, unless it has one."""
-    client, folder = _client(lab), lab.workspace / checkout.FOLDER / ROOT
-    user = _user(lab, client)
+    client, folder = _write_client_script(lab), lab.workspace / checkout.FOLDER / ROOT
+    user = _ensure_user(lab, client)
     client.with_suffix(".user").write_text(str(user))
     cluster = hashlib.sha256((lab.pki / "shared/ca.crt").read_bytes()).hexdigest()[:12]
     values = {"machines": {host.name: cluster for host in lab.nodes}, "headscale": str(client), "user": user}
@@ -42,7 +42,7 @@ def start(lab: Lab) -> None:
     lab.run(["tofu", f"-chdir={folder}", "apply", "-input=false", "-auto-approve"])
 
 
-def _client(lab: Lab) -> Path:
+def _write_client_script(lab: Lab) -> Path:
     file = lab.workspace / _CLIENT
     socket = lab.root("vps") / "run/headscale/headscale.sock"
     settings = file.with_suffix(".json")
@@ -54,10 +54,12 @@ def _client(lab: Lab) -> Path:
     return file
 
 
-def _user(lab: Lab, client: Path) -> int:
+def _ensure_user(lab: Lab, client: Path) -> int:
     users = json.loads(lab.run([client, "users", "list", "--output=json"])) or ()
-    found = next((each for each in users if each["name"] == USER), None)
-    return int((found or json.loads(lab.run([client, "users", "create", USER, "--output=json"])))["id"])
+    existing_user = next((user for user in users if user["name"] == USER), None)
+    return int(
+        (existing_user or json.loads(lab.run([client, "users", "create", USER, "--output=json"])))["id"]
+    )
 
 
 # Headscale was started in layer 01, by the `sni` item or the `tailnet` variant.

@@ -48,20 +48,20 @@ def refused(lab: Lab, wanted: Mapping[str, Makers]) -> str:
     try:
         for path, makers in wanted.items():
             if vault.get(f"{KV}/data/{path}") is None:
-                data = {key: _present(lab, path, key) or make() for key, make in makers.items()}
+                data = {key: _read_existing_value(lab, path, key) or make() for key, make in makers.items()}
                 vault.send("POST", f"{KV}/data/{path}", {"options": {"cas": 0}, "data": data})
     except vault_api.Refused as refusal:
         return str(refusal)
     return ""
 
 
-def _present(lab: Lab, path: str, key: str) -> str:
+def _read_existing_value(lab: Lab, path: str, key: str) -> str:
     namespace, _, name = path.partition("/")
-    found = credentials.read(lab, name, key, namespace)
-    return found.reveal() if found else ""
+    secret = credentials.read(lab, name, key, namespace)
+    return secret.reveal() if secret else ""
 
 
-def _configured(lab: Lab) -> str:
+def _try_configure(lab: Lab) -> str:
     """Configure Vault, storing the secrets before publishing the outputs that let Flux apply the secret store."""
     try:
         vault_configuration.correct(lab)
@@ -72,5 +72,7 @@ def _configured(lab: Lab) -> str:
 
 UNIT = replace(
     vault_configuration.UNIT,
-    gate=Gate(_configured, expected="Vault has its mounts, its policies and all secrets", timeouts="secrets"),
+    gate=Gate(
+        _try_configure, expected="Vault has its mounts, its policies and all secrets", timeouts="secrets"
+    ),
 )
