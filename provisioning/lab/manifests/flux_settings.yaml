@@ -1,4 +1,4 @@
-# What the cluster's manifests in Git leave open.
+# The values that Flux substitutes for the variables in the repository's manifests.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,4 +1,4 @@
-# HelmRelease with the fields that the stand-in for helm-controller implements. An apply with any other field fails.
+# HelmRelease with the fields that the helm-controller simulator implements. An apply with any other field fails.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: helmreleases.helm.toolkit.fluxcd.io}
@@ -62,7 +62,7 @@ spec:
                                 target: {type: object, additionalProperties: {type: string}}
             status:
               type: object
-              # A health check takes an object without any status for a ready one.
+              # Health checks treat an object without a status as ready.
               default: {observedGeneration: -1}
               x-kubernetes-preserve-unknown-fields: true
               properties: {observedGeneration: {type: integer}}

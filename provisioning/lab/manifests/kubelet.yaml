@@ -32,7 +32,7 @@ evictionHard:
   nodefs.available: 1%
   imagefs.available: 1%
 imageGCHighThresholdPercent: 100
-# A scenario must see within its patience that a node is dead.
+# Scenarios must detect a dead node before they time out.
 nodeLeaseDurationSeconds: 12
 nodeStatusUpdateFrequency: 4s
 # The default, which the line above would replace: an unchanged status would reach every watcher of nodes every 4 s.

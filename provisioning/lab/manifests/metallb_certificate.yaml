@@ -1,4 +1,4 @@
-# The chart has this Secret without data; Helm adopts it and keeps them.
+# The chart defines this Secret without data. Helm adopts the existing Secret and keeps its data.
 apiVersion: v1
 kind: Secret
 metadata: {name: metallb-webhook-cert, namespace: metallb-system}

@@ -39,8 +39,8 @@ if [ -n "${DISKS:-}" ]; then
     mount --bind "$DISKS" "$root/var/lib/disks"
 fi
 mount -t proc proc "$root/proc"
-# Kernel settings belong to this machine; only those of the network are separate in each lab machine. A kubelet also
-# sets some others: it gets files of its own, which nothing reads.
+# Sysctls are shared with the host, except the network ones. The kubelet writes some of the shared ones, so it gets
+# dummy files instead.
 mount --bind "$root/proc/sys" "$root/proc/sys"
 mount -o remount,ro,bind "$root/proc/sys"
 mount --bind /proc/sys/net "$root/proc/sys/net"
@@ -85,7 +85,7 @@ cp -a "$root/etc/s6/." "$root/run/service/"
 cd "$root"
 disk=$(stat -c %d:%i .)
 pivot_root . old
-# The shell remembers where this machine's programs were.
+# The shell has cached the paths of the host's programs.
 PATH=/usr/sbin:/usr/bin
 # Outside its own root, the supervisor would start the services of this machine.
 [ "$(stat -c %d:%i /)" = "$disk" ] && [ "$(cat /etc/hostname)" = "$HOST" ] && [ -d /old/proc ] ||
@@ -94,7 +94,7 @@ umount -l /old
 rmdir /old 2>/dev/null || true
 # Mounts of volumes must propagate between pods and the node in both directions.
 mount --make-rshared /
-# All machines share a few processors: a Go program spends less of them with one thread and fewer garbage collections.
+# All machines share a few CPUs, and Go programs use less CPU with one thread and fewer garbage collections.
 exec env -i HOME=/root LANG=C.UTF-8 GOMAXPROCS=1 GOGC=200 "CLUSTERSPEC_LAB=$LAB" "CLUSTERSPEC_HOST=$HOST" \
     PATH=/opt/clusterspec/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     s6-svscan /run/service

@@ -12,8 +12,8 @@ export OUTER_MOUNTS
 for group in "$@"; do
     echo $$ >"$group/cgroup.procs"
 done
-# Hundreds of programs share a few processors, and mostly wake up for a timer. All of them inherit that timers within
-# 5 ms expire together, and that a wake-up does not preempt the running program.
+# Hundreds of programs share a few CPUs, and mostly wake up for timers. They all inherit these settings: timers within
+# 5 ms expire together, and a wake-up does not preempt the running program.
 echo 5000000 >/proc/$$/timerslack_ns
 # systemd allows 1024 open files, which is too few for a node.
 [ "$(ulimit -Sn)" -ge 16384 ] || ulimit -Sn 16384 2>/dev/null || ulimit -Sn "$(ulimit -Hn)"

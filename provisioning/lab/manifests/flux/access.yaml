@@ -27,7 +27,7 @@ subjects:
   - {kind: ServiceAccount, name: {{ controller }}, namespace: flux-system}
 {% endfor %}
 ---
-# They apply whatever the repository has.
+# These controllers must be able to apply any object in the repository.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata: {name: flux-reconciler}

@@ -1,4 +1,4 @@
-# The stand-in has the product's name, by which the suite finds it.
+# The simulator is named helm-controller, because the scenarios look it up by that name.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: helm-controller}

@@ -20,7 +20,7 @@ patches:
 {% endfor %}
   - target: {kind: Deployment}
     patch: |
-      # Without a leader election there must never be two, but a restarted one does not wait for a lease.
+      # Leader election is off so that restarts need not wait for a lease. Two replicas must therefore never overlap.
       - {op: add, path: /spec/strategy, value: {type: Recreate}}
       - {op: add, path: /spec/template/spec/securityContext/runAsUser, value: 65534}
       - {op: add, path: /spec/template/spec/tolerations, value: [{key: node-role.kubernetes.io/control-plane, effect: NoSchedule}]}

@@ -2,7 +2,7 @@ apiVersion: postgresql.cnpg.io/v1
 kind: ScheduledBackup
 metadata: {name: nightly, namespace: {{ store.NAMESPACE }}}
 spec:
-  # The first field is the second.
+  # This cron expression has six fields; the first is seconds.
   schedule: "0 0 3 * * *"
   immediate: true
   backupOwnerReference: self

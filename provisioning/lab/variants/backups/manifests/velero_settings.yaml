@@ -11,7 +11,7 @@ metadata: {name: node-agent, namespace: {{ namespace }}}
 data:
   settings.json: '{"loadConcurrency": {"globalConfig": 4, "prepareQueueLength": 6}}'
 ---
-# By default each restored pod would ask for a tenth of a processor, and twenty would fill the node.
+# By default each restored pod would request 100m CPU, and twenty would fill the node.
 apiVersion: v1
 kind: ConfigMap
 metadata:

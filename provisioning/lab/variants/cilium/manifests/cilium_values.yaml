@@ -16,7 +16,7 @@ ipam:
   operator: {clusterPoolIPv4PodCIDRList: ["{{ pool }}"]}
 bpf:
   hostLegacyRouting: true
-  # By default a share of the memory, all of which every machine of the lab takes for its own.
+  # The default is a share of total memory, and every lab machine sees all of the host's memory.
   ctTcpMax: 16384
   ctAnyMax: 16384
   natMax: 16384
@@ -24,12 +24,12 @@ bpf:
   lbMapMax: 4096
   policyMapMax: 1024
 
-# The lab's.
+# Settings specific to the lab.
 image: {override: "{{ images['cilium'] }}"}
 operator:
   image: {override: "{{ images['cilium-operator'] }}"}
   replicas: 1
-  # On busy processors it would lose its Lease, and exit.
+  # On busy CPUs the operator would lose its Lease and exit.
   extraArgs: [--leader-election-lease-duration=60s, --leader-election-renew-deadline=45s, --leader-election-retry-period=5s]
 cni: {iptablesRemoveAWSRules: false}
 envoy: {enabled: false}

@@ -1,4 +1,4 @@
-# K8up's module has its definitions and the operator's role, but not its chart.
+# K8up's Go module contains the CRDs and the operator's ClusterRole, but not the Helm chart.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: k8up, namespace: {{ namespace }}}
@@ -22,7 +22,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {name: k8up, namespace: {{ namespace }}, labels: {app.kubernetes.io/name: k8up}}
 spec:
-  # Without a leader election there must never be two.
+  # Leader election is off, so two replicas must never overlap.
   strategy: {type: Recreate}
   selector: {matchLabels: {app.kubernetes.io/name: k8up}}
   template:
@@ -38,7 +38,7 @@ spec:
             - {name: BACKUP_IMAGE, value: "{{ images["k8up"] }}"}
             - {name: BACKUP_ENABLE_LEADER_ELECTION, value: "false"}
             - {name: BACKUP_OPERATOR_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
-            # The repository of what names none.
+            # The default repository, for objects that do not specify one.
             - {name: BACKUP_GLOBALS3ENDPOINT, value: "{{ store.URL }}"}
             - {name: BACKUP_GLOBALS3BUCKET, value: {{ store.BUCKET }}/k8up}
             - {name: BACKUP_GLOBALACCESSKEYID, valueFrom: {secretKeyRef: {name: {{ store.SECRET }}, key: id}}}

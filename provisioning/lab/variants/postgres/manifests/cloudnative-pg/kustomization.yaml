@@ -9,7 +9,7 @@ patches:
       kind: Deployment
       metadata: {name: cnpg-controller-manager}
       spec:
-        # Without a leader election there must never be two.
+        # Leader election is off, so two replicas must never overlap.
         strategy: {type: Recreate}
         template:
           spec:

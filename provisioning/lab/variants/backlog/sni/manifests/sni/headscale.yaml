@@ -12,7 +12,7 @@ database:
   type: sqlite
   sqlite: {path: /var/lib/headscale/db.sqlite}
 dns: {magic_dns: false, override_local_dns: false}
-# Nothing outside the lab: its own relay only, no list of Tailscale's, no logs, no look for updates.
+# No traffic leaves the lab: only the embedded DERP relay, no Tailscale DERP map, log uploads or update checks.
 derp:
   server:
     enabled: true
