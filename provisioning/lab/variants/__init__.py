@@ -121,7 +121,7 @@ def names() -> list[str]:
 
 
 def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
-    """Return these variants, each once and before its items; a later one overrules an earlier one. Raises Problem."""
+    """Load the named variants, each once and followed by its items. Later ones take precedence. Raises Problem."""
     loaded = tuple(_read_variant(folder) for name in dict.fromkeys(chosen) for folder in _folders(name))
     for variant in loaded:
         if (variant.standalone or variant.subset) and len(loaded) > 1:
