@@ -52,7 +52,7 @@ def test_what_is_told_about_an_artifact(place: places.Place) -> None:
     assert obtain(place, fill) == [(State.BUILDING, ""), (State.BUILT, entry)]
     assert obtain(place, fill) == [(State.CACHED, entry)]
     Path(entry, "etcd").write_bytes(b"Program")
-    detail = "the cached one is damaged: etcd has changed"
+    detail = "the cache entry is damaged: etcd has changed"
     assert obtain(place, fill) == [(State.BUILDING, detail), (State.BUILT, entry)]
 
 

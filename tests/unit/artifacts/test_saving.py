@@ -62,7 +62,7 @@ def test_a_changed_program_is_not_restored(saved, there):
 def test_a_damaged_file_is_one_clear_error(saved, there, share, added):
     file, _ = saved
     file.write_bytes(file.read_bytes()[: int(file.stat().st_size * share)] + added)
-    with pytest.raises(Problem, match="is damaged, or is no saved cache"):
+    with pytest.raises(Problem, match="is damaged, or is not a saved cache"):
         saving.restore(file, there)
     assert "gitea" not in held(there)
 

@@ -31,7 +31,7 @@ def test_no_link_leads_out_of_a_system(tmp_path: Path) -> None:
         (tmp_path / name).symlink_to(target)
     assert system.file(tmp_path, "/bin/a") == tmp_path / "etc/passwd"
     assert system.file(system.HOST, "/bin/sh") == Path("/bin/sh").resolve()
-    with pytest.raises(Problem, match="loop of links"):
+    with pytest.raises(Problem, match="is a symlink loop"):
         system.file(tmp_path, "/loop")
 
 

@@ -157,7 +157,7 @@ def test_all_causes_are_told_at_once_and_each_cure_once(tmp_path: Path) -> None:
         "* the l",
         "  to do",
         "* this ",
-        "* there",
+        "* /dev/",
         "  to do",
     ]
 

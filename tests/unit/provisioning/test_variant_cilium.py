@@ -28,7 +28,7 @@ def test_a_machine_with_a_group_of_its_own_gets_cilium(group):
     "line", ["", "0::/", "0::/user.slice", "0::/clusterspec/made", "0::/clusterspec/made/worker01"]
 )
 def test_a_machine_that_shares_its_group_is_refused(line):
-    with pytest.raises(Problem, match="worker0 has no group of cgroup v2 to itself"):
+    with pytest.raises(Problem, match="worker0 has no v2 cgroup of its own"):
         release.require_own_cgroup("made", "worker0", f"1:cpu:/clusterspec/made/worker0\n{line}\n")
 
 
