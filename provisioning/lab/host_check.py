@@ -1,7 +1,7 @@
-"""Find every reason why this machine cannot run the lab, each with its cure. Nothing here changes the machine.
+"""Find every reason why this machine cannot run the lab, with advice for each. These checks change nothing.
 
-`setup.sh` runs this file before it installs anything, so it imports only the standard library, and also works with the
-older Python of a system that it refuses.
+`setup.sh` runs this file before installing anything, so it imports only the standard library and must also work with
+the older Python of an unsupported system.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from typing import NamedTuple
 GIB = 2**30
 HOME = Path("/var/lib/clusterspec")
 MEMORY = 6 * GIB
-"""Below this the kernel would kill programs of the lab."""
+"""The minimum memory. With less, the kernel's OOM killer would stop lab processes."""
 ROOM = 3 * GIB
 """Disk space that a running lab may need (logs, etcd, container layers)."""
 ROOM_TO_BUILD = 10 * GIB
@@ -30,7 +30,7 @@ MINIMAL_MEMORY, MINIMAL_ROOM_TO_BUILD = 3.5 * GIB, 5 * GIB
 CONTROLLERS = ("cpu", "cpuset", "memory", "pids")
 """The cgroup controllers that the kubelet and runc need."""
 LIMITS = {
-    # A lab needs 70 instances, and the usual limit of 128 is for all of root.
+    # A lab needs 70 instances, and the usual limit of 128 is shared by all of root's processes.
     "fs/inotify/max_user_instances": 1024,
     "fs/inotify/max_user_watches": 32768,
     # One table of neighbours serves all network namespaces; usually it is pruned at 512 entries and full at 1024.
@@ -49,11 +49,11 @@ _NO_LAYERS = re.compile(
     r"overlay|9p|drvfs|virtiofs|nfs4?|cifs|smb3|vfat|exfat|ntfs3?|ecryptfs|fuse(blk|\..*)?"
 )
 _VIRTUAL_MACHINE = "run the lab in a virtual machine with Debian or Ubuntu for x86-64"
-_PRIVILEGED = "start the container as a privileged one, or use a virtual machine"
+_PRIVILEGED = "start the container in privileged mode, or use a virtual machine"
 
 
 class Obstacle(NamedTuple):
-    """What is wrong, and how to correct it."""
+    """A reason why the lab cannot run (`says`), and the advice that fixes it (`change`)."""
 
     says: str
     change: str
@@ -66,15 +66,19 @@ class _Mount(NamedTuple):
 
 
 def _unshare() -> str:
-    """Create the namespaces of a machine, which vanish at once; return the error."""
+    """Try to create the namespaces that a lab machine needs. Return the error text, or "" on success."""
     kinds = ("--cgroup", "--ipc", "--mount", "--net", "--pid", "--uts")
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             ["unshare", *kinds, "--fork", "--mount-proc", "true"], capture_output=True, text=True, check=False
         )
     except OSError as error:
         return str(error)
-    return (done.stderr.strip() or f"unshare ended with {done.returncode}") if done.returncode else ""
+    return (
+        (process.stderr.strip() or f"unshare exited with status {process.returncode}")
+        if process.returncode
+        else ""
+    )
 
 
 @dataclass(frozen=True)
@@ -100,8 +104,8 @@ class System:
 
     def value(self, path: str, key: str) -> str:
         """The value in a file of lines like `key: value` or `key="value"`; empty if it has none."""
-        found = re.search(rf"^{key}[:=][ \t]*(.*)$", self.read(path), re.MULTILINE)
-        return found[1].strip().strip("\"'") if found else ""
+        match = re.search(rf"^{key}[:=][ \t]*(.*)$", self.read(path), re.MULTILINE)
+        return match[1].strip().strip("\"'") if match else ""
 
     def mount(self, place: Path) -> _Mount:
         """The mount that contains a path."""
@@ -121,23 +125,23 @@ def default_cache() -> Path:
 
 
 def obstacles(system: System, state: Path, cache: Path, *, minimal: bool = False) -> list[Obstacle]:
-    """Return all that prevents a lab with these folders, except missing tools."""
+    """Return every obstacle to running a lab with these folders, except missing tools."""
     if system.kernel != "Linux":
         return [Obstacle(f"the lab needs Linux, and this is {system.kernel}", _VIRTUAL_MACHINE)]
     if system.read("proc/sys/kernel/osrelease").endswith("-Microsoft"):
         return [Obstacle("WSL 1 has no Linux kernel", _VIRTUAL_MACHINE)]
     return [
-        *_distribution(system, cache),
-        *_rights(system),
-        *_modules(system),
-        *_cgroups(system),
-        *_settings(system),
-        *_memory(system, minimal=minimal),
-        *_disks(system, state, cache, minimal=minimal),
+        *_check_distribution(system, cache),
+        *_check_privileges(system),
+        *_check_kernel_modules(system),
+        *_check_cgroups(system),
+        *_check_kernel_settings(system),
+        *_check_memory(system, minimal=minimal),
+        *_check_disks(system, state, cache, minimal=minimal),
     ]
 
 
-def _distribution(system: System, cache: Path) -> Iterator[Obstacle]:
+def _check_distribution(system: System, cache: Path) -> Iterator[Obstacle]:
     if system.architecture != "x86_64":
         yield Obstacle(
             f"the lab's programs are for x86-64, and this is {system.architecture}", _VIRTUAL_MACHINE
@@ -150,50 +154,52 @@ def _distribution(system: System, cache: Path) -> Iterator[Obstacle]:
         )
     if covered := {Path("/usr"), Path("/etc")} & set(Path(os.path.realpath(cache)).parents):
         yield Obstacle(
-            f"the cache is below {covered.pop()}, where the lab's programs see the files of their own system",
+            f"the cache is below {covered.pop()}, which the lab's Debian system hides from the lab's programs",
             "set CLUSTERSPEC_CACHE to another folder",
         )
 
 
-def _rights(system: System) -> Iterator[Obstacle]:
+def _check_privileges(system: System) -> Iterator[Obstacle]:
     def status(key: str) -> str:
         return system.value("proc/self/status", key)
 
     if int(status("Umask") or "0", 8) & 0o055:
         yield Obstacle(
-            f"the umask is {status('Umask')}, so the users of containers could not read their files",
+            f"the umask is {status('Umask')}, so non-root users in containers could not read their files",
             "run `umask 022` first",
         )
     if status("Uid").split()[1:2] != ["0"]:
         yield Obstacle("this user is not root", "run the command as root")
     elif system.read("proc/self/uid_map").split() not in ([], ["0", "0", "4294967295"]):
-        yield Obstacle("this is the root of a user namespace, not that of the machine", _PRIVILEGED)
+        yield Obstacle("this process is root only in a user namespace, not on the host", _PRIVILEGED)
     elif missing := [name for name, bit in _CAPABILITIES.items() if not int(status("CapEff"), 16) >> bit & 1]:
         yield Obstacle(f"root lacks {', '.join(missing)}", _PRIVILEGED)
     elif error := system.unshare():
         profile = system.read("proc/self/attr/apparmor/current")
         if profile.endswith("(enforce)"):
             yield Obstacle(
-                f"namespaces cannot be made under AppArmor's profile {profile} ({error})",
+                f"namespaces cannot be created under AppArmor's profile {profile} ({error})",
                 f"run the command unconfined: {_PRIVILEGED}",
             )
         else:
             yield Obstacle(
-                f"namespaces cannot be made ({error})",
+                f"namespaces cannot be created ({error})",
                 "allow them in the service's or container's settings, and by `sysctl user.max_*_namespaces`",
             )
 
 
-def _modules(system: System) -> Iterator[Obstacle]:
+def _check_kernel_modules(system: System) -> Iterator[Obstacle]:
     folder = f"lib/modules/{system.read('proc/sys/kernel/osrelease')}"
     index = system.read(f"{folder}/modules.dep")
     files = "" if system.read("proc/sys/kernel/modules_disabled") == "1" else index
-    known = set(re.findall(r"(\w+)\.ko\b", files + system.read(f"{folder}/modules.builtin")))
-    missing = [] if system.has(BRIDGE_FILTER) or "br_netfilter" in known else ["br_netfilter"]
+    available_modules = set(re.findall(r"(\w+)\.ko\b", files + system.read(f"{folder}/modules.builtin")))
+    missing = [] if system.has(BRIDGE_FILTER) or "br_netfilter" in available_modules else ["br_netfilter"]
     # Without an index, as in a container, nothing tells which modules the kernel would load by itself.
     if index:
         missing += [
-            name for name in _AUTOLOADED if name not in known and not system.has(f"sys/module/{name}")
+            name
+            for name in _AUTOLOADED
+            if name not in available_modules and not system.has(f"sys/module/{name}")
         ]
     if missing:
         yield Obstacle(
@@ -202,7 +208,7 @@ def _modules(system: System) -> Iterator[Obstacle]:
         )
 
 
-def _cgroups(system: System) -> Iterator[Obstacle]:
+def _check_cgroups(system: System) -> Iterator[Obstacle]:
     top = "sys/fs/cgroup"
     unified = system.has(f"{top}/cgroup.controllers")
     offered = system.read(f"{top}/cgroup.controllers").split()
@@ -218,32 +224,34 @@ def _cgroups(system: System) -> Iterator[Obstacle]:
     # Only the kernel's own root group has no type, and only that one may have both processes and controllers.
     elif system.has(f"{top}/cgroup.type") and system.read(f"{top}/cgroup.procs"):
         yield Obstacle(
-            "the root cgroup of this container has processes, so it cannot pass on controllers",
+            "the root cgroup of this container has processes, so it cannot delegate controllers",
             f"move them: `cd /{top}; mkdir init; for p in $(cat cgroup.procs); do echo $p >init/cgroup.procs; done`",
         )
 
 
 def low_limits(system: System) -> dict[str, int]:
-    """Return those of `LIMITS` that are too low. A container does not see all."""
+    """Return the entries of `LIMITS` that are currently too low. Some limits are not visible in a container."""
     return {
-        name: least for name, least in LIMITS.items() if int(system.read(f"proc/sys/{name}") or least) < least
+        name: minimum
+        for name, minimum in LIMITS.items()
+        if int(system.read(f"proc/sys/{name}") or minimum) < minimum
     }
 
 
-def _settings(system: System) -> Iterator[Obstacle]:
+def _check_kernel_settings(system: System) -> Iterator[Obstacle]:
     if "ro" in system.mount(Path("/proc/sys/net")).options:
         yield Obstacle("/proc/sys/net is read-only", _PRIVILEGED)
     low = low_limits(system)
-    if fixed := [name for name in low if "ro" in system.mount(Path("/proc/sys", name)).options]:
-        settings = " ".join(f"{name.replace('/', '.')}={low[name]}" for name in fixed)
+    if read_only_limits := [name for name in low if "ro" in system.mount(Path("/proc/sys", name)).options]:
+        settings = " ".join(f"{name.replace('/', '.')}={low[name]}" for name in read_only_limits)
         yield Obstacle(
-            "limits of the kernel are too low, and read-only here", f"run `sysctl {settings}` on the host"
+            "kernel limits are too low and cannot be raised from here", f"run `sysctl {settings}` on the host"
         )
     if not system.has("dev/kmsg"):
-        yield Obstacle("there is no /dev/kmsg, without which no kubelet starts", _PRIVILEGED)
+        yield Obstacle("/dev/kmsg is missing, and the kubelet cannot start without it", _PRIVILEGED)
 
 
-def _memory(system: System, *, minimal: bool) -> Iterator[Obstacle]:
+def _check_memory(system: System, *, minimal: bool) -> Iterator[Obstacle]:
     sizes = [int(system.value("proc/meminfo", "MemTotal").split()[0]) * 1024]
     limits = (system.read(f"sys/fs/cgroup/{name}") for name in ("memory.max", "memory/memory.limit_in_bytes"))
     sizes += [int(limit) for limit in limits if limit.isdigit()]
@@ -253,39 +261,40 @@ def _memory(system: System, *, minimal: bool) -> Iterator[Obstacle]:
         )
 
 
-def _disks(system: System, state: Path, cache: Path, *, minimal: bool) -> Iterator[Obstacle]:
+def _check_disks(system: System, state: Path, cache: Path, *, minimal: bool) -> Iterator[Obstacle]:
     artifacts = system.root / cache.relative_to("/") / "artifacts"
     # Both labs have images, but only the full lab has compiled programs such as flannel.
     built = any(artifacts.glob("image-seed-*")) and (minimal or any(artifacts.glob("flannel-*")))
     room_to_build = MINIMAL_ROOM_TO_BUILD if minimal else ROOM_TO_BUILD
     needed: dict[Path, int] = {}
-    for folder, room, other in (
+    for folder, required_bytes, advice in (
         (state, ROOM, f"mount a volume with ext4, XFS or Btrfs at {HOME}"),
         (cache, 0 if built else room_to_build, "set CLUSTERSPEC_CACHE to a folder on ext4, XFS or Btrfs"),
     ):
         mount = system.mount(Path(os.path.realpath(folder)))
-        needed[mount.point] = needed.get(mount.point, 0) + room
+        needed[mount.point] = needed.get(mount.point, 0) + required_bytes
         if _NO_LAYERS.fullmatch(mount.kind):
-            yield Obstacle(f"{folder} is on {mount.kind}, which cannot hold the layers of containers", other)
+            yield Obstacle(f"{folder} is on {mount.kind}, which cannot hold container image layers", advice)
         elif "noexec" in mount.options:
-            yield Obstacle(f"{folder} is on a file system that is mounted noexec", other)
-    for point, room in needed.items():
-        if (free := system.free(point)) < room:
+            yield Obstacle(f"{folder} is on a file system that is mounted noexec", advice)
+    for point, required_bytes in needed.items():
+        if (free := system.free(point)) < required_bytes:
             yield Obstacle(
-                f"{point} has {free // 2**20} MiB free", f"free some space: {room // 2**20} MiB are needed"
+                f"{point} has {free // 2**20} MiB free",
+                f"free some space: {required_bytes // 2**20} MiB are needed",
             )
 
 
-def report(found: list[Obstacle]) -> str:
-    """Return the text that lists each cure once, below its causes."""
+def report(host_obstacles: list[Obstacle]) -> str:
+    """Format the obstacles as an error message, grouping the ones that share the same advice."""
     lines = ["error: the lab cannot run on this machine"]
-    for change in dict.fromkeys(each.change for each in found):
-        lines += [f"* {each.says}" for each in found if each.change == change]
-        lines.append(f"  to do: {change}")
+    for advice in dict.fromkeys(obstacle.change for obstacle in host_obstacles):
+        lines += [f"* {obstacle.says}" for obstacle in host_obstacles if obstacle.change == advice]
+        lines.append(f"  to do: {advice}")
     lines.append("Testing your own cluster needs none of this: docs/your-cluster.md")
     return "\n".join(lines)
 
 
 if __name__ == "__main__":
-    _found = obstacles(System(), HOME, default_cache(), minimal="--minimal" in sys.argv)
-    sys.exit(report(_found) if _found else 0)
+    _obstacles = obstacles(System(), HOME, default_cache(), minimal="--minimal" in sys.argv)
+    sys.exit(report(_obstacles) if _obstacles else 0)

@@ -1,4 +1,4 @@
-"""The context of the lab's units: its paths, and access to its machines and its API."""
+"""The `Lab` context that every bootstrap unit receives: paths, and access to the machines and Kubernetes API."""
 
 from __future__ import annotations
 
@@ -33,16 +33,16 @@ HOME = Path("/var/lib/clusterspec")
 WORKSPACE = "workspace"
 MANIFESTS = Path(__file__).parent / "manifests"
 REPOSITORY = paths.PLATFORM
-"""The platform's repository, from which Flux makes what is on the cluster."""
-_UNANSWERED = re.compile(
+"""The platform's GitOps repository, which Flux applies to the cluster."""
+_CONNECTION_ERRORS = re.compile(
     "connection refused|connection reset|connection lost|i/o timeout|TLS handshake timeout|EOF|etcdserver:"
 )
 """Errors of kubectl that mean that the API did not answer."""
 _USUAL_NODES = 5
 MEMORY = 6000 * 2**20
-"""For the default lab. Its processes need about 4.2 GiB; the page cache would grow with its logs and volumes."""
+"""The default lab's memory limit. Its processes need about 4.2 GiB; the limit keeps the page cache from growing."""
 CRASH_LOOP = 3
-"""A program that crashed this often since boot ends the wait of a gate."""
+"""A readiness gate fails early once a program has crashed this many times since boot."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,27 +68,30 @@ class Lab:
 
     @property
     def workspace(self) -> Path:
-        """The folder of what a rebuild keeps and a sweep removes: the repository, its checkout and the states."""
+        """The folder with the Git repository, its checkout and the Terraform states.
+
+        A rebuild keeps this folder; `clusterspec lab down` removes it.
+        """
         return self.persistent / WORKSPACE
 
     @property
     def variants(self) -> tuple[str, ...]:
-        """The names of its variants."""
+        """The names of the lab's variants."""
         return self.inventory.cluster.variants
 
     @property
     def is_subset(self) -> bool:
-        """Whether it is a smaller lab, which has no Flux, cert-manager or other controller of the platform."""
+        """Whether this is a smaller lab, which has no Flux, cert-manager or other controller of the platform."""
         return variants.find_subset(self.variants) is not None
 
     @property
     def repository(self) -> Path:
-        """The files of the platform's repository, as its variants have changed them."""
+        """The platform's repository, with the changes of the lab's variants applied."""
         return composition.repository(self.variants)
 
     @property
     def _manifests(self) -> list[Path]:
-        """The folders of templates, the first of which overrules the others."""
+        """The template folders, in order of precedence."""
         return [*reversed(variants.having(self.variants, MANIFESTS.name)), MANIFESTS]
 
     @property
@@ -163,20 +166,20 @@ class Lab:
     def vantage(self, host: str) -> NamespaceVantage:
         """The vantage point on a host of the lab, with that host's DNS resolvers."""
         nameservers = (str(self.inventory.lab.resolver),)
-        translated = self.inventory.cni.cilium is not None and any(one.name == host for one in self.nodes)
-        cgroup = machine.socket_cgroup(self.name, host) if translated else None
+        uses_cilium = self.inventory.cni.cilium is not None and any(node.name == host for node in self.nodes)
+        cgroup = machine.socket_cgroup(self.name, host) if uses_cilium else None
         return NamespaceVantage(host, network.namespace(self.name, host), nameservers, cgroup=cgroup)
 
     def api(self) -> Api:
-        """The API as cluster administrator, from the workstation by the API VIP."""
-        written = self.kubeconfig.stat().st_mtime_ns if self.kubeconfig.exists() else 0
-        return _api(self.kubeconfig, self.vantage("workstation"), written)
+        """Return a cluster-admin API client that connects from the workstation through the API VIP."""
+        modified_ns = self.kubeconfig.stat().st_mtime_ns if self.kubeconfig.exists() else 0
+        return _cached_api(self.kubeconfig, self.vantage("workstation"), modified_ns)
 
     def power_on(self, host: Host) -> None:
         """Connect a host to its networks and boot it."""
         network.plug(self.name, self.topology, host)
         git = self.git_storage if host.role == "parent" and not self.is_subset else None
-        # One folder on all nodes stands for disks that the hypervisor can attach to any of them.
+        # One folder on all nodes simulates disks that the hypervisor can attach to any of them.
         disks = self.workspace / "disks" if host in self.nodes else None
         if host.role == "parent":
             disks = self.backup_storage
@@ -201,13 +204,13 @@ class Lab:
         self, host: str, name: str, *argv: object, files: Mapping[str, str], **environment: str
     ) -> None:
         """Declare a supervised program with these files (path on the machine: text); restart it after a change."""
-        changed = [path for path, text in files.items() if not self._has(host, path, text)]
+        changed = [path for path, text in files.items() if not self._has_content(host, path, text)]
         for path, text in files.items():
             self.write(host, path, text, mode=0o600 if path.endswith(".key") else 0o644)
         if not self.declare(host, name, *argv, **environment) and changed:
             supervisor.order(self.root(host), name, "-r")
 
-    def _has(self, host: str, path: str, text: str) -> bool:
+    def _has_content(self, host: str, path: str, text: str) -> bool:
         file = self.root(host) / path.lstrip("/")
         return file.exists() and file.read_text() == text
 
@@ -215,13 +218,13 @@ class Lab:
         """Write a file of a machine's root file system (`path` is absolute there)."""
         file = self.root(host) / path.lstrip("/")
         file.parent.mkdir(parents=True, exist_ok=True)
-        if not self._has(host, path, text):
+        if not self._has_content(host, path, text):
             file.write_text(text)
         file.chmod(mode)
         return file
 
     def alive(self) -> list[str]:
-        """Return a sentence for each supervised program that keeps crashing; empty if all run."""
+        """Return a message for each supervised program that keeps crashing; empty if all run."""
         return [
             f"{name} on {host} died {crashes} times (last: {last}); "
             f"see {supervisor.log_of(self.root(host), name)}"
@@ -265,23 +268,23 @@ class Lab:
         """Run kubectl as the administrator, from the workstation.
 
         Raises:
-            OSError: it failed and `check` is set; the text contains its output.
+            OSError: kubectl failed and `check` is set; the text contains its output.
             ConnectionError: likewise, because the API did not answer.
 
         """
         argv = [str(self.artifacts.bin / "kubectl"), f"--kubeconfig={self.kubeconfig}", *map(str, arguments)]
-        done = self.vantage("workstation").run(argv, timeout=timeout, stdin=stdin.encode())
-        if check and done.returncode != 0:
-            msg = f"`kubectl {shlex.join(map(str, arguments))}` failed: {done.stderr.strip()}"
-            raise ConnectionError(msg) if _UNANSWERED.search(done.stderr) else OSError(msg)
-        return done
+        process = self.vantage("workstation").run(argv, timeout=timeout, stdin=stdin.encode())
+        if check and process.returncode != 0:
+            msg = f"`kubectl {shlex.join(map(str, arguments))}` failed: {process.stderr.strip()}"
+            raise ConnectionError(msg) if _CONNECTION_ERRORS.search(process.stderr) else OSError(msg)
+        return process
 
     def apply(self, manifest: str) -> str:
         """Apply a manifest by server-side apply as the field manager `bootstrap`; return kubectl's output."""
-        # An error is the unit's to handle: this neither ignores nor retries it.
+        # Errors propagate to the calling unit; they are neither ignored nor retried here.
         if objects := applying.plain(manifest):
-            return "\n".join(applying.apply(self.api(), each) for each in objects)
-        done = self.kubectl(
+            return "\n".join(applying.apply(self.api(), resource) for resource in objects)
+        process = self.kubectl(
             "apply",
             "--server-side",
             "--force-conflicts",
@@ -290,7 +293,7 @@ class Lab:
             "-",
             stdin=manifest,
         )
-        return done.stdout.strip()
+        return process.stdout.strip()
 
     def kustomize(self, name: str, *products: str, **values: object) -> str:
         """Build the kustomization `manifests/<name>/` over the product's own manifests; return the objects as YAML.
@@ -301,7 +304,9 @@ class Lab:
         shutil.rmtree(folder, ignore_errors=True)
         for product in products:
             shutil.copytree(self.artifacts.manifests / product, folder / "upstream" / product)
-        for template in (file for one in self._manifests for file in one.glob(f"{name}/*")):
+        for template in (
+            file for template_folder in self._manifests for file in template_folder.glob(f"{name}/*")
+        ):
             # The values may contain keys, so only root may read the folder.
             (folder / template.name).write_text(self.render(f"{name}/{template.name}", **values))
         return self.run(["kubectl", "kustomize", folder])
@@ -311,7 +316,7 @@ class Lab:
     ) -> str:
         """Run a local tool of the lab (kubeadm, openssl). OSError contains its output, but never `stdin`."""
         command = [str(word) for word in argv]
-        done = subprocess.run(
+        process = subprocess.run(
             command,
             capture_output=True,
             text=True,
@@ -324,15 +329,15 @@ class Lab:
                 **(environment or {}),
             },
         )
-        if done.returncode != 0:
-            msg = f"`{shlex.join(command)}` failed: {done.stderr.strip() or done.stdout.strip()}"
+        if process.returncode != 0:
+            msg = f"`{shlex.join(command)}` failed: {process.stderr.strip() or process.stdout.strip()}"
             raise OSError(msg)
-        return done.stdout
+        return process.stdout
 
 
 @functools.lru_cache(maxsize=1)
-def _api(kubeconfig: Path, vantage: NamespaceVantage, _written: int) -> Api:
-    """Parse a kubeconfig once: for each look of each gate, that would be a third of this process's work."""
+def _cached_api(kubeconfig: Path, vantage: NamespaceVantage, _modified_ns: int) -> Api:
+    """Return a cached API client. Parsing the kubeconfig on every poll would take a third of the CPU time."""
     return Api(kubeconfig, vantage)
 
 
@@ -340,7 +345,7 @@ def needed(section: T | None, name: str) -> T:
     """Return a section of the inventory.
 
     Raises:
-        ValueError: it is missing, which `load` excludes for a lab.
+        ValueError: the section is missing; `load` rules this out for a lab inventory.
 
     """
     if section is None:

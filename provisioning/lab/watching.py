@@ -1,4 +1,4 @@
-"""A build of the lab on a display, outside a run of the specification."""
+"""Show the progress of a lab build that is not part of a test run."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ from clusterspec.redaction.redactor import Redactor
 
 @contextlib.contextmanager
 def shown(provider: LabProvider) -> Generator[Path]:
-    """Show what the provider builds in this block on the standard error; yields the file with the details."""
-    total, runs, known = len(provider.units()), bool(provider.generation()), Redactor()
-    stage = Units("converging the lab that runs", 0.0, {}, total) if runs else units.stage(total)
+    """Show the provider's progress on standard error during this block, and yield the path of the detailed log."""
+    total, is_running, redactor = len(provider.units()), bool(provider.generation()), Redactor()
+    stage = Units("converging the running lab", 0.0, {}, total) if is_running else units.stage(total)
     outlook = Outlook(slowness=reference.slowness())
-    outlook.guessed = runs
+    outlook.guessed = is_running
     details = artifacts.emptied(f"{provider.name}.log")
-    display = Display(sys.stderr, outlook, details=details, redact=known.text)
+    display = Display(sys.stderr, outlook, details=details, redact=redactor.text)
     provider.options = replace(provider.options, listener=units.Watch(display, stage))
-    with secret.heard_by(known.know), display, artifacts.on(display, variants=provider.variants):
+    with secret.heard_by(redactor.know), display, artifacts.on(display, variants=provider.variants):
         display.stage(stage)
         yield details

@@ -27,7 +27,7 @@ def key(tree: MavenTree) -> str:
 
 
 def build(tree: MavenTree, into: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
-    """Download an archive, verify its hash, and unpack and prepare it in ``into``; Problem if any step fails."""
+    """Download an archive, verify its hash, and unpack and prepare it in ``into``. Raises Problem on failure."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     with TemporaryDirectory(prefix=f"{tree.name}-") as scratch:
@@ -47,11 +47,11 @@ def build(tree: MavenTree, into: Path, log: Path, task: Task, system: Path = sys
                 environment=java.environment(),
                 tick=lambda: task.says(State.BUILDING, "preparing"),
             )
-        shutil.copytree(folder, into, dirs_exist_ok=True, ignore=_ignoring(tree, folder))
+        shutil.copytree(folder, into, dirs_exist_ok=True, ignore=_make_ignore_filter(tree, folder))
 
 
 def _download(tree: MavenTree, scratch: Path, log: Path, task: Task, system: Path) -> Path:
-    """The archive with the pinned hash; Maven's plug-in only downloads it."""
+    """Download the archive with Maven, verify the pinned hash and return the archive's path."""
     group, name = tree.artifact.split(":")
     local = scratch / "maven"
     command = ["mvn", "--quiet", "--batch-mode", _PLUGIN, "-Dtransitive=false", f"-Dmaven.repo.local={local}"]
@@ -67,18 +67,18 @@ def _download(tree: MavenTree, scratch: Path, log: Path, task: Task, system: Pat
     )
     archive = local.joinpath(*group.split("."), name, tree.version, f"{name}-{tree.version}.{tree.type}")
     with archive.open("rb") as file:
-        found = hashlib.file_digest(file, "sha256").hexdigest()
-    if found != tree.sha256:
+        actual_digest = hashlib.file_digest(file, "sha256").hexdigest()
+    if actual_digest != tree.sha256:
         raise Problem(
-            f"{tree.artifact}:{tree.version} has sha256 {found}, but {tree.sha256} is pinned",
+            f"{tree.artifact}:{tree.version} has sha256 {actual_digest}, but {tree.sha256} is pinned",
             "compare it with the published hash, and correct pins.toml if that is right",
         )
     return archive
 
 
-def _ignoring(tree: MavenTree, folder: Path):  # noqa: ANN202 - a private type of shutil
-    def ignored(parent: str, names: list[str]) -> set[str]:
+def _make_ignore_filter(tree: MavenTree, folder: Path):  # noqa: ANN202 - a private type of shutil
+    def select_ignored(parent: str, names: list[str]) -> set[str]:
         paths = {name: Path(parent, name).relative_to(folder).as_posix() for name in names}
         return {name for name, path in paths.items() if any(fnmatch.fnmatch(path, p) for p in tree.without)}
 
-    return ignored
+    return select_ignored

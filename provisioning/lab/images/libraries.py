@@ -19,29 +19,31 @@ _STATIC = ("statically linked", "not a dynamic executable")
 
 @functools.cache
 def needed(program: Path, system: Path) -> tuple[SystemPath, ...]:
-    """The paths of the libraries of ``program`` in ``system``, with the loader; () if it is static or no program.
+    """Return the shared libraries and loader that a program needs; empty for static programs and other files.
 
-    Plug-ins that a program loads while it runs are not included. Problem if a library is missing.
+    Plugins that the program loads at run time are not included. Raises Problem if a library is missing.
     """
     with program.open("rb") as file:
         head = file.read(_HEAD)
     if not head.startswith(_ELF):
         return ()
     ldd = systems.command(system, ["ldd", str(systems.inner(system, program))])
-    answer = subprocess.run(ldd, capture_output=True, text=True, timeout=30, check=False)
-    if any(word in answer.stdout + answer.stderr for word in _STATIC):
-        # ldd says so too of a position-independent program that has no library, but is started by the loader.
+    process = subprocess.run(ldd, capture_output=True, text=True, timeout=30, check=False)
+    if any(word in process.stdout + process.stderr for word in _STATIC):
+        # ldd also reports this for a position-independent program that needs the loader but no libraries.
         loader = _LOADER.search(head)
         return (SystemPath(loader[0].decode()),) if loader else ()
-    if answer.returncode or "not found" in answer.stdout:
+    if process.returncode or "not found" in process.stdout:
         raise Problem(
-            f"the libraries of {program} cannot be determined:\n{answer.stdout}{answer.stderr}".rstrip(),
+            f"the libraries of {program} cannot be determined:\n{process.stdout}{process.stderr}".rstrip(),
             "add their packages to debian-packages.txt",
         )
-    return tuple(sorted(found for line in answer.stdout.splitlines() if (found := _path(line))))
+    return tuple(
+        sorted(library for line in process.stdout.splitlines() if (library := _parse_ldd_line(line)))
+    )
 
 
-def _path(line: str) -> SystemPath | None:
+def _parse_ldd_line(line: str) -> SystemPath | None:
     """The path in "libc.so.6 => /lib/libc.so.6 (0x7f…)" or "/lib64/ld-linux-x86-64.so.2 (0x7f…)"."""
     words = line.split()
     path = words[2] if "=>" in words else words[0]

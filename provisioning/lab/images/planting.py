@@ -20,7 +20,7 @@ def plant(seed: Path, into: Path) -> None:
     into.mkdir(parents=True, exist_ok=True)
     if any(into.iterdir()):
         raise FileExistsError(errno.EEXIST, "a containerd root is already there", str(into))
-    # By cp: beside other threads, Python needs seconds for these 12,000 files.
+    # Use cp: while other threads run, Python needs seconds for these 12,000 files.
     try:
         _copy("--link", f"{seed}/.", into)
     except OSError:
@@ -30,7 +30,7 @@ def plant(seed: Path, into: Path) -> None:
         _copy("--remove-destination", database, into / database.relative_to(seed))
 
 
-def _copy(how: str, source: str | Path, target: Path) -> None:
-    done = subprocess.run(["cp", "--archive", how, source, target], capture_output=True, check=False)
-    if done.returncode:
-        raise OSError(os.fsdecode(done.stderr).partition("\n")[0])
+def _copy(option: str, source: str | Path, target: Path) -> None:
+    process = subprocess.run(["cp", "--archive", option, source, target], capture_output=True, check=False)
+    if process.returncode:
+        raise OSError(os.fsdecode(process.stderr).partition("\n")[0])

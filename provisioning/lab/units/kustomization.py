@@ -1,8 +1,8 @@
-"""Units for the Flux Kustomizations of the platform's repository: Flux applies them, and the plan waits for them.
+"""Bootstrap units for the Flux Kustomizations in the platform repository. Flux applies them; the units only wait.
 
-A Kustomization needs what its `dependsOn` names, and the units whose outputs it reads. It belongs to layer 02, or to
-the one in its label `layer`. It is ready when Flux has applied the newest commit of the Git server, and its workloads
-and HelmReleases are complete now: Flux' own condition may be an hour old.
+A unit depends on its Kustomization's `dependsOn` entries and on the units whose outputs it reads. It belongs to layer
+02 unless the `layer` label says otherwise. It is ready when Flux has applied the Git server's newest commit and the
+workloads and HelmReleases are currently ready, because Flux's own condition may be an hour old.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 NAMESPACE = "flux-system"
 INVALID = "BuildFailed: "
-"""The reason of a condition that only another commit can change."""
+"""The condition reason for a failure that only a new commit can fix."""
 _LATE = timedelta(seconds=60)
 _WORKLOADS = ("DaemonSet", "Deployment", "StatefulSet")
 
@@ -41,15 +41,16 @@ def units(
     repository: Path = REPOSITORY,
     after: Mapping[str, tuple[str, ...]] | None = None,
 ) -> tuple[Unit[Lab], ...]:
-    """Return a unit for each Kustomization of the repository.
+    """Return a unit for each Kustomization of the repository. All mappings are keyed by Kustomization name.
 
-    more: for names of Kustomizations, functions that return what else they lack. timeouts: for slow ones, its name.
-    after: units that Flux does not know, and that must be ready before a gate begins.
+    more: additional readiness checks, which return the remaining problems.
+    timeouts: the name of the timeout for slow Kustomizations.
+    after: additional unit dependencies that Flux does not know about.
     """
-    named = {found["metadata"]["name"]: found for found in written(repository)}
+    by_name = {kustomization["metadata"]["name"]: kustomization for kustomization in written(repository)}
     return tuple(
-        _unit(found, more.get(name), timeouts.get(name), (after or {}).get(name, ()))
-        for name, found in named.items()
+        _make_unit(kustomization, more.get(name), timeouts.get(name), (after or {}).get(name, ()))
+        for name, kustomization in by_name.items()
     )
 
 
@@ -57,30 +58,38 @@ def written(repository: Path = REPOSITORY) -> Iterator[JsonObject]:
     """Yield the Kustomizations as they are in the repository, without the root."""
     for pattern in ("*/flux-kustomization.yaml", "applications.yaml", "applications/*.yaml"):
         for file in sorted((repository / "k8s").glob(pattern)):
-            yield from (one for one in yaml.safe_load_all(file.read_text()) if one["kind"] == "Kustomization")
+            yield from (
+                document
+                for document in yaml.safe_load_all(file.read_text())
+                if document["kind"] == "Kustomization"
+            )
 
 
-def _unit(
-    found: JsonObject,
-    more: Callable[[Lab], tuple[str, ...]] | None,
+def _make_unit(
+    kustomization: JsonObject,
+    extra_check: Callable[[Lab], tuple[str, ...]] | None,
     timeouts: str | None,
     after: tuple[str, ...],
 ) -> Unit[Lab]:
-    name = found["metadata"]["name"]
-    layer = Layer(part(found, "metadata", "labels").get("layer", Layer.SERVICES))
-    read = (one["name"] for one in parts(found, "spec", "postBuild", "substituteFrom"))
+    name = kustomization["metadata"]["name"]
+    layer = Layer(part(kustomization, "metadata", "labels").get("layer", Layer.SERVICES))
+    source_names = (source["name"] for source in parts(kustomization, "spec", "postBuild", "substituteFrom"))
     needs = (
-        *(_of_plan(need["name"]) for need in parts(found, "spec", "dependsOn")),
-        *(_of_plan(one.removesuffix(outputs.SUFFIX)) for one in read if one.endswith(outputs.SUFFIX)),
+        *(_unit_name(need["name"]) for need in parts(kustomization, "spec", "dependsOn")),
+        *(
+            _unit_name(source_name.removesuffix(outputs.SUFFIX))
+            for source_name in source_names
+            if source_name.endswith(outputs.SUFFIX)
+        ),
     )
     if "relying_parties" in needs:
-        more = partial(login_start.astray, party=name)
+        extra_check = partial(login_start.astray, party=name)
     return Unit(
-        name=_of_plan(name),
+        name=_unit_name(name),
         layer=layer,
         needs=("flux", *needs, *after),
         gate=Gate(
-            observe=lambda lab: lacking(lab, name) or (more(lab) if more else ()),
+            observe=lambda lab: lacking(lab, name) or (extra_check(lab) if extra_check else ()),
             expected=f"the Kustomization {name} is applied, and works",
             # Layer 03 waits for public certificates.
             timeouts=timeouts or ("workload" if layer is Layer.SERVICES else "test_site"),
@@ -89,46 +98,50 @@ def _unit(
     )
 
 
-def _of_plan(name: str) -> str:
+def _unit_name(name: str) -> str:
     return name.replace("-", "_")
 
 
 def lacking(lab: Lab, name: str) -> tuple[str, ...]:
     """Return why a Kustomization is not applied, or which of its workloads are not complete."""
     path = f"/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/{NAMESPACE}/kustomizations/{name}"
-    found = lab.api().get(f"Kustomization {name}", path, optional=True)
-    if why := readiness.why_not(found):
+    kustomization = lab.api().get(f"Kustomization {name}", path, optional=True)
+    if reason := readiness.why_not(kustomization):
         # While Flux waits for the health of what it has applied, its condition names no object.
-        return (f"{name}: {why}", *(_incomplete(lab, found) if found and _is_late(found) else ()))
-    applied, newest = flux.Kustomization(found or {}).applied, git_server.head(lab)
+        return (
+            f"{name}: {reason}",
+            *(_workload_problems(lab, kustomization) if kustomization and _is_late(kustomization) else ()),
+        )
+    applied, newest = flux.Kustomization(kustomization or {}).applied, git_server.head(lab)
     if not applied.endswith(newest):
         return (f"{name}: {applied} is applied, but the Git server has {newest}",)
-    return tuple(_incomplete(lab, found or {}))
+    return tuple(_workload_problems(lab, kustomization or {}))
 
 
-def _is_late(found: JsonObject) -> bool:
-    """Return whether a condition has lasted long. To look at every workload sooner would slow a bootstrap down."""
+def _is_late(kustomization: JsonObject) -> bool:
+    """Return whether a condition is over a minute old. Polling every workload sooner would slow the bootstrap."""
     changes = (
-        datetime.fromisoformat(one["lastTransitionTime"]) for one in parts(found, "status", "conditions")
+        datetime.fromisoformat(condition["lastTransitionTime"])
+        for condition in parts(kustomization, "status", "conditions")
     )
     return any(datetime.now(UTC) - change > _LATE for change in changes)
 
 
-def _incomplete(lab: Lab, found: JsonObject) -> Iterator[str]:
-    """Yield what the workloads and HelmReleases in the inventory of a Kustomization or HelmRelease lack."""
+def _workload_problems(lab: Lab, owner: JsonObject) -> Iterator[str]:
+    """Yield the problems of the workloads and HelmReleases that a Kustomization or HelmRelease manages."""
     workloads: dict[str, list[str]] = defaultdict(list)
-    for entry in flux.inventory(found):
+    for entry in flux.inventory(owner):
         kind, namespace, name = entry.kind, entry.namespace, entry.name
         if kind in _WORKLOADS:
-            workloads[namespace or found["metadata"]["namespace"]].append(f"{kind.lower()}/{name}")
+            workloads[namespace or owner["metadata"]["namespace"]].append(f"{kind.lower()}/{name}")
         elif kind == "HelmRelease":
-            what, group = f"HelmRelease {namespace}/{name}", f"/apis/helm.{flux.GROUP}/v2"
+            object_name, group = f"HelmRelease {namespace}/{name}", f"/apis/helm.{flux.GROUP}/v2"
             release = lab.api().get(
-                what, f"{group}/namespaces/{namespace}/helmreleases/{name}", optional=True
+                object_name, f"{group}/namespaces/{namespace}/helmreleases/{name}", optional=True
             )
-            if why := readiness.why_not(release):
-                yield f"{what}: {why}"
-            yield from _incomplete(lab, release or {})
+            if reason := readiness.why_not(release):
+                yield f"{object_name}: {reason}"
+            yield from _workload_problems(lab, release or {})
     for namespace, names in workloads.items():
         yield from rollout.lacking(lab, namespace, *names)
 
@@ -136,5 +149,5 @@ def _incomplete(lab: Lab, found: JsonObject) -> Iterator[str]:
 def abort_if(lacks: tuple[str, ...]) -> str | None:
     """Return why waiting longer is pointless, or None."""
     # The condition may be from before the outputs existed.
-    invalid = (phrase for phrase in lacks if INVALID in phrase and outputs.SUFFIX not in phrase)
+    invalid = (problem for problem in lacks if INVALID in problem and outputs.SUFFIX not in problem)
     return next(invalid, None) or rollout.abort_if(lacks)

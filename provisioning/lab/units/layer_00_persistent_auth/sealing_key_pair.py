@@ -1,4 +1,4 @@
-"""The sealing key pair, which survives a rebuild."""
+"""The Sealed Secrets key pair, which survives a rebuild."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ UNIT: Unit[Lab] = Unit(
     start=start,
     gate=Gate(
         observe=expires,
-        until=lambda ends: ends > dt.datetime.now(dt.UTC),
+        until=lambda expires_at: expires_at > dt.datetime.now(dt.UTC),
         expected="the sealing certificate is valid",
         timeouts="file",
     ),

@@ -1,4 +1,4 @@
-"""A webhook outside the cluster that keeps Alertmanager's notifications. Stands for the owner's pager."""
+"""A webhook outside the cluster that stores Alertmanager's notifications, in place of the owner's pager."""
 
 from __future__ import annotations
 
@@ -14,20 +14,20 @@ if TYPE_CHECKING:
 
 HOST, NAME = "internet", "alerts.example"
 URL = f"http://{NAME}/cgi-bin/notifications"
-_SERVED, _RECEIVED = "/srv/alerts", "/var/lib/alerts"
-_KEPT = 300
+_WEB_ROOT, _RECEIVED = "/srv/alerts", "/var/lib/alerts"
+_MAX_NOTIFICATIONS = 300
 
 
 def start(lab: Lab) -> None:
     """Write the script, and declare its web server."""
     (lab.root(HOST) / _RECEIVED.lstrip("/")).mkdir(parents=True, exist_ok=True)
-    script = lab.render("public/alerts.sh", folder=_RECEIVED, kept=_KEPT)
-    lab.write(HOST, f"{_SERVED}/cgi-bin/notifications", script, mode=0o755)
-    lab.declare(HOST, "alert-receiver", "/bin/busybox", "httpd", "-f", "-h", _SERVED)
+    script = lab.render("public/alerts.sh", folder=_RECEIVED, kept=_MAX_NOTIFICATIONS)
+    lab.write(HOST, f"{_WEB_ROOT}/cgi-bin/notifications", script, mode=0o755)
+    lab.declare(HOST, "alert-receiver", "/bin/busybox", "httpd", "-f", "-h", _WEB_ROOT)
 
 
 def answers(lab: Lab) -> bool:
-    """Return whether a node gets the list of notifications, by the receiver's name."""
+    """Return whether a node can fetch the notifications through the receiver's hostname."""
     reply = http.get(lab.vantage(lab.nodes[-1].name), URL, timeout=5.0)
     return isinstance(reply, http.Response) and reply.status == HTTPStatus.OK
 

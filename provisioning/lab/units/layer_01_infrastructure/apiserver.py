@@ -18,7 +18,7 @@ AUDIT_POLICY, AUDIT_LOG = "/etc/kubernetes/audit.yaml", "/var/log/kubernetes/aud
 
 def start(lab: Lab) -> None:
     """Declare the API servers."""
-    stores = ",".join(endpoint(host.address) for host in lab.controlplanes)
+    etcd_endpoints = ",".join(endpoint(host.address) for host in lab.controlplanes)
     for host in lab.controlplanes:
         lab.serve(
             host.name,
@@ -27,7 +27,7 @@ def start(lab: Lab) -> None:
             f"--advertise-address={host.address}",
             "--bind-address=0.0.0.0",
             "--secure-port=6443",
-            f"--etcd-servers={stores}",
+            f"--etcd-servers={etcd_endpoints}",
             f"--etcd-cafile={PKI}/etcd/ca.crt",
             f"--etcd-certfile={PKI}/apiserver-etcd-client.crt",
             f"--etcd-keyfile={PKI}/apiserver-etcd-client.key",
@@ -56,21 +56,21 @@ def start(lab: Lab) -> None:
             "--allow-privileged=true",
             "--profiling=false",
             "--event-ttl=1h",
-            # Or each server would count the objects of every kind in etcd once a minute, for a metric.
+            # Otherwise each server would count the objects of every kind in etcd once a minute, for a metric.
             "--etcd-count-metric-poll-period=0",
             f"--audit-policy-file={AUDIT_POLICY}",
             f"--audit-log-path={AUDIT_LOG}",
             "--audit-log-maxsize=10",
             "--audit-log-maxbackup=1",
             files={AUDIT_POLICY: lab.render("audit_policy.yaml")},
-            # Unlike the machine's other programs, it has a large heap and many clients.
+            # Unlike the machine's other programs, the API server has a large heap and many clients.
             GOGC="100",
             GOMAXPROCS="2",
         )
 
 
 def unready(lab: Lab) -> tuple[ApiHealth, ...]:
-    """Return the answer of each API server that is not ready."""
+    """Return the health check result of each API server that is not ready."""
     answers = (health(lab, host.address) for host in lab.controlplanes)
     return tuple(answer for answer in answers if not answer.answering)
 

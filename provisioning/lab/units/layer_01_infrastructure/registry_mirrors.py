@@ -1,6 +1,6 @@
-"""The registry mirrors of each node's container runtime: the platform's registry first, then the original one.
+"""Configure containerd on each node to pull through the platform's registry, and fall back to upstream.
 
-containerd reads this at every pull. Until the platform's registry runs, it pulls from the original one.
+containerd reads this configuration on every pull, and uses the upstream registry until the mirror is running.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 PREFIX = "/docker-hub-proxy"
-"""The path in the platform's registry below which it caches the public one."""
+"""The path in the platform's registry that serves the Docker Hub pull-through cache."""
 
 
 def mirror(lab: Lab, registry: str = "") -> str:
@@ -27,10 +27,10 @@ def mirror(lab: Lab, registry: str = "") -> str:
 def start(lab: Lab) -> None:
     """Write the mirrors of each node."""
     for registry in upstream_registry.names(lab):
-        _write(lab, registry)
+        _write_mirror_config(lab, registry)
 
 
-def _write(lab: Lab, registry: str) -> None:
+def _write_mirror_config(lab: Lab, registry: str) -> None:
     """Write one mirror, with the root certificates for both registries."""
     folder = f"/etc/containerd/certs.d/{registry}"
     trusted = {
@@ -45,8 +45,8 @@ def _write(lab: Lab, registry: str) -> None:
         mirror_authority=f"{folder}/mirror.pem",
     )
     # For the images that are pushed to the platform's registry.
-    own = f"/etc/containerd/certs.d/{lab.inventory.services['registry'].host}"
-    trusted[f"{own}/ca.crt"] = trusted[f"{folder}/mirror.pem"]
+    platform_registry_folder = f"/etc/containerd/certs.d/{lab.inventory.services['registry'].host}"
+    trusted[f"{platform_registry_folder}/ca.crt"] = trusted[f"{folder}/mirror.pem"]
     for host in lab.nodes:
         for path, text in {**trusted, f"{folder}/hosts.toml": hosts}.items():
             lab.write(host.name, path, text)

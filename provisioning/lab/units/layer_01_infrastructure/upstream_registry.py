@@ -1,4 +1,4 @@
-"""A registry on the public internet, with images that the cluster has not pulled. Stands for public registries."""
+"""A substitute for public registries such as Docker Hub, with images that the cluster has not pulled yet."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def names(lab: Lab) -> tuple[str, ...]:
 
 
 def name(lab: Lab) -> str:
-    """Return the one that stands for Docker Hub."""
+    """Return the hostname that replaces Docker Hub."""
     return names(lab)[0]
 
 
@@ -52,7 +52,8 @@ def start(lab: Lab) -> None:
     if not server.with_suffix(".crt").exists():
         certificates.sign(authority(lab).with_suffix(""), server, name(lab), serves=names(lab))
     files = {
-        f"/etc/registry/https.{end}": server.with_suffix(f".{end}").read_text() for end in ("crt", "key")
+        f"/etc/registry/https.{extension}": server.with_suffix(f".{extension}").read_text()
+        for extension in ("crt", "key")
     }
     configuration = "/etc/registry/config.yml"
     files[configuration] = lab.render(

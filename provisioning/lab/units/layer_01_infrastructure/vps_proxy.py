@@ -1,4 +1,4 @@
-"""The proxy on the VPS: SNI passthrough for the cluster's names; it serves all other names itself."""
+"""The nginx proxy on the VPS, which passes TLS for the cluster's hostnames through by SNI and serves the rest."""
 
 from __future__ import annotations
 
@@ -32,18 +32,18 @@ def start(lab: Lab) -> None:
         files={
             "/etc/nginx/nginx.conf": lab.render("public/nginx.conf"),
             **{
-                f"/etc/nginx/own_sites.{end}": (lab.pki / f"own-sites.{end}").read_text()
-                for end in ("crt", "key")
+                f"/etc/nginx/own_sites.{extension}": (lab.pki / f"own-sites.{extension}").read_text()
+                for extension in ("crt", "key")
             },
         },
     )
 
 
 def shown(lab: Lab) -> str:
-    """Return the issuer of the certificate that the VPS presents for an unknown name; empty for none."""
+    """Return the subject of the certificate that the VPS presents for an unknown hostname, or "" on failure."""
     address = str(lab.inventory.lab.vps_public)
-    seen = tls.handshake(lab.vantage("internet"), address, 443, _UNKNOWN, timeout=2)
-    return seen.subject if isinstance(seen, Handshake) else ""
+    handshake = tls.handshake(lab.vantage("internet"), address, 443, _UNKNOWN, timeout=2)
+    return handshake.subject if isinstance(handshake, Handshake) else ""
 
 
 UNIT: Unit[Lab] = Unit(

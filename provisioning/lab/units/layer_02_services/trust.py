@@ -1,6 +1,6 @@
 """The root certificates that programs in the cluster trust, for the ConfigMaps of the repository.
 
-This stands for trust-manager, but only a bootstrap updates the bundles.
+This replaces trust-manager, but only a bootstrap updates the bundles.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from clusterspec.provisioning.lab.lab import Lab
 
-SECRET = "cluster-root-ca-secret"  # noqa: S105 - the name of one
+SECRET = "cluster-root-ca-secret"  # noqa: S105 - a Secret's name
 
 
 def root(lab: Lab) -> str:
@@ -35,11 +35,11 @@ def root(lab: Lab) -> str:
 
 def root_file(lab: Lab) -> Path:
     """Return a file with the root certificate, for clients outside the cluster. Raises as `root`."""
-    file, now = lab.state / "internal-root.pem", root(lab)
-    if not (file.exists() and file.read_text() == now):
-        new = file.with_suffix(".new")
-        new.write_text(now)
-        new.replace(file)
+    file, current_pem = lab.state / "internal-root.pem", root(lab)
+    if not (file.exists() and file.read_text() == current_pem):
+        temporary = file.with_suffix(".new")
+        temporary.write_text(current_pem)
+        temporary.replace(file)
     return file
 
 
@@ -49,7 +49,7 @@ def public_roots(lab: Lab) -> str:
 
 
 def internal_roots(lab: Lab) -> str:
-    """Return the internal root (PEM), and with staging those of the ACME authority."""
+    """Return the internal root CA (PEM), plus the ACME staging roots if the lab uses staging."""
     return root(lab) + (acme.roots(lab, "staging").read_text() if lab.acme.environment == "staging" else "")
 
 

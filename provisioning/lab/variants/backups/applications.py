@@ -1,4 +1,4 @@
-"""An application for Velero and one for K8up. Each has the name of its namespace, and a marker on its claim."""
+"""Example applications for Velero and K8up. Each is named after its namespace and has a marker file on its PVC."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 PHOTOS, DOCUMENTS = "photos", "documents"
 
 
-def _unit(name: str, annotations: Mapping[str, str]) -> Unit[Lab]:
+def _application_unit(name: str, annotations: Mapping[str, str]) -> Unit[Lab]:
     def start(lab: Lab) -> None:
         lab.apply(lab.render("application.yaml", name=name, annotations=annotations))
 
@@ -28,4 +28,7 @@ def _unit(name: str, annotations: Mapping[str, str]) -> Unit[Lab]:
     )
 
 
-UNITS = (_unit(PHOTOS, {"backup.velero.io/backup-volumes": "data"}), _unit(DOCUMENTS, {}))
+UNITS = (
+    _application_unit(PHOTOS, {"backup.velero.io/backup-volumes": "data"}),
+    _application_unit(DOCUMENTS, {}),
+)

@@ -16,13 +16,16 @@ __all__ = ["UNITS", "topology"]
 
 
 def provide_volumes(lab: Lab) -> None:
-    """Let the default class give `local` volumes, and add a class for those of the type `hostPath`."""
+    """Make the default StorageClass provision `local` volumes, and add a StorageClass for `hostPath` volumes."""
     infrastructure.provide_volumes(lab)
     lab.kubectl("annotate", "--overwrite", "storageclass", lab.storage.class_name, "defaultVolumeType=local")
     lab.apply(lab.render("storage_classes.yaml"))
 
 
 UNITS: tuple[Unit[Lab], ...] = (
-    *(replace(one, start=provide_volumes) if one.name == "volumes" else one for one in infrastructure.UNITS),
+    *(
+        replace(unit, start=provide_volumes) if unit.name == "volumes" else unit
+        for unit in infrastructure.UNITS
+    ),
     store.UNIT,
 )

@@ -2,7 +2,7 @@
 
 All machines share one kernel. An agent attaches programs to the links of its machine's network namespace and to the
 root of its machine's cgroup namespace, and pins them in a BPF file system that the chart mounts in that machine. So
-they all end with the machine.
+the programs are all removed with the machine.
 """
 
 from __future__ import annotations
@@ -30,25 +30,25 @@ if TYPE_CHECKING:
 
 RELEASE, NAMESPACE = "cilium", "kube-system"
 OWN = "/var/lib/cilium-lab"
-"""The folder of a node that has what the agent gets instead of `SHARED`."""
+"""The node folder with private replacements for the `SHARED` paths."""
 SHARED = ("/proc/sys/kernel", "/lib/modules")
-"""What the chart mounts into the agent, and a machine shares with this one."""
+"""Paths that the chart mounts into the agent, and that lab machines share with the host."""
 SETTINGS = ("timer_migration", "unprivileged_bpf_disabled")
-"""The agent sets these for the whole kernel. It gets files that nothing reads."""
+"""Kernel-wide sysctls that the agent writes. It gets dummy files instead, to protect the host."""
 
 
 def require_own_cgroup(lab: str, host: str, membership: str) -> None:
-    """Raise Problem unless a machine has a group of cgroup v2 to itself. membership: /proc/PID/cgroup of its PID 1."""
+    """Raise Problem unless the machine has its own v2 cgroup. ``membership`` is /proc/PID/cgroup of its PID 1."""
     group = next((line[3:] for line in membership.splitlines() if line.startswith("0::")), "")
     if not f"{group}/".startswith(f"/clusterspec/{lab}/{host}/"):
         raise Problem(
-            f"{host} has no group of cgroup v2 to itself, so Cilium would see the host's connections",
-            "mount cgroup2 at /sys/fs/cgroup/unified, and build the lab anew",
+            f"{host} has no v2 cgroup of its own, so Cilium would see the host's connections",
+            "mount cgroup2 at /sys/fs/cgroup/unified, and recreate the lab",
         )
 
 
 def confined(daemonset: str) -> str:
-    """Return the chart's template of the agents with folders of `OWN` for `SHARED`. Raises Problem."""
+    """Rewrite the agent's DaemonSet template to mount folders of `OWN` instead of `SHARED`. Raises Problem."""
     for path in SHARED:
         volume = f" path: {path}\n"
         if daemonset.count(volume) != 1:
@@ -57,7 +57,7 @@ def confined(daemonset: str) -> str:
     return daemonset
 
 
-def _chart(lab: Lab) -> Path:
+def _prepare_chart(lab: Lab) -> Path:
     folder = lab.state / "charts"
     shutil.rmtree(folder / RELEASE, ignore_errors=True)
     (archive,) = (lab.artifacts.manifests / manifests.CHARTS).glob(f"{RELEASE}-*.tgz")
@@ -68,42 +68,46 @@ def _chart(lab: Lab) -> Path:
     return folder / RELEASE
 
 
-def _values(lab: Lab) -> str:
-    # The controller manager assigns the lower half to the Nodes, so whatever trusts their podCIDR is always wrong.
+def _render_values(lab: Lab) -> str:
+    # Use the upper half. Nodes get their podCIDR from the lower half, so code that trusts podCIDR fails reliably.
     _, pool = lab.inventory.cluster.pod_network.subnets()
-    # Beside cgroup v1, the agent mounts the second hierarchy itself, and sees its machine's group as the root.
+    # On a cgroup v1 host, the agent mounts the v2 hierarchy itself and sees its machine's cgroup as the root.
     root = "/sys/fs/cgroup" if machine.hierarchies() == (machine.CGROUPS,) else "/run/cilium/cgroupv2"
     return lab.render("cilium_values.yaml", pool=pool, cgroup_root=root)
 
 
-def _helm(lab: Lab, *words: str, stdin: str = "") -> Completed:
+def _run_helm(lab: Lab, *arguments: str, stdin: str = "") -> Completed:
     helm = (str(lab.artifacts.bin / "helm"), f"--kubeconfig={lab.kubeconfig}", f"--namespace={NAMESPACE}")
-    return lab.vantage("workstation").run([*helm, *words], timeout=180.0, stdin=stdin.encode())
+    return lab.vantage("workstation").run([*helm, *arguments], timeout=180.0, stdin=stdin.encode())
 
 
-def _installed(lab: Lab, values: str) -> bool:
-    done = _helm(lab, "status", RELEASE, "--output=json")
-    if done.returncode:
+def _is_installed(lab: Lab, values: str) -> bool:
+    process = _run_helm(lab, "status", RELEASE, "--output=json")
+    if process.returncode:
         return False
-    found = json.loads(done.stdout)
-    return found["info"]["status"] == "deployed" and found["config"] == yaml.safe_load(values)
+    release = json.loads(process.stdout)
+    return release["info"]["status"] == "deployed" and release["config"] == yaml.safe_load(values)
 
 
 def install(lab: Lab) -> None:
     """Install the release unless it has these values, as Terraform's Helm provider does."""
-    for one in machine.running(lab.name):
-        require_own_cgroup(lab.name, one.host, Path(f"/proc/{one.pid}/cgroup").read_text())
+    for running_machine in machine.running(lab.name):
+        require_own_cgroup(
+            lab.name, running_machine.host, Path(f"/proc/{running_machine.pid}/cgroup").read_text()
+        )
     for host in lab.nodes:
         for name in SETTINGS:
             lab.write(host.name, f"{OWN}/kernel/{name}", "")
-    if not _installed(lab, values := _values(lab)):
-        done = _helm(lab, "upgrade", "--install", RELEASE, str(_chart(lab)), "--values=-", stdin=values)
-        if done.returncode:
-            raise OSError(str(done))
+    if not _is_installed(lab, values := _render_values(lab)):
+        process = _run_helm(
+            lab, "upgrade", "--install", RELEASE, str(_prepare_chart(lab)), "--values=-", stdin=values
+        )
+        if process.returncode:
+            raise OSError(str(process))
 
 
 def lacking(lab: Lab) -> tuple[str, ...]:
-    """Return which of agents, operator and routes are not there yet."""
+    """Return the agents, operator or pod routes that are not ready yet."""
     unready = rollout.lacking(lab, NAMESPACE, "daemonset/cilium", "deployment/cilium-operator")
     return unready or cni.unrouted(lab)
 

@@ -1,4 +1,4 @@
-"""The hosts and networks of a home: nodes and a workstation behind a router, and a few machines on the internet."""
+"""The topology of a home network: nodes and a workstation behind a router, and a few machines on the internet."""
 
 from __future__ import annotations
 
@@ -20,15 +20,15 @@ _ROUTER_AT_HOME = "2001:db8:42::1"
 
 
 def topology(inventory: Strict) -> Topology:
-    """Return them. Only the router, the workstation and the visitor on the internet have IPv6."""
+    """Return the hosts and networks. Only the router, the workstation and the internet client have IPv6."""
     addresses = inventory.lab
-    to_world = Route("default", str(addresses.gateway))
+    default_route = Route("default", str(addresses.gateway))
     nodes = (
         Host(
             node.name,
             node.role,
             (Nic(inventory.node.interface, "lan", str(node.address)),),
-            (to_world,),
+            (default_route,),
             forwards=True,
         )
         for node in inventory.nodes
@@ -48,7 +48,7 @@ def topology(inventory: Strict) -> Topology:
         "workstation",
         "workstation",
         (Nic("eth0", "lan", str(addresses.workstation), "2001:db8:42::10"),),
-        (to_world, Route("default", _ROUTER_AT_HOME)),
+        (default_route, Route("default", _ROUTER_AT_HOME)),
     )
     outside = (
         Host("internet", "internet", (Nic("eth0", "public", str(addresses.internet), "2001:db8:113::10"),)),

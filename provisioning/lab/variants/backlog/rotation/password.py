@@ -1,4 +1,4 @@
-"""The first password of the database."""
+"""Store the initial password of the example database in Vault."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ NAME, PATH = "ledger_password", "ledger/database"
 
 
 def refused(lab: Lab) -> str:
-    """Store it unless Vault has one; return what Vault refused."""
-    if why := values.refused(lab, {PATH: {"password": values.word}}):
-        return why
+    """Store a new password unless one exists. Return Vault's error message, or "" on success."""
+    if error := values.refused(lab, {PATH: {"password": values.word}}):
+        return error
     outputs.publish(lab, NAME, {"ledger_secret": PATH})
     return ""
 

@@ -1,4 +1,4 @@
-"""Apply the root with the keys in the operator's checkout, against Headscale on the VPS."""
+"""Apply the Terraform root module that creates tailnet pre-auth keys, against Headscale on the VPS."""
 
 from __future__ import annotations
 
@@ -25,15 +25,15 @@ _LIST = '"$0" preauthkeys list --user "$(cat "$0.user")"'
 
 def completed(inventory: Strict, workspace: Path) -> Strict:
     """Return the inventory with the commands that plan, and that list the keys."""
-    # The first line is the head of a table.
+    # Skip the table's header line.
     listing = ("sh", "-c", f'keys=$({_LIST}) && echo "$keys" | tail -n +2', str(workspace / _CLIENT))
     return checkout.having(inventory, plan=("tofu", f"-chdir={ROOT}", "plan"), list_keys=listing)
 
 
 def start(lab: Lab) -> None:
     """Give each node of this cluster a key, unless it has one."""
-    client, folder = _client(lab), lab.workspace / checkout.FOLDER / ROOT
-    user = _user(lab, client)
+    client, folder = _write_client_script(lab), lab.workspace / checkout.FOLDER / ROOT
+    user = _ensure_user(lab, client)
     client.with_suffix(".user").write_text(str(user))
     cluster = hashlib.sha256((lab.pki / "shared/ca.crt").read_bytes()).hexdigest()[:12]
     values = {"machines": {host.name: cluster for host in lab.nodes}, "headscale": str(client), "user": user}
@@ -42,23 +42,25 @@ def start(lab: Lab) -> None:
     lab.run(["tofu", f"-chdir={folder}", "apply", "-input=false", "-auto-approve"])
 
 
-def _client(lab: Lab) -> Path:
+def _write_client_script(lab: Lab) -> Path:
     file = lab.workspace / _CLIENT
     socket = lab.root("vps") / "run/headscale/headscale.sock"
     settings = file.with_suffix(".json")
     settings.write_text(json.dumps({"unix_socket": str(socket), "disable_check_updates": True}))
-    # It needs only the socket, so it gets no network.
+    # The CLI needs only the socket, so it gets no network.
     command = shlex.join(["unshare", "--net", str(lab.artifacts.bin / "headscale"), f"--config={settings}"])
     file.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
     file.chmod(0o755)
     return file
 
 
-def _user(lab: Lab, client: Path) -> int:
+def _ensure_user(lab: Lab, client: Path) -> int:
     users = json.loads(lab.run([client, "users", "list", "--output=json"])) or ()
-    found = next((each for each in users if each["name"] == USER), None)
-    return int((found or json.loads(lab.run([client, "users", "create", USER, "--output=json"])))["id"])
+    existing_user = next((user for user in users if user["name"] == USER), None)
+    return int(
+        (existing_user or json.loads(lab.run([client, "users", "create", USER, "--output=json"])))["id"]
+    )
 
 
-# Headscale runs since layer 01, by the item `sni` or the variant `tailnet`.
+# Headscale was started in layer 01, by the `sni` item or the `tailnet` variant.
 UNIT: Unit[Lab] = Unit(name="tailnet_keys", layer=Layer.SERVICES, needs=("pki",), start=start)
