@@ -1,4 +1,4 @@
-"""What has changed in a cluster between two runs, on the path of which failure, and by which commit."""
+"""Detects cluster changes between two runs, and links them to failures and Git commits."""
 
 from __future__ import annotations
 

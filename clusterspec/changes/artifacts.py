@@ -1,4 +1,4 @@
-"""The files of a repository where they stand in an artifact that is copied together from its folders."""
+"""Maps repository files to their paths in an artifact built by a Flux ArtifactGenerator."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from clusterspec.jsonobjects import JsonObject
 
 @dataclass(frozen=True, slots=True)
 class Copy:
-    """One step, as Flux' generator of artifacts takes it. pattern: a file, a folder or a glob."""
+    """One copy operation of an ArtifactGenerator. `pattern` is a file, a directory or a glob."""
 
     pattern: str
     to: str
     excluded: tuple[str, ...] = ()
 
     def place(self, file: str) -> str:
-        """Return where a file ends; "" if it is not copied."""
+        """Return the destination path of a file, or "" if it is not copied."""
         pattern = posixpath.normpath(self.pattern)
         root = "/".join(takewhile(lambda name: not globs.has_wildcard(name), pattern.split("/")))
         if not globs.covers(pattern, file) or self._excludes(file, file.removeprefix(f"{root}/")):
@@ -41,18 +41,18 @@ class Copy:
 
 
 Route = tuple[Copy, ...]
-"""The steps from the repository to the artifact; none if it is the repository itself."""
+"""The copy operations from the repository to the artifact; empty for the repository itself."""
 
 
 class Artifact:
-    """It answers as a `Checkout` does, for the paths in the artifact."""
+    """A generated artifact, with the read methods of `Checkout`."""
 
     def __init__(self, checkout: Checkout, routes: Sequence[Route]) -> None:
         self._checkout, self._routes = checkout, routes
         self._places: dict[str, dict[str, list[tuple[int, str]]]] = {}
 
     def tree(self, commit: str) -> dict[str, list[tuple[int, str]]]:
-        """Return for each path the files that are copied or merged there, each with the number of its route."""
+        """Map each artifact path to the files copied or merged there, as (route index, source file)."""
         if commit not in self._places:
             places: dict[str, list[tuple[int, str]]] = {}
             for place, number, file in self._copied(commit):
@@ -61,7 +61,7 @@ class Artifact:
         return self._places[commit]
 
     def manifests(self, commit: str, file: str) -> list[JsonObject] | None:
-        """Return the mappings at a path."""
+        """Return the YAML documents at an artifact path."""
         origins = self.tree(commit).get(file)
         return self._checkout.manifests(commit, origins[-1][1]) if origins else []
 

@@ -1,4 +1,4 @@
-"""Reads the history of a Git checkout. It changes nothing there, and fetches nothing."""
+"""Reads the history of a Git checkout without modifying or fetching anything."""
 
 from __future__ import annotations
 
@@ -20,17 +20,17 @@ from clusterspec.jsonobjects import JsonObject
 _GIT_SECONDS = 20
 _COMMIT = re.compile(r"[0-9a-f]{40}")
 _LOADER: Any = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
-"""It makes only texts, lists and mappings, whatever the tags."""
+"""The base loader is safe: it ignores tags and only builds strings, lists and mappings."""
 _LARGEST_MANIFEST_BYTES = 2 * 1024 * 1024
 
 
 class GitFailed(Exception):
-    """Git is not installed, the folder is no checkout, or it lacks a commit."""
+    """Git is not installed, the directory is not a checkout, or a commit is missing."""
 
 
 @dataclass(frozen=True, slots=True)
 class Commit:
-    """One commit of the applied branch, without secrets. files: those that differ from its first parent."""
+    """A commit with a redacted subject. `files` lists the paths that differ from its first parent."""
 
     id: str
     subject: str = ""
@@ -42,7 +42,7 @@ class Commit:
 
 
 class Checkout:
-    """A folder that may be within a checkout. Methods raise ``GitFailed``; each question is asked of Git once."""
+    """A directory that may be in a Git checkout. Methods cache Git's output and raise ``GitFailed``."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -51,7 +51,7 @@ class Checkout:
         self._trees: dict[str, dict[str, str]] = {}
 
     def has(self, revisions: Sequence[str] | None) -> bool:
-        """Return whether it has these commits. Raises nothing."""
+        """Return whether the checkout contains all these commits. Never raises."""
         if not revisions or not all(map(_COMMIT.fullmatch, revisions)):
             return False
         try:
@@ -61,9 +61,9 @@ class Checkout:
         return True
 
     def commits(self, after: str, until: str) -> list[Commit]:
-        """Return the commits that lead from one to the other, the newest first; none if they are not in one line."""
+        """Return the commits in `after..until`, newest first; [] unless `after` is a first-parent ancestor."""
         if not (_COMMIT.fullmatch(after) and _COMMIT.fullmatch(until)):
-            raise GitFailed("a revision is no commit")
+            raise GitFailed("a revision is not a commit hash")
         options = (
             "--first-parent",
             "-m",
@@ -83,7 +83,7 @@ class Checkout:
         return found if found and found[-1].parents[:1] == (after,) else []
 
     def tree(self, commit: str) -> dict[str, str]:
-        """Return the id of each file's content at a commit, by its path from the top."""
+        """Map each file of a commit, relative to the repository root, to its blob id."""
         if commit not in self._trees:
             entries = (
                 self._git("ls-tree", "-r", "-z", "--full-tree", commit).decode(errors="replace").split("\0")
@@ -93,7 +93,7 @@ class Checkout:
         return self._trees[commit]
 
     def manifests(self, commit: str, file: str) -> list[JsonObject] | None:
-        """Return the mappings in a file at a commit: none if it does not exist, and None if it is no YAML."""
+        """Return a file's YAML documents at a commit; [] if it is missing, None if it is not YAML."""
         blob = self.tree(commit).get(file)
         if blob is None:
             return []

@@ -1,4 +1,4 @@
-"""By which commit a change came, as far as that is known, and the command that takes it back."""
+"""Finds the commit that introduced a change, and the command that reverts it."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from clusterspec.changes.model import SHORT_COMMIT, Difference
 from clusterspec.kube.gitops import commit_of
 
 _MOST_COMMITS = 300
-"""Of a range that is searched."""
+"""Longer commit ranges are not searched."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,10 +24,10 @@ class Blame:
     """Where a change came from.
 
     Attributes:
-        range: the revision after which it came, and the one by which it had come; None if GitOps did not bring it.
-        candidates: the commits of the range that have changed its manifests or may have, the newest first.
-        commit: the one that made it; None unless that is known.
-        revert: the command that takes it back; "" if none is known. Nothing runs it.
+        range: the last revision without the change and the first with it; None if GitOps did not apply it.
+        candidates: the commits in the range that changed or may have changed the manifests, newest first.
+        commit: the commit that made the change; None if unknown.
+        revert: a command that undoes the change; "" if unknown. It is only displayed, never run.
 
     """
 
@@ -50,10 +50,9 @@ class Blame:
 def blame(
     changed: Difference, checkout: Checkout | Path | None = None, *, cleared: Container[Commit] = ()
 ) -> Blame:
-    """Return the commit of a change if the checkout shows it, and otherwise its range.
+    """Return the commit that made a change, or only the revision range if the commit is unknown.
 
-    checkout: any folder; one that lacks the two revisions is as good as none.
-    cleared: commits that are known not to have made it.
+    `checkout` is ignored if it lacks the two revisions. `cleared` lists commits that are already ruled out.
     """
     if changed.range is None or changed.revisions is None:
         return Blame(revert=_rollback(changed))
@@ -88,7 +87,7 @@ def _in_checkout(
 
 
 def of_folder(failed: Difference, checkout: Checkout | None) -> Blame:
-    """Return the commits that have changed a file of an applier's folder, for a revision that it cannot apply."""
+    """Blame a revision that failed to apply on the commits that changed the applied directory."""
     whole = blame(failed)
     if checkout is None or failed.range is None or failed.revisions is None:
         return whole
@@ -114,7 +113,7 @@ def _touches(
 
 
 def _has_rivals(touches: dict[Commit, Touch], changed: Difference) -> bool:
-    """Whether another commit may have made a part of the change. One field, or a new file, has one maker."""
+    """Whether another commit may have contributed. A single field or a new file has only one author."""
     return Touch.PERHAPS in touches.values() and changed.action == "changed" and len(changed.fields) != 1
 
 
@@ -125,7 +124,7 @@ def revert(commits: tuple[Commit, ...]) -> str:
 
 
 def _rollback(changed: Difference) -> str:
-    """A Deployment keeps its earlier templates."""
+    """Return a `kubectl rollout undo` command if only a Deployment's pod template changed."""
     only_template = changed.fields and all(
         found.path.startswith("spec.template.") for found in changed.fields
     )

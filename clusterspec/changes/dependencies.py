@@ -1,4 +1,4 @@
-"""What each object needs, and what configures it: the edges that a fingerprint keeps."""
+"""Builds the dependency graph that a fingerprint stores: the objects that each object needs."""
 
 from __future__ import annotations
 
@@ -29,16 +29,16 @@ def group_of(item: JsonObject) -> str:
 
 
 def words_of_arguments(item: JsonObject) -> set[str]:
-    """Return what the arguments of a workload end in, which may be a name: ``--configmap=$(NAMESPACE)/nginx``."""
+    """Return possible object names in container args, such as nginx in ``--configmap=ingress/nginx``."""
     arguments = (word for container in containers(template(item)) for word in container.get("args") or ())
     return {re.split(r"[=/]", str(word))[-1] for word in arguments}
 
 
 class Dependencies:
-    """The edges of a snapshot.
+    """The dependencies between the objects of a snapshot.
 
     Attributes:
-        controllers: for each API group, the workloads whose accounts may write its objects by a rule that names it.
+        controllers: for each API group, the workloads whose RBAC rules explicitly grant write access to it.
 
     """
 
@@ -60,14 +60,14 @@ class Dependencies:
         self.controllers = self._controllers()
 
     def calls(self, ref: Ref) -> list[Ref]:
-        """Return the Services that the settings of an object name."""
+        """Return the Services whose hostnames appear in an object's configuration."""
         references = self._references.of.get(ref, ())
         return [
             found.target for found in references if found.target.kind == "Service" and found.need == "perhaps"
         ]
 
     def uses(self, ref: Ref) -> Iterator[Ref]:
-        """Yield what an object needs or is configured by, but for the Services that it calls."""
+        """Yield the objects that an object needs or is configured by, except the Services it calls."""
         snapshot, item, called = self._snapshot, self._snapshot.get(ref), self.calls(ref)
         for reference in self._references.of.get(ref, ()):
             if reference.target not in called and reference.role != "prerequisite":
@@ -100,13 +100,13 @@ class Dependencies:
                     yield policy
 
     def _attached_to(self, ref: Ref) -> Iterator[Ref]:
-        """An autoscaler, or a policy of the Gateway API, names the object whose behaviour it changes."""
+        """Yield the autoscalers and Gateway API policies that target an object."""
         for other, reference in self._references.to.get(ref, ()):
             if reference.role in {"scale-target", "policy-target"}:
                 yield other
 
     def _selected_by(self, ref: Ref, item: JsonObject) -> Iterator[Ref]:
-        """A Prometheus takes in the PrometheusRules of its ruleSelector."""
+        """Yield the objects that a custom resource selects, such as the rules of a Prometheus."""
         group = group_of(item)
         for field, selector in table(item, "spec").items() if group else ():
             if (named := _SELECTOR_OF_A_KIND.fullmatch(field)) and isinstance(selector, dict):

@@ -20,13 +20,13 @@ from clusterspec.changes.model import (
 from clusterspec.findings.ref import Ref
 
 _LONGEST_CHAIN = 6
-"""Of appliers and owners, which may be a cycle."""
+"""Limits how many appliers and owners are followed, because they can form a cycle."""
 _APPLIERS_AS_MANAGERS = ("kustomize-controller", "argocd")
 _VALUES_OF_A_RELEASE = frozenset({"ConfigMap", "Secret", "OCIRepository", "HelmRepository", "GitRepository"})
 
 
 def differences(before: Fingerprint, after: Fingerprint) -> tuple[Difference, ...]:
-    """Return the objects that were added, removed or changed. One that either could not see is left out."""
+    """Return the added, removed and changed objects. Skip objects that either run could not read."""
     found = (difference(before, after, ref) for ref in sorted({*before.objects, *after.objects}))
     return tuple(filter(None, found))
 
@@ -73,7 +73,7 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
 
 
 def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint) -> bool:
-    """That its applier has a new revision says nothing of a change that somebody else has made."""
+    """Whether GitOps made the change. A new revision alone does not rule out another writer."""
     if sources := changed.declared_by[1:]:
         # A chart or an operator may also change by itself; a chart in a GitRepository comes with a commit.
         old, new = (
@@ -82,13 +82,13 @@ def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint)
         return not changed.is_by_hand and (old != new or any(ref.kind == "GitRepository" for ref in sources))
     if changed.by:
         return changed.by.startswith(_APPLIERS_AS_MANAGERS)
-    # Flux applies on the server, which notes the time of each of its changes.
+    # Flux uses server-side apply, which records the time of every change.
     is_of_flux = changed.applier is not None and changed.applier.kind == "Kustomization"
     return not (is_of_flux and after.objects.get(changed.object, State()).written)
 
 
 def _other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
-    """A generated ConfigMap gets a new name with each change. Return the latest of its other names."""
+    """Return the newest version of a generated ConfigMap that has a different hash suffix."""
     name = generated_name(ref.name)
     others = (
         state
@@ -100,7 +100,10 @@ def _other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
 
 
 def _fields(old: State, new: State, *, has_digests: bool, alike: bool) -> Iterator[Field]:
-    """Yield the specification first. alike: a field that only one has is missing in the other's object."""
+    """Yield the changed fields, metadata last.
+
+    `alike` means that both states were scrubbed in the same way, so a missing field is a real difference.
+    """
     for path in sorted({*old.fields, *new.fields}, key=lambda path: (path.startswith("metadata."), path)):
         was, now = old.fields.get(path), new.fields.get(path)
         if was is None or now is None:
@@ -108,7 +111,7 @@ def _fields(old: State, new: State, *, has_digests: bool, alike: bool) -> Iterat
                 yield Field(path, "added" if was is None else "removed", _shown(was), _shown(now))
         elif was != now:
             hidden = was.startswith(HIDDEN) + now.startswith(HIDDEN)
-            # A value that only one has kept: it has changed, or the rules of what is kept have.
+            # If only one side hides the value, either the value or the redaction rules changed.
             was_written = (old.version, old.written) != (new.version, new.written)
             if (alike and was_written) if hidden == 1 else (has_digests or not hidden):
                 is_time = path == fields.WRITTEN
@@ -126,7 +129,7 @@ def _may_differ_unseen(old: State, new: State) -> bool:
 
 
 def _origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], Ref | None]:
-    """Return the objects of whose manifests an object is made, and the Kustomization or Application of these."""
+    """Return the objects whose manifests define an object, and their Kustomization or Application."""
     declared_by = [ref]
     for _ in range(_LONGEST_CHAIN):
         state = fingerprint.objects.get(ref, State())
@@ -141,10 +144,10 @@ def _origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], Ref | 
 
 
 def moved(before: Fingerprint, after: Fingerprint, applier: Ref) -> tuple[Revision, Revision] | None:
-    """Return the only source of an applier that has a new revision."""
+    """Return an applier's old and new revision, if exactly one of its sources advanced."""
     old, new = ([found for found in side.revisions if found.applier == applier] for side in (before, after))
     for now in new[len(old) :]:
-        # A new applier comes with a commit of its own source, where another one stood before.
+        # A new applier has no old revision, so use the revision of other appliers of the same source.
         beside = {found.applied for found in before.revisions if found.url and found.url == now.url}
         old.append(Revision(applier, beside.pop() if len(beside) == 1 else "", url=now.url, path=now.path))
     moved = [

@@ -1,7 +1,7 @@
-"""The desired state of one object as fields by their paths, without any value that could be a secret.
+"""Flattens an object's desired state into field paths and values, hiding possible secrets.
 
-A value is kept if its field is one of the API that names or counts something, or if it is a word such as `debug`. Any
-other becomes a keyed digest. Of a Secret no digest is made either: its keys are kept, and when they were written.
+Names and counts in known API fields are kept, as are keywords such as `debug`. Every other value becomes a keyed
+digest. For a Secret, only the keys and the time of the last write are kept.
 """
 
 from __future__ import annotations
@@ -19,10 +19,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 WRITTEN = "data (last written)"
-"""The field of a Secret that stands for all its values."""
+"""The pseudo-field whose timestamp represents all the values of a Secret."""
 _MOST_FIELDS = 400
 _DEPTHS = (12, 6, 3, 1)
-"""Tried in turn until an object has few enough fields; what lies deeper is one value."""
+"""Nesting limits, tried in order until the object has few enough fields. Deeper levels are hashed."""
 _NOT_DECLARED = frozenset({"apiVersion", "kind", "metadata", "status"})
 _BOOKKEEPING = re.compile(
     r"kubectl\.kubernetes\.io/last-applied-configuration|deployment\.kubernetes\.io/|deprecated\.daemonset\."
@@ -30,7 +30,7 @@ _BOOKKEEPING = re.compile(
     r"|(?:pv|volume(?:\.beta)?|volumes)\.kubernetes\.io/|argocd\.argoproj\.io/refresh|force-sync$"
     r"|.*(?i:last-?(?:updated?|seen|sync\w*)|heartbeat|timestamp|renew-?time)$"
 )
-"""Annotations that programs write for themselves."""
+"""Annotations that controllers use for bookkeeping."""
 _SECRET_NAME = re.compile(r"(?i)pass|pwd|secret|token|credential|auth|salt|dsn|private|(?:key|pin|user)s?$")
 _FREE_FORM = frozenset(
     {
@@ -47,7 +47,7 @@ _FREE_FORM = frozenset(
     }
     | {"patches", "plugin", "substitute", "values", "valuesObject", "volumeAttributes"}
 )
-"""Below these fields people write what they like."""
+"""Fields with arbitrary user-defined content."""
 _NAMING_FIELD = re.compile(
     r"(?:name|namespace|kind|path|host|hostnames?|hosts|chart|branch|semver|controller|provisioner|protocol|type|cpu"
     r"|memory|storage|schedule|interval|timeout|operator|effect|addresses|cidr|\w+(?:Name|Policy|Class|Path|Type|Mode))"
@@ -73,7 +73,7 @@ _LETTERS_PER_WORD = 3
 
 
 def of_object(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
-    """Return the fields of an object that still has its values. ref: makes equal values of two objects differ."""
+    """Return the fields of an unscrubbed object. `ref` salts the digests."""
     metadata = table(item, "metadata")
     declared = {name: value for name, value in item.items() if name not in _NOT_DECLARED}
     noted = {
@@ -93,7 +93,7 @@ def of_object(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
 
 
 def last_write(item: JsonObject) -> tuple[str, str]:
-    """Return when more than the metadata or the status of an object was last written, and by which field manager."""
+    """Return the time and field manager of the last write outside metadata and status."""
     writes = [
         (str(entry.get("time") or ""), str(entry.get("manager") or ""))
         for entry in tables(table(item, "metadata").get("managedFields"))
@@ -109,7 +109,7 @@ def _owns_declared_fields(entry: JsonObject) -> bool:
 
 
 def _of_secret(item: JsonObject) -> dict[str, str]:
-    """Even its annotations may quote its values, or have their plain hash."""
+    """Return a Secret's keys and write time. Annotations may leak values or hashes and are omitted."""
     fields = {f"data.{name}": PRESENT for name in table(item, "data") if is_name(name)}
     if "data" in item and (written := last_write(item)[0]):
         fields[WRITTEN] = written
@@ -117,7 +117,7 @@ def _of_secret(item: JsonObject) -> dict[str, str]:
 
 
 def _of_node(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
-    """Its programs are what an upgrade changes. The taints of Kubernetes tell its state, and are not declared."""
+    """Return a node's versions, labels and scheduling settings, without Kubernetes' own state taints."""
     spec, programs = table(item, "spec"), table(item, "status", "nodeInfo")
     taints = [taint for taint in tables(spec.get("taints")) if not str(taint.get("key")).startswith("node.")]
     declared = {
@@ -133,7 +133,7 @@ def _of_node(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
 
 @lru_cache(maxsize=16384)
 def is_name(word: str) -> bool:
-    """Whether a key reads as words. A map may have tokens, or the addresses of people, as its keys."""
+    """Whether a map key looks like an identifier rather than a token or an email address."""
     if not _NAME.fullmatch(word):
         return False
     parts = (part for part in re.split(r"[._/-]", word) if len(part) > 2 * _LETTERS_PER_WORD)
@@ -146,7 +146,7 @@ def _tells_of_a_secret(name: str) -> bool:
 
 
 class _Flattener:
-    """`names` are the keys from the object down to a value; that of an entry of a list stands in brackets."""
+    """Yields (path, value) pairs. `names` holds the keys leading to a value; list keys are in brackets."""
 
     def __init__(self, ref: Ref, key: Key, depth: int) -> None:
         self._object, self._key, self._depth = generated_name(str(ref)), key, depth
@@ -183,7 +183,7 @@ class _Flattener:
         )
 
     def _entries(self, names: tuple[str, ...], entries: list[Any]) -> Iterator[tuple[str, str]]:
-        """Entries with names are known by them, so that one more does not move the others."""
+        """Flatten a list. Entries are keyed by name if possible, so an insertion does not shift the rest."""
         own_names = [str(table(entry).get("name", "")) for entry in entries]
         if all(map(is_name, own_names)) and len({*own_names}) == len(entries):
             for name, entry in zip(own_names, entries, strict=True):
@@ -191,14 +191,14 @@ class _Flattener:
                 yield from self._value((*names, f"[{name}]"), rest)
         elif not any(isinstance(entry, dict | list) for entry in entries):
             yield self._scalar(names, ", ".join(map(str, entries)))
-        elif names == ("rules",):  # of a role: many, and without names
+        elif names == ("rules",):  # RBAC rules are numerous and unnamed
             yield self._hidden(names, entries)
         else:
             for number, entry in enumerate(entries):
                 yield from self._value((*names, f"[{number}]"), entry)
 
     def _arguments(self, names: tuple[str, ...], words: Sequence[str]) -> Iterator[tuple[str, str]]:
-        """Each long option is a field, and the other words together are one."""
+        """Yield one field per long option, and one hashed field for all remaining arguments."""
         options: list[tuple[str, str | None]] = []
         others: list[str] = []
         for before, word in zip(("", *words), words, strict=False):

@@ -1,4 +1,4 @@
-"""A fingerprint as a file: JSON in gzip, in the folder of its run."""
+"""Saves and loads a fingerprint as gzipped JSON in the run directory."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from clusterspec.state.formats import Format, Unreadable
 
 FILE = store.FINGERPRINT_FILE
 _LARGEST_BYTES = 256 * 1024 * 1024
-"""Unpacked."""
+"""The size limit after decompression."""
 
 
 def _unpacked(file: Path) -> object:
@@ -57,7 +57,7 @@ def _of_state(state: State) -> dict[str, object]:
 
 
 def _redacted(document: dict[str, Any], redactor: Redactor) -> dict[str, Any]:
-    """A credential of the run is also the name of something. Its objects are left out, and their kinds are unknown."""
+    """Drop objects that contain one of the run's credentials, and mark their kinds as incomplete."""
     leaking = {
         name
         for name, state in document["objects"].items()
@@ -77,7 +77,7 @@ def load(file: Path) -> Fingerprint:
 
 
 def of_run(folder: Path) -> Fingerprint | None:
-    """Return the fingerprint of a saved run; None if it has none that can be read, like a run of an earlier release."""
+    """Return a saved run's fingerprint; None if it is unreadable or missing, as in older releases."""
     try:
         return load(folder / FILE)
     except Unreadable:

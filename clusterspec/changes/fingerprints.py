@@ -1,4 +1,4 @@
-"""Makes a fingerprint: of the objects while they still have their values, and of their snapshot."""
+"""Builds a fingerprint, the record of a cluster's desired state, from raw objects and their snapshot."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _DECLARED_BY_AN_OPERATOR = frozenset(
     {"Certificate", "ConfigMap", "CronJob", "DaemonSet", "Deployment", "ExternalSecret", "Secret", "Service"}
     | {"StatefulSet", "PersistentVolumeClaim", "ServiceAccount", "NetworkPolicy", "Application", *ROUTES}
 )
-"""Kinds that count although they have an owner. Other objects with one are its pods, runs and requests."""
+"""Kinds that are recorded even if they have an owner. Other owned objects, such as pods, are transient."""
 
 
 def take(
@@ -53,21 +53,21 @@ def of_objects(
     taken: datetime | None = None,
     complete: Mapping[str, Iterable[str]] | None = None,
 ) -> Fingerprint:
-    """Return the fingerprint of objects with their values and kinds. taken, complete: as in `health.of_objects`."""
+    """Return the fingerprint of unscrubbed objects. See `health.of_objects` for `taken` and `complete`."""
     declared = _Declared(secret)
     declared.read(items)
     return declared.fingerprint(files.of_objects(items, (), taken, complete))
 
 
 def of_snapshot(snapshot: Snapshot) -> Fingerprint:
-    """Return the fingerprint of a snapshot. It has lost its free values, so only versions tell of a change to these."""
+    """Return a snapshot's fingerprint. Changes to scrubbed values show only as a new object version."""
     declared = _Declared(Key())
     declared.read(list(snapshot.objects.values()))
     return declared.fingerprint(snapshot, scrubbed=True)
 
 
 class _Declared:
-    """What only the unscrubbed objects tell."""
+    """Collects the data that is only available before the objects are scrubbed."""
 
     def __init__(self, secret: Key) -> None:
         self._key = secret
@@ -138,7 +138,7 @@ def _hosts(ref: Ref, item: JsonObject) -> list[str]:
 
 
 def _without_scaling(snapshot: Snapshot, ref: Ref, declared: Mapping[str, str]) -> Mapping[str, str]:
-    """What an autoscaler sets is not declared."""
+    """Remove `spec.replicas` if an autoscaler manages it."""
     if any(use.role == "scale-target" for _, use in snapshot.derived(References).to.get(ref, ())):
         return {path: value for path, value in declared.items() if path != "spec.replicas"}
     return declared

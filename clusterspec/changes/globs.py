@@ -1,4 +1,4 @@
-"""Patterns of paths, as the programs in Go read them that use the library doublestar."""
+"""Glob matching compatible with Go's doublestar library."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ _WILD = {"**/": "(?:.*/)?", "/**": "(?:/.*)?", "**": ".*", "*": "[^/]*", "?": "[
 
 
 def has_wildcard(pattern: str) -> bool:
-    """Whether it may match more than one path."""
+    """Whether a pattern can match more than one path."""
     return any(mark in pattern for mark in "*?[{")
 
 

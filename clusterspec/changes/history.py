@@ -1,4 +1,4 @@
-"""The fingerprints of earlier runs, and between which two of them a failure began."""
+"""Searches the fingerprints of earlier runs to find when a failure began."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _MOST_RUNS_BETWEEN = 50
 
 @dataclass(frozen=True, slots=True)
 class Onset:
-    """The last run without a failure, with its fingerprint; and the first run with it, unless that is the present."""
+    """The last good run, its fingerprint, and the first bad run (None if that is the current run)."""
 
     good: Past
     before: Fingerprint
@@ -27,7 +27,7 @@ class Onset:
 
 
 class PastRuns:
-    """The runs in a folder that came before a run. now: its own fingerprint."""
+    """The saved runs that precede a run. `now` is the fingerprint of the current run."""
 
     def __init__(self, out: Path, run: Run, now: Fingerprint) -> None:
         self._out, self._run, self.now = out, run, now
@@ -61,9 +61,9 @@ class PastRuns:
         return (self._fingerprint(onset.bad.id) if onset.bad else None) or self.now
 
     def as_it_came(self, changed: Difference, onset: Onset) -> Difference | None:
-        """Return a change as the nearest runs before and after it saw it; None if it came after the failure.
+        """Narrow a change to the closest runs before and after it; None if it came after the failure.
 
-        Runs of any kind count here, so that checks after each commit narrow the range of a night.
+        All kinds of runs count, so per-commit checks narrow the range between two nightly runs.
         """
         ref, last = changed.object, self.now
         until = self._run.id
@@ -85,7 +85,7 @@ class PastRuns:
         return difference(first, last, ref) or changed
 
     def _fingerprint(self, run_id: str) -> Fingerprint | None:
-        """In a cluster that was built anew everything has changed."""
+        """Load a run's fingerprint; None if the cluster has since been rebuilt, which changes everything."""
         if run_id not in self._fingerprints:
             found = files.of_run(store.run_folder(self._out, run_id))
             self._fingerprints[run_id] = found if found and found.cluster == self.now.cluster else None
@@ -93,6 +93,6 @@ class PastRuns:
 
 
 def _is_during(stamp: str, run: Past) -> bool:
-    """A run takes its fingerprint when it begins, and may fail by what is changed later."""
+    """Whether a time precedes the end of a run. A change can break a run after it took its fingerprint."""
     then, began = text.moment(stamp), text.moment(run.started)
     return then is not None and began is not None and (then - began).total_seconds() <= run.seconds

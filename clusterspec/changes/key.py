@@ -1,7 +1,7 @@
-"""The key of a fingerprint's digests. Without it nobody can try guesses against them, so no run keeps it.
+"""The HMAC key for fingerprint digests. It is never saved, so digests cannot be brute-forced.
 
-A night in a pod and a job of a CI have no private file that lasts. So the key is the UID of an object that lives as
-long as the cluster, and that no snapshot contains: 122 random bits, which only a user of the cluster can read.
+Nightly pods and CI jobs have no persistent private storage. The default key is therefore the UID of an object that
+lives as long as the cluster and is in no snapshot: 122 random bits that only cluster users can read.
 """
 
 from __future__ import annotations
@@ -28,17 +28,17 @@ _HOLDERS = (
 
 @dataclass(frozen=True, slots=True)
 class Key:
-    """An empty one makes no digests."""
+    """An HMAC key. An empty key produces no digests."""
 
     secret: bytes = field(default=b"", repr=False)
 
     @property
     def name(self) -> str:
-        """Equal for equal keys; "" for the empty one."""
+        """An identifier that does not reveal the key; "" for an empty key."""
         return self.digest("the name of the key")
 
     def digest(self, *words: str) -> str:
-        """Return the beginning of their HMAC; "" without a key."""
+        """Return the truncated HMAC of the strings; "" for an empty key."""
         if not self.secret:
             return ""
         message = "\0".join(words).encode(errors="backslashreplace")
@@ -46,7 +46,7 @@ class Key:
 
 
 def of(api: Api) -> Key:
-    """Return the key of the environment, unless it is short enough to be guessed, or else that of the cluster."""
+    """Return the key from the environment variable if it is long enough, otherwise from the cluster."""
     secret = os.environ.get(VARIABLE, "").strip()
     if len(secret) < SHORTEST_CHARACTERS:
         secret = _of_cluster(api.unrecorded())

@@ -1,4 +1,4 @@
-"""Whether a commit has changed an object, by the files that it touches. Nothing is rendered."""
+"""Decides from a commit's changed files whether it affects an object, without rendering manifests."""
 
 from __future__ import annotations
 
@@ -22,22 +22,22 @@ _ONLY_FOR_READERS = (".md", ".rst", ".adoc")
 
 
 class Touch(IntEnum):
-    """What a commit has to do with an object."""
+    """Whether a commit affects an object."""
 
     NO = 0
     PERHAPS = 1
-    """It changes something that may go into the object, such as a template."""
+    """The commit changes a possible input of the object, such as a template."""
     YES = 2
 
 
 class Inputs:
-    """The files of which a folder's objects are made at some commits: those that its kustomizations lead to.
+    """The input files of a directory at the given commits, found by following its kustomizations.
 
     Attributes:
-        files: these files.
-        read: the same, but of a folder without a kustomization only the manifests, and of a chart no manual.
-        generated: for the file of a generator, the names that it generates.
-        namespaces: for each file, those that kustomizations give to its objects; "" stands for their own.
+        files: all input files.
+        read: `files` without chart documentation and without the non-manifest files of plain directories.
+        generated: for each generator input, the names of the generated ConfigMaps and Secrets.
+        namespaces: for each file, the namespaces that kustomizations set; "" means no override.
 
     """
 
@@ -63,7 +63,7 @@ class Inputs:
             return
         if own is None:
             within = [place] if place in tree else [file for file in tree if file.startswith(prefix)]
-            # Of a folder without a kustomization, Flux takes the files and the kustomizations below it.
+            # Without a kustomization, Flux includes all files and nested kustomizations.
             below = {posixpath.dirname(file) for file in within if posixpath.basename(file) in KUSTOMIZATIONS}
             for file in within:
                 if not any(file.startswith(f"{folder}/") for folder in below):
@@ -107,7 +107,7 @@ class Inputs:
 
 
 def _joined(folder: str, word: str) -> str:
-    """The file of a generator may be written KEY=FILE."""
+    """Resolve a path relative to a directory. Generator inputs may have the form KEY=FILE."""
     return posixpath.normpath(posixpath.join(folder, word.rpartition("=")[2]))
 
 
@@ -144,7 +144,7 @@ def _of_file(checkout: Checkout, commit: Commit, file: str, inputs: Inputs, chan
 def _lists_anew_or_no_more(
     checkout: Checkout, commit: Commit, kustomization: str, inputs: Inputs, changed: Difference
 ) -> bool:
-    """Whether a kustomization leads to a new object only since the commit, or to a removed one only until it."""
+    """Whether the commit added a new object to a kustomization, or dropped a removed object from it."""
 
     def leads_to_it(side: str) -> bool:
         files = Inputs(checkout, posixpath.dirname(kustomization), [side]).namespaces
@@ -217,6 +217,6 @@ def _of_entry(field: str, entry: object, changed: Difference) -> Touch:
 
 
 def _names(changed: Difference) -> set[str]:
-    """The names under which an object, or a ConfigMap whose new name it has got, stands in a kustomization."""
+    """Return the names, without hash suffix, of the changed object and its regenerated ConfigMaps."""
     generated = (found.after for found in changed.fields if generated_name(found.after) != found.after)
     return {generated_name(name) for name in (*(ref.name for ref in changed.declared_by), *generated)}

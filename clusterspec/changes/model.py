@@ -1,4 +1,4 @@
-"""The desired state of a cluster at one moment, and how two of these differ."""
+"""Data classes for fingerprints (a cluster's desired state at one time) and their differences."""
 
 from __future__ import annotations
 
@@ -12,14 +12,14 @@ from clusterspec.findings.ref import Ref
 from clusterspec.kube.objects import EVERYWHERE
 
 HIDDEN = "#"
-"""Begins a value that is not kept. Its keyed digest follows, if there was a key."""
+"""The prefix of a hidden value. The keyed digest follows if a key was available."""
 PRESENT = "+"
-"""The value of a field of which only the name counts."""
+"""The placeholder for a field whose presence alone is recorded."""
 SHORT_COMMIT = 10
 _FIELDS_SHOWN = 4
 Action = Literal["added", "removed", "changed"]
 _BY_HAND = ("kubectl", "k9s", "headlamp", "node-fetch", "Mozilla")
-"""How the field managers of people's tools begin."""
+"""Field manager prefixes of interactive tools."""
 _HASH_SUFFIX = re.compile(r"-[2456789bcdfghkmt]{10}$")
 
 
@@ -30,17 +30,19 @@ def generated_name(name: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class State:
-    """What is declared of one object.
+    """The desired state of one object.
 
     Attributes:
-        fields: by their paths, such as "spec.template.spec.containers[web].image".
-        version: changes with each write of them, also with one that restores an earlier value.
-        written: when that was, in ISO 8601; by: the field manager. "" if the API server does not say.
-        applier: the Kustomization, HelmRelease or Application that applies it. owner: the object that has made it.
+        fields: values by path, such as "spec.template.spec.containers[web].image".
+        version: changes with every write, even one that restores an earlier value.
+        written: the time of the last write in ISO 8601; "" if unknown.
+        by: the field manager of the last write; "" if unknown.
+        applier: the Kustomization, HelmRelease or Application that applies the object.
+        owner: the object's owner.
         uses: the objects that it needs or that configure it.
-        calls: the Services that its settings name.
-        hosts: those that it serves, if it is a route; the addresses of a Service's load balancer.
-        group: that of its API, if it is a custom resource.
+        calls: the Services whose hostnames appear in its configuration.
+        hosts: a route's hostnames, or a Service's load balancer addresses.
+        group: the API group of a custom resource.
         rollout: the revision of a Deployment, as ``kubectl rollout undo`` takes it.
 
     """
@@ -60,11 +62,11 @@ class State:
 
 @dataclass(frozen=True, slots=True)
 class Revision:
-    """Where a Kustomization or an Application stands with one of its sources.
+    """The revisions of one source of a Kustomization or an Application.
 
-    applied: the last revision that succeeded. attempted: the last one that was tried, whose objects may be in the
-    cluster although it failed. Each is a commit, or the source's own word for another revision; "" if there is none.
-    url: of the source, without a login. path: the folder in it.
+    `applied` is the last successful revision. `attempted` is the last one tried; its objects may be in the cluster
+    even if it failed. Each is a commit hash, another source-specific revision, or "". `url` is the source URL without
+    credentials, and `path` is the directory in the source.
     """
 
     applier: Ref
@@ -79,10 +81,10 @@ class Fingerprint:
     """The desired state of a cluster, without secrets.
 
     Attributes:
-        taken: when, in ISO 8601.
-        key: names the key of the digests, and tells nothing of it; "" if there are no digests.
-        objects: without pods and the like, which come and go, and without what scenarios have made.
-        complete: for each kind, the namespaces in which it has all its objects.
+        taken: the capture time in ISO 8601.
+        key: identifies the digest key without revealing it; "" if there are no digests.
+        objects: all objects except transient ones, such as pods, and test objects.
+        complete: for each kind, the namespaces that were listed completely.
         controllers: the workloads that act on the custom resources of each API group.
         scrubbed: it was made from a snapshot, which lacks most values.
         cluster: the UID of the namespace kube-system; "" if the user cannot read it.
@@ -109,7 +111,7 @@ class Fingerprint:
 
 @dataclass(frozen=True, slots=True)
 class Field:
-    """One field that differs. before, after: its values; "" where there is none, or it is not kept."""
+    """A changed field. `before` and `after` are "" if the value is absent or hidden."""
 
     path: str
     action: Action
@@ -130,15 +132,15 @@ class Difference:
     """How one object differs between two fingerprints.
 
     Attributes:
-        fields: none if it was added or removed as a whole, or if only its version tells of the change.
+        fields: empty if the object was added or removed, or if only its version changed.
         between: the times of the two fingerprints.
         at: when it was written; by: the field manager. "" if that is not known, as for a removal.
         applier: the Kustomization or Application that applies it, or that applies its HelmRelease.
-        declared_by: the objects of whose manifests it is made: itself, its HelmRelease with its values, its owner.
-        revisions: those of the applier's source before and after; None if it has not moved, or if somebody else has
+        declared_by: the objects whose manifests define it: itself, its HelmRelease with its values, its owner.
+        revisions: the source revisions before and after; None if they are equal, or if somebody else has
             written the object.
         rollout: the revision that a Deployment had before.
-        cleared: how many further fields have changed, and are no suspects.
+        cleared: the number of other changed fields that were ruled out as the cause.
 
     """
 
@@ -156,7 +158,7 @@ class Difference:
 
     @property
     def range(self) -> tuple[str, str] | None:
-        """The revision after which it came, and the one by which it had come."""
+        """The last revision without the change and the first revision with it."""
         if self.revisions is None:
             return None
         before, after = self.revisions
@@ -164,18 +166,18 @@ class Difference:
 
     @property
     def is_by_hand(self) -> bool:
-        """Whether a person's tool has written it."""
+        """Whether the change was made with an interactive tool such as kubectl."""
         return self.by.startswith(_BY_HAND)
 
     @property
     def what(self) -> str:
-        """The fields, in words."""
+        """A readable summary of the changed fields."""
         if self.action != "changed":
             return "created" if self.action == "added" else "deleted"
         shown = [str(changed) for changed in self.fields[:_FIELDS_SHOWN]]
         if rest := len(self.fields) - len(shown) + self.cleared:
             shown.append(text.counted(rest, "more field"))
-        return ", ".join(shown) or "written, in a value that is not kept"
+        return ", ".join(shown) or "a value that is not recorded was updated"
 
     @property
     def when(self) -> str:

@@ -1,4 +1,4 @@
-"""Where a finding comes from: the changes on its path that matter, and the commit by which they came."""
+"""Traces a finding to the relevant changes in its dependencies and the commit that made them."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _OF_MANIFESTS = Key(b"these digests are compared, and not kept")
 
 @dataclass(frozen=True, slots=True)
 class Origin:
-    """changes: each with only the fields that matter. blame: of all of them together."""
+    """The changes behind a finding, reduced to their relevant fields, and their combined blame."""
 
     changes: tuple[Difference, ...] = ()
     blame: Blame = Blame()  # noqa: RUF009 - it is frozen
@@ -32,7 +32,7 @@ class Origin:
 
 
 def changed_for(before: Fingerprint, after: Fingerprint, cause: Cause) -> list[Difference]:
-    """Return all that has changed on the path of a finding. For a reference, that includes who makes it."""
+    """Return all changes to a finding's dependencies, and to the referrers of a broken reference."""
     if not cause.object:
         return []
     subject = as_ref(cause.object)
@@ -51,7 +51,7 @@ def as_ref(name: str) -> Ref:
 
 
 def origin(before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None = None) -> Origin:
-    """Return where a finding may come from. A commit is named only if all the changes that matter came by it."""
+    """Return a finding's likely origin. A commit is named only if it made all relevant changes."""
     if cause.object and (failed := of_failed_applier(before, after, cause, checkout)):
         return failed
     every = changed_for(before, after, cause)
@@ -60,7 +60,7 @@ def origin(before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Chec
 
 
 def blame_of(changes: Sequence[Difference], checkout: Checkout | None) -> Blame:
-    """Return where these changes came from. It has a commit only if all came by that one."""
+    """Return the combined blame of the changes. It names a commit only if that commit made them all."""
     return _together([_blame(changed, checkout) for changed in changes])
 
 
@@ -84,7 +84,7 @@ def of_failed_applier(
 
 
 def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
-    """Of several commits that have changed one manifest, those count that were the last to write these fields."""
+    """Blame a change. If several commits edited the manifest, choose the last writer of each field."""
     found = commits.blame(changed, checkout)
     if found.commit or not (checkout and found.candidates and changed.fields):
         return found
@@ -106,7 +106,7 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
 
 
 def _only_marks(checkout: Checkout, commit: Commit, changed: Difference, written: set[str]) -> bool:
-    """Whether it has written only inert fields of the object, and changed no file but plain manifests."""
+    """Whether a commit changed only plain manifests, and only fields with no effect on this object."""
     if not (written and all(is_inert(changed, Field(path, "changed")) for path in written)):
         return False
     read = (checkout.manifests(commit.id, file) for file in commit.files)

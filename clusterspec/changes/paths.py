@@ -1,4 +1,4 @@
-"""The path of a promise: the workloads, configuration and stores that serve it, and what has changed on it."""
+"""Finds changes on a dependency path: the workloads, configuration and storage behind an object."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.kube.routes import covers
 
 _MOST_CALLS = 2
-"""From one program to the next: a proxy and its database. Beyond that, everything reaches everything."""
+"""Maximum number of Service calls to follow. With more, nearly every object would be on the path."""
 _APPLIERS = frozenset({"Application", "HelmRelease", "Kustomization"})
 
 
@@ -23,9 +23,9 @@ class Start:
 
     Attributes:
         ref: an object, which need not exist, or a host: ``Ref("Host", "", "wiki.example.org")``.
-        distance: how far from the failure it is itself.
-        alone: nothing behind it is on the path, but for the routes of a host.
-        is_subject: the scenario is about it. It then matters also beside a cause that lies elsewhere.
+        distance: the number of hops from the failure to this start.
+        alone: do not follow dependencies, except from a host to its routes.
+        is_subject: the scenario tests this object, so it matters even if the cause is elsewhere.
 
     """
 
@@ -41,7 +41,7 @@ def path(fingerprint: Fingerprint, *starts: Ref) -> dict[Ref, int]:
 
 
 def distances(fingerprint: Fingerprint, starts: Sequence[Start]) -> dict[Ref, int]:
-    """Return the same for starts that differ in kind."""
+    """Return each object on the dependency path with its distance from the starts, nearest first."""
     found = _nearest(_from(fingerprint, start) for start in starts)
     return dict(sorted(found.items(), key=lambda entry: entry[1]))
 
@@ -60,10 +60,10 @@ def _from(fingerprint: Fingerprint, start: Start) -> dict[Ref, int]:
         for other, made in onward:
             if other not in found:
                 found[other] = found[ref] + 1
-                # Whatever goes wrong behind the maker of a Secret shows in that Secret, or as a finding of the maker.
+                # Stop at a Secret's producer: its problems show in the Secret or as a finding of its own.
                 if not start.alone and (ref.kind != "Secret" or ref == start.ref):
                     waiting.append((other, made))
-    # What does not exist, or a port that a Service lacks, may have been asked for by a wrong name.
+    # A missing object or Service port may be a mistake in the object that refers to it.
     if not start.alone and (start.ref.kind == "Service" or fingerprint.lacks(start.ref)):
         users = (ref for ref, state in fingerprint.objects.items() if start.ref in state.uses)
         return dict.fromkeys(users, start.distance + 1) | found
@@ -71,7 +71,7 @@ def _from(fingerprint: Fingerprint, start: Start) -> dict[Ref, int]:
 
 
 def _behind_start(fingerprint: Fingerprint, ref: Ref, state: State) -> Iterator[Ref]:
-    """Yield what matters only if this very object fails. A controller serves all objects of its kinds."""
+    """Yield dependencies that are followed only from the start, such as a shared controller."""
     objects = fingerprint.objects
     if ref.kind == "Host":
         named = [route for route, own in objects.items() if ref.name in own.hosts]
@@ -93,14 +93,14 @@ def _behind_start(fingerprint: Fingerprint, ref: Ref, state: State) -> Iterator[
 
 
 def changed_on_path(before: Fingerprint, after: Fingerprint, starts: Sequence[Ref]) -> tuple[Difference, ...]:
-    """Return what has changed on the path of these starts, as it was or as it is; the nearest first."""
+    """Return the changes on the old or the new dependency path of the starts, nearest first."""
     return tuple(found for found, _ in with_distances(before, after, [*map(Start, starts)]))
 
 
 def with_distances(
     before: Fingerprint, after: Fingerprint, starts: Sequence[Start]
 ) -> list[tuple[Difference, int]]:
-    """Return the same, each with its distance."""
+    """Return the changes on the dependency path with their distances, nearest first."""
     on_path = _nearest((distances(after, starts), distances(before, starts)))
     found = ((difference(before, after, ref), distance) for ref, distance in on_path.items())
     return sorted(((changed, distance) for changed, distance in found if changed), key=lambda pair: pair[1])

@@ -1,4 +1,4 @@
-"""The revisions that Flux and Argo CD have applied, and which of their objects applies which."""
+"""Reads the revisions that Flux and Argo CD applied, and finds each object's GitOps owner."""
 
 from __future__ import annotations
 
@@ -33,14 +33,14 @@ def of_objects(items: Sequence[JsonObject]) -> tuple[Revision, ...]:
 
 
 def without_login(url: object) -> str:
-    """Return the address of a repository without the password that it may have."""
+    """Return a repository URL without credentials."""
     return _LOGIN.sub("", free_text.of_field(str(url or ""))).partition("?")[0].partition("#")[0]
 
 
 def _of_kustomization(item: JsonObject, sources: Mapping[Ref, JsonObject]) -> Revision:
     kustomization = flux.Kustomization(item)
     source = Derived(sources.get(kustomization.source, {}))
-    # A path that does not exist ends the attempt before its revision is noted.
+    # If the path is missing, Flux fails before it records the attempted revision.
     ends_early = kustomization.ready.get("reason") == "ArtifactFailed" and not kustomization.is_overtaken(
         source
     )
@@ -53,7 +53,7 @@ def _of_kustomization(item: JsonObject, sources: Mapping[Ref, JsonObject]) -> Re
     copies = [*generator.operations(source)]
     if len({copy.source for copy in copies}) != 1:
         return _revision(ref_of(item), applied, attempted, source.url, kustomization.path)
-    # A generated artifact is named after its content, and stands for the commit that it was last made of.
+    # A generated artifact's revision is a content digest, so use the commit it was last built from.
     repository = flux.Source(sources.get(copies[0].source, {}))
     if commit_of(repository.origin) and generator.has_generated(source, sources):
         applied = repository.origin if kustomization.applied == source.revision else applied
@@ -64,7 +64,7 @@ def _of_kustomization(item: JsonObject, sources: Mapping[Ref, JsonObject]) -> Re
 
 
 def _copied_from(copies: Sequence[Operation], path: str) -> str:
-    """Return the folder of a repository that stands at a path of an artifact; the top if it is not just one."""
+    """Map an artifact path to its repository directory; "." if that is ambiguous."""
     (copy, *others), folder = copies, copies[0].pattern.removesuffix("/**")
     below = posixpath.relpath(f"/{path}", f"/{copy.to}")
     is_plain = not others and folder != copy.pattern and not below.startswith("..")

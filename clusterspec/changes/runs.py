@@ -1,4 +1,4 @@
-"""Keeps the fingerprint of a run, and adds to its failures what has changed."""
+"""Saves a run's fingerprint and annotates its failures with recent changes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from clusterspec.reports.model import Run
 
 
 def keep(fingerprint: Fingerprint, folder: Path, redactor: Redactor) -> None:
-    """Save it in the folder of a run. If that fails, later runs compare with an earlier one."""
+    """Save the fingerprint in the run directory. On failure, later runs compare with an earlier one."""
     with suppress(OSError, SecretFound):
         files.save(fingerprint, folder / store.FINGERPRINT_FILE, redactor)
 
@@ -28,10 +28,10 @@ def with_changes(
     checkouts: Sequence[Path] = (Path(),),
     starts_of: suspects.Starts = lambda _: (),
 ) -> Run:
-    """Return the run with what has changed on the path of each failure since the earlier runs in ``out``.
+    """Annotate each failure with the changes to its dependencies since the earlier runs in ``out``.
 
-    checkouts: folders that may have the commits that are applied. starts_of: the path of a scenario beyond that of its
-    causes; the scenarios of a check have no other.
+    `checkouts` are directories that may contain the applied commits. `starts_of` returns further objects that a
+    scenario depends on, besides its causes; `clusterspec check` has none.
     """
     if not any(scenario.verdict.red for scenario in run.scenarios):
         return run

@@ -1,4 +1,4 @@
-"""Which fields of the changes on its path can have brought a finding about."""
+"""Narrows changes down to the fields that could have caused a finding."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _OF_SERVICES = re.compile(r"selector|[pP]ort|template\.metadata\.labels|^spec\.t
 _PASSIVE_KINDS = frozenset(
     {"ConfigMap", "CronJob", "DaemonSet", "Deployment", "Job", "Service", "StatefulSet"}
 )
-# What only starts pods again, and the labels by which tools mark a release.
+# Annotations that only trigger a restart, and labels that only record a release.
 _MARKS = re.compile(
     r"annotations\..*(?i:restartedAt|checksum|reloader)|labels\.(?:helm\.sh/chart|.*/version)$"
 )
@@ -45,12 +45,12 @@ _LIMIT = re.compile(r"\.resources\.limits\.(?:cpu|memory)$")
 _OPTION_OR_VARIABLE = re.compile(r"\.(?:args|command|env)\[([^]]{4,})]")
 _CONTAINER = re.compile(r"(?i)containers\[([^]]+)]\.image$")
 _REDACTED = re.compile(r"\[redacted: [^]]*]")
-"""The name in it is ours: the program has printed the value."""
+"""A redaction marker. The name in it comes from clusterspec, so the program did not quote that name."""
 _TARGET_OF_A_PROBE = re.compile(r"Probe\.\w+\.(?:port|path)$")
 
 
 def is_inert(changed: Difference, field: Field) -> bool:
-    """Whether no program behaves differently by a field, such as the label of a Deployment, which its pods lack."""
+    """Whether a field has no effect on behaviour, such as a label on the Deployment itself."""
     is_passive = changed.object.kind in _PASSIVE_KINDS
     is_own_label = field.path.startswith("metadata.labels")
     # Load balancers and DNS are configured by the annotations of a Service.
@@ -61,9 +61,9 @@ def is_inert(changed: Difference, field: Field) -> bool:
 def relevant(
     changes: Sequence[Difference], reason: str, message: str = "", now: Fingerprint | None = None
 ) -> list[Difference]:
-    """Return the changes that can bring a finding of this reason about, each with only such fields.
+    """Return the changes that could cause a finding with this reason, reduced to the relevant fields.
 
-    message: that of the finding. now: tells which Secrets are for pulls; without it, any may be.
+    `message` is the finding's message. `now` identifies image pull Secrets; without it, any Secret may be one.
     """
     kept = _narrowed(changes, lambda changed, field: not is_inert(changed, field))
     active = {changed.object: len(changed.fields) for changed in kept}
@@ -73,7 +73,7 @@ def relevant(
 
 
 def _narrowed(changes: Sequence[Difference], test: _Test) -> list[Difference]:
-    """An object that was added or removed as a whole has no fields, and stays."""
+    """Keep the fields that pass the test. Added and removed objects have no fields and are always kept."""
     own = ((changed, tuple(field for field in changed.fields if test(changed, field))) for changed in changes)
     return [replace(changed, fields=fields) for changed, fields in own if fields or not changed.fields]
 
@@ -81,11 +81,11 @@ def _narrowed(changes: Sequence[Difference], test: _Test) -> list[Difference]:
 def _tests(
     changes: Sequence[Difference], reason: str, message: str, now: Fingerprint | None
 ) -> Iterator[_Test]:
-    """Yield what a field must pass to remain a suspect. A test that leaves no change is left out."""
+    """Yield the filters for suspect fields. The caller skips a filter that would remove every change."""
     rule = findings_catalogue.rule_of(reason)
     if rule is None:
         return
-    # About these failures Kubernetes itself decides, by fields that are known.
+    # These failures come from Kubernetes itself, so the fields that can cause them are known.
     if rule is INVALID_IMAGE_NAME:
         yield _one_of(_OF_IMAGE_NAMES)
     elif rule is IMAGE_PULL_BACK_OFF:
@@ -98,7 +98,7 @@ def _tests(
         yield _one_of(_OF_SERVICES)
     elif rule in _FAILURES_OF_A_PROGRAM:
         yield lambda _, field: not _gives_more_room(field)
-        # That a failure quotes none of the fields clears none of them.
+        # If the message quotes no changed field, no field can be ruled out.
         if any(_is_quoted(field, message) for changed in changes for field in changed.fields):
             yield lambda _, field: _is_quoted(field, message)
 
@@ -120,7 +120,7 @@ def _is_for_pulls(ref: Ref, now: Fingerprint | None) -> bool:
 
 
 def _gives_more_room(field: Field) -> bool:
-    """Whether it adds replicas, or raises a limit."""
+    """Whether a change adds replicas or raises a resource limit."""
     if field.action != "changed" or not (field.path == "spec.replicas" or _LIMIT.search(field.path)):
         return False
     try:

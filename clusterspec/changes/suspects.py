@@ -1,4 +1,4 @@
-"""Names what has changed on the path of each failure: beside its cause, or as the suspect if it has none."""
+"""Adds recent dependency changes to each failure: to its known cause, or as the suspected cause."""
 
 from __future__ import annotations
 
@@ -23,22 +23,22 @@ from clusterspec.reports.past import Past
 
 CHANGED = Rule(
     "Changed",
-    summary="An object on the path of an unexplained failure has changed since the scenario last passed: a suspect.",
-    remediation="Look at the change, and undo it if it is the cause.",
+    summary="A scenario fails for no known reason, and an object it depends on has changed since it last passed.",
+    remediation="Review the change, and revert it if it is the cause.",
     failing="A website fails without any finding, and its ConfigMap was edited last night.",
-    harmless="A ConfigMap was edited that nothing on the website's path uses.",
+    harmless="A ConfigMap was edited, but the website does not depend on it.",
 )
 
 Starts = Callable[[Scenario], Sequence[Start]]
 """Returns where the path of a scenario begins."""
 _OTHERS_SHOWN = 3
 _REMOTE = 100
-"""The distance that is added for a change that hardly does anything by itself."""
+"""The distance penalty that ranks cosmetic changes last."""
 
 
 @dataclass(frozen=True, slots=True)
 class _Lead:
-    """One edit. changes: the object that was edited, then those that a chart or an operator has made of it."""
+    """One edit. `changes` lists the edited object, then the objects a chart or operator derived from it."""
 
     changes: tuple[Difference, ...]
     distance: int
@@ -49,13 +49,13 @@ class _Lead:
 
     @property
     def effects(self) -> str:
-        return "".join(f" With it, {changed.object}: {changed.what}." for changed in self.changes[1:2])
+        return "".join(f" This also changed {changed.object}: {changed.what}." for changed in self.changes[1:2])
 
 
 def explained(
     scenarios: Sequence[Scenario], earlier: PastRuns, starts_of: Starts, checkouts: Sequence[Path] = ()
 ) -> tuple[Scenario, ...]:
-    """Return the scenarios with these causes. checkouts: folders that may have the commits that are applied."""
+    """Return the scenarios annotated with changes. `checkouts` may contain the applied commits."""
     finder = _Finder(earlier, [Checkout(folder) for folder in checkouts])
     beside: dict[str, Scenario] = {}
     unexplained: dict[str, list[_Lead]] = {}
@@ -68,7 +68,7 @@ def explained(
             (cause.suspect or cause.blamed) and not cause.change for cause in causes
         ):
             unexplained[scenario.id] = finder.suspects(scenario.id, starts)
-    # Of changes that are equally near, that on the most paths explains most.
+    # At equal distance, prefer the change that the most failed scenarios depend on.
     shared = Counter(lead.edited.object for leads in unexplained.values() for lead in leads)
     for name, leads in unexplained.items():
         if leads:
@@ -78,7 +78,7 @@ def explained(
 
 
 def _has_failed(scenario: Scenario) -> bool:
-    """A violation in the repository has no path in the cluster."""
+    """Whether a scenario failed against the cluster. Repository checks have no dependency path."""
     is_observed = scenario.verdict in {Verdict.FAIL, Verdict.UNKNOWN} and not scenario.broken
     return is_observed and not scenario.findings and not is_planned(scenario.tags)
 
@@ -93,7 +93,7 @@ class _Finder:
         self._earlier, self._checkouts = earlier, checkouts
 
     def with_change(self, scenario: str, cause: Cause, starts: Sequence[Start]) -> Cause:
-        """Return a cause with what has changed since it was last absent. That replaces a guess by time alone."""
+        """Annotate a cause with the changes since it was last absent, replacing any timestamp-based guess."""
         keys = findings.identities(cause)
 
         def has_it(past: Past) -> bool:
@@ -111,7 +111,7 @@ class _Finder:
             return _blamed(replace(cause, change=f"the revision of {cause.object}; {refused}."), refused)
         around = (*cause.effects, *(hop.name for hop in cause.path))
         own = [Start(Ref.read(cause.object)), *(Start(Ref.read(name), 1, alone=True) for name in around)]
-        # What a step only blames says neither where on the path the failure lies, nor in which field.
+        # An object that a step merely blames does not narrow down the dependency or the field.
         others = (start for start in starts if start.is_subject or cause.blamed)
         leads = self._leads(onset, [*own, *others], None if cause.blamed else cause)
         if not leads:
@@ -138,7 +138,7 @@ class _Finder:
         return self._leads(onset, starts) if onset else []
 
     def suspect(self, scenario: Scenario, leads: Sequence[_Lead]) -> Cause:
-        """Return the first of them as a cause."""
+        """Return the first lead as a suspected cause."""
         first, blame = leads[0], self._blame([leads[0].edited])
         edited = first.edited
         message = (
@@ -146,16 +146,16 @@ class _Finder:
             + first.effects
             + _others(leads)
         )
-        looking = "" if edited.action == "removed" else f"Look at it: `{edited.object.kubectl('describe')}`"
+        looking = "" if edited.action == "removed" else f"Inspect the object: `{edited.object.kubectl('describe')}`"
         suspect = Cause(
             str(edited.object),
             CHANGED.reason,
             message,
             looking,
             evidence=(
-                f"“{scenario.name}” passed before it, and now: {text.first_line(scenario.reason)}",
+                f"“{scenario.name}” passed before this change and now fails: {text.first_line(scenario.reason)}",
                 *(
-                    f"changed on its path: {changed}"
+                    f"changed dependency: {changed}"
                     for lead in leads[: 1 + _OTHERS_SHOWN]
                     for changed in lead.changes
                 ),
@@ -166,13 +166,13 @@ class _Finder:
         return _blamed(suspect, blame)
 
     def _leads(self, onset: Onset, starts: Sequence[Start], cause: Cause | None = None) -> list[_Lead]:
-        """cause: only the changes that can bring such a finding about."""
+        """Return the edits on the dependency path, nearest first; with `cause`, only the relevant ones."""
         on_path = paths.with_distances(onset.before, self._earlier.now, starts)
         distances = {changed.object: distance for changed, distance in on_path}
         came = [*filter(None, (self._earlier.as_it_came(changed, onset) for changed, _ in on_path))]
         if cause and cause.reason:
             kept = suspect_fields.relevant(came, cause.reason, cause.message, self._earlier.now)
-            # What a chart has rendered is still laid on the release.
+            # Attribute rendered objects to their HelmRelease.
             sources = {source for changed in kept for source in changed.declared_by[1:]}
             came = [*(changed for changed in came if changed.object in sources), *kept]
         near = {
@@ -201,7 +201,7 @@ def _is_explained(past: Past, scenario: str) -> bool:
 
 
 def _by_edit(near: Mapping[Ref, tuple[Difference, int]]) -> Iterator[_Lead]:
-    """A changed HelmRelease and the Deployment that it renders are one edit."""
+    """Group changes by edit, such as a HelmRelease together with the Deployment it renders."""
     made_of: dict[Ref, list[Ref]] = {}
     for ref, (changed, _) in near.items():
         sources = (source for source in reversed(changed.declared_by) if source in near)
@@ -213,7 +213,7 @@ def _by_edit(near: Mapping[Ref, tuple[Difference, int]]) -> Iterator[_Lead]:
 
 
 def is_slight(changed: Difference) -> bool:
-    """Whether it has only new marks, or only follows a generated ConfigMap to its new name."""
+    """Whether a change is cosmetic, or only follows a generated ConfigMap to its new name."""
     return bool(changed.fields) and all(
         suspect_fields.is_inert(changed, field) or _is_renamed(field) for field in changed.fields
     )
