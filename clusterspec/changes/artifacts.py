@@ -28,16 +28,16 @@ class Copy:
             return ""
         if pattern == file:
             is_folder = not self.to or self.to.endswith("/")
-            below = posixpath.basename(file) if is_folder else ""
+            relative_path = posixpath.basename(file) if is_folder else ""
         elif pattern == root:
-            below = file.removeprefix(f"{posixpath.dirname(root)}/")
+            relative_path = file.removeprefix(f"{posixpath.dirname(root)}/")
         else:
-            below = file.removeprefix(f"{root}/") if pattern == f"{root}/**" else file
-        return posixpath.normpath(posixpath.join(self.to, below))
+            relative_path = file.removeprefix(f"{root}/") if pattern == f"{root}/**" else file
+        return posixpath.normpath(posixpath.join(self.to, relative_path))
 
     def _excludes(self, *paths: str) -> bool:
-        anywhere = (one if "/" in one else f"**/{one}" for one in self.excluded)
-        return any(globs.covers(one, path) for one in anywhere for path in paths)
+        patterns = (pattern if "/" in pattern else f"**/{pattern}" for pattern in self.excluded)
+        return any(globs.covers(pattern, path) for pattern in patterns for path in paths)
 
 
 Route = tuple[Copy, ...]
@@ -55,7 +55,7 @@ class Artifact:
         """Map each artifact path to the files copied or merged there, as (route index, source file)."""
         if commit not in self._places:
             places: dict[str, list[tuple[int, str]]] = {}
-            for place, number, file in self._copied(commit):
+            for place, number, file in self._list_copied_files(commit):
                 places.setdefault(place, []).append((number, file))
             self._places[commit] = places
         return self._places[commit]
@@ -65,7 +65,7 @@ class Artifact:
         origins = self.tree(commit).get(file)
         return self._checkout.manifests(commit, origins[-1][1]) if origins else []
 
-    def _copied(self, commit: str) -> Iterator[tuple[str, int, str]]:
+    def _list_copied_files(self, commit: str) -> Iterator[tuple[str, int, str]]:
         for number, route in enumerate(self._routes):
             for file in self._checkout.tree(commit):
                 place = file

@@ -73,14 +73,14 @@ class Checkout:
             "--no-show-signature",
         )
         log = self._git("log", *options, "-z", "--format=%x01%H %P%x02%s", f"{after}..{until}", "--")
-        found: list[Commit] = []
+        commits: list[Commit] = []
         for record in log.decode(errors="replace").split("\x01")[1:]:
             head, *files = record.split("\0")
             ids, _, subject = head.partition("\x02")
-            own, *parents = ids.split()
+            commit_id, *parents = ids.split()
             names = tuple(name.lstrip("\n") for name in files if name)
-            found.append(Commit(own, free_text.of_git(subject), tuple(parents), names))
-        return found if found and found[-1].parents[:1] == (after,) else []
+            commits.append(Commit(commit_id, free_text.of_git(subject), tuple(parents), names))
+        return commits if commits and commits[-1].parents[:1] == (after,) else []
 
     def tree(self, commit: str) -> dict[str, str]:
         """Map each file of a commit, relative to the repository root, to its blob id."""
@@ -99,7 +99,7 @@ class Checkout:
             return []
         if blob not in self._manifests:
             is_yaml = file.endswith((".yaml", ".yml", ".json", "Kustomization"))
-            self._manifests[blob] = _parsed(self._git("cat-file", "blob", blob)) if is_yaml else None
+            self._manifests[blob] = _parse_manifests(self._git("cat-file", "blob", blob)) if is_yaml else None
         return self._manifests[blob]
 
     def _git(self, *arguments: str) -> bytes:
@@ -108,18 +108,18 @@ class Checkout:
             command = ["git", "-c", "protocol.allow=never", "-C", str(self.folder), *arguments]
             environment = {name: value for name, value in os.environ.items() if name != "GIT_DIR"}
             try:
-                done = subprocess.run(
+                process = subprocess.run(
                     command, capture_output=True, check=False, timeout=_GIT_SECONDS, env=environment
                 )
             except (OSError, subprocess.SubprocessError) as error:
                 raise GitFailed(f"git {arguments[0]} failed in {self.folder}") from error
-            self._answers[arguments] = None if done.returncode else done.stdout
-        if (answer := self._answers[arguments]) is None:
+            self._answers[arguments] = None if process.returncode else process.stdout
+        if (output := self._answers[arguments]) is None:
             raise GitFailed(f"git {arguments[0]} failed in {self.folder}")
-        return answer
+        return output
 
 
-def _parsed(content: bytes) -> list[JsonObject] | None:
+def _parse_manifests(content: bytes) -> list[JsonObject] | None:
     if len(content) > _LARGEST_MANIFEST_BYTES:
         return None
     try:
@@ -127,5 +127,7 @@ def _parsed(content: bytes) -> list[JsonObject] | None:
     except (yaml.YAMLError, ValueError, RecursionError):
         return None
     return (
-        cast("list[JsonObject]", documents) if all(isinstance(found, dict) for found in documents) else None
+        cast("list[JsonObject]", documents)
+        if all(isinstance(document, dict) for document in documents)
+        else None
     )

@@ -15,7 +15,7 @@ from clusterspec.changes.manifests import Inputs, Touch
 from clusterspec.changes.model import SHORT_COMMIT, Difference
 from clusterspec.kube.gitops import commit_of
 
-_MOST_COMMITS = 300
+_MAX_COMMITS = 300
 """Longer commit ranges are not searched."""
 
 
@@ -41,7 +41,7 @@ class Blame:
             return f"commit {self.commit}"
         if self.range is None:
             return ""
-        revisions = "..".join(_short(revision) for revision in self.range)
+        revisions = "..".join(_abbreviate_revision(revision) for revision in self.range)
         if self.candidates:
             return f"within {revisions}, perhaps by {text.listed([*map(str, self.candidates)], 3)}"
         return f"within {revisions}"
@@ -55,32 +55,35 @@ def blame(
     `checkout` is ignored if it lacks the two revisions. `cleared` lists commits that are already ruled out.
     """
     if changed.range is None or changed.revisions is None:
-        return Blame(revert=_rollback(changed))
+        return Blame(revert=_build_rollback_command(changed))
     after, until = changed.range
     if not (commit_of(after) and commit_of(until)):
         return Blame(changed.range)
-    whole = Blame(changed.range, revert=f"git revert --no-edit {_short(after)}..{_short(until)}")
+    range_blame = Blame(
+        changed.range,
+        revert=f"git revert --no-edit {_abbreviate_revision(after)}..{_abbreviate_revision(until)}",
+    )
     if checkout is not None:
         with suppress(GitFailed):
             history = Checkout(checkout) if isinstance(checkout, Path) else checkout
             commits = history.commits(after, until)
-            return _in_checkout(history, commits, changed, changed.revisions[1].path, cleared)
-    return whole
+            return _blame_commits(history, commits, changed, changed.revisions[1].path, cleared)
+    return range_blame
 
 
-def _in_checkout(
+def _blame_commits(
     checkout: Checkout, commits: list[Commit], changed: Difference, folder: str, cleared: Container[Commit]
 ) -> Blame:
-    if len(commits) > _MOST_COMMITS:
+    if len(commits) > _MAX_COMMITS:
         return Blame(changed.range)
-    touches = _touches(checkout, commits, changed, folder)
+    touches = _classify_commits(checkout, commits, changed, folder)
     touches |= {commit: Touch.NO for commit in commits if commit in cleared}
     certain = [commit for commit in commits if touches[commit] is Touch.YES]
     candidates = tuple(certain or [commit for commit in commits if touches[commit] is Touch.PERHAPS])
     if not candidates:
         # The branch was reset, or the change came from elsewhere: a variable, a chart, another client.
         return Blame(changed.range)
-    is_known = len(commits) == 1 or (len(certain) == 1 and not _has_rivals(touches, changed))
+    is_known = len(commits) == 1 or (len(certain) == 1 and not _has_other_candidates(touches, changed))
     if not is_known:
         candidates = tuple(commit for commit in commits if touches[commit])
     return Blame(changed.range, candidates, candidates[0] if is_known else None, revert(candidates))
@@ -88,14 +91,14 @@ def _in_checkout(
 
 def of_folder(failed: Difference, checkout: Checkout | None) -> Blame:
     """Blame a revision that failed to apply on the commits that changed the applied directory."""
-    whole = blame(failed)
+    range_blame = blame(failed)
     if checkout is None or failed.range is None or failed.revisions is None:
-        return whole
+        return range_blame
     try:
         commits = checkout.commits(*failed.range)
         inputs = Inputs(checkout, failed.revisions[1].path, failed.range)
     except GitFailed:
-        return whole
+        return range_blame
     candidates = tuple(commit for commit in commits if not inputs.files.isdisjoint(commit.files))
     if not candidates:
         return Blame(failed.range)
@@ -104,7 +107,7 @@ def of_folder(failed: Difference, checkout: Checkout | None) -> Blame:
     )
 
 
-def _touches(
+def _classify_commits(
     checkout: Checkout, commits: list[Commit], changed: Difference, folder: str
 ) -> dict[Commit, Touch]:
     ends = (commits[0].id, commits[-1].parents[0]) if commits else ()
@@ -112,7 +115,7 @@ def _touches(
     return {commit: manifests.touch(checkout, commit, inputs, changed) for commit in commits}
 
 
-def _has_rivals(touches: dict[Commit, Touch], changed: Difference) -> bool:
+def _has_other_candidates(touches: dict[Commit, Touch], changed: Difference) -> bool:
     """Whether another commit may have contributed. A single field or a new file has only one author."""
     return Touch.PERHAPS in touches.values() and changed.action == "changed" and len(changed.fields) != 1
 
@@ -120,18 +123,20 @@ def _has_rivals(touches: dict[Commit, Touch], changed: Difference) -> bool:
 def revert(commits: tuple[Commit, ...]) -> str:
     """Return the command that reverts commits, given the newest first."""
     mainline = ["-m", "1"] if any(len(commit.parents) > 1 for commit in commits) else []
-    return shlex.join(["git", "revert", "--no-edit", *mainline, *(_short(commit.id) for commit in commits)])
+    return shlex.join(
+        ["git", "revert", "--no-edit", *mainline, *(_abbreviate_revision(commit.id) for commit in commits)]
+    )
 
 
-def _rollback(changed: Difference) -> str:
+def _build_rollback_command(changed: Difference) -> str:
     """Return a `kubectl rollout undo` command if only a Deployment's pod template changed."""
     only_template = changed.fields and all(
-        found.path.startswith("spec.template.") for found in changed.fields
+        field.path.startswith("spec.template.") for field in changed.fields
     )
     if changed.object.kind != "Deployment" or not (only_template and changed.rollout.isdecimal()):
         return ""
     return changed.object.kubectl("rollout undo", f"--to-revision={changed.rollout}")
 
 
-def _short(revision: str) -> str:
+def _abbreviate_revision(revision: str) -> str:
     return revision[:SHORT_COMMIT] if commit_of(revision) == revision else revision

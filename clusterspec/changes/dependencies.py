@@ -17,7 +17,7 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 
 CONTROLLING = ("Deployment", "StatefulSet", "DaemonSet")
 _BUILT_IN = re.compile(r"|apps|batch|policy|autoscaling|(?!gateway\.|snapshot\.)[a-z.]+\.k8s\.io")
-_WRITING = frozenset({"*", "update", "patch"})
+_WRITE_VERBS = frozenset({"*", "update", "patch"})
 # serviceMonitorSelector, ruleSelector
 _SELECTOR_OF_A_KIND = re.compile(r"(\w+?)(?<!Namespace)Selector")
 
@@ -57,13 +57,15 @@ class Dependencies:
         for ref, item in snapshot.objects.items():
             if group := group_of(item):
                 self._custom[group].append(ref)
-        self.controllers = self._controllers()
+        self.controllers = self._find_controllers()
 
     def calls(self, ref: Ref) -> list[Ref]:
         """Return the Services whose hostnames appear in an object's configuration."""
         references = self._references.of.get(ref, ())
         return [
-            found.target for found in references if found.target.kind == "Service" and found.need == "perhaps"
+            reference.target
+            for reference in references
+            if reference.target.kind == "Service" and reference.need == "perhaps"
         ]
 
     def uses(self, ref: Ref) -> Iterator[Ref]:
@@ -73,8 +75,8 @@ class Dependencies:
             if reference.target not in called and reference.role != "prerequisite":
                 yield reference.target
         yield from self._references.makers.get(ref, ())
-        if above := owner(snapshot, ref):
-            yield above
+        if parent := owner(snapshot, ref):
+            yield parent
         if ref.kind == "Service":
             yield from Service(snapshot, ref).workloads()
         elif ref.kind in ROUTES or ref.kind == "Gateway":
@@ -82,15 +84,17 @@ class Dependencies:
         elif ref.kind == "ServiceAccount":
             yield from self._bindings.get(ref, ())
         if pod := template(item):
-            yield from self._of_workload(ref, pod)
-        yield from self._selected_by(ref, item)
-        yield from self._attached_to(ref)
+            yield from self._find_workload_dependencies(ref, pod)
+        yield from self._find_selected_objects(ref, item)
+        yield from self._find_attachments(ref)
 
-    def _of_workload(self, ref: Ref, pod: JsonObject) -> Iterator[Ref]:
+    def _find_workload_dependencies(self, ref: Ref, pod: JsonObject) -> Iterator[Ref]:
         snapshot = self._snapshot
         if ref not in self._references.of:  # it has no pods now
             yield from (
-                found.target for found in of_pod(snapshot, ref.namespace, pod) if found.need != "perhaps"
+                reference.target
+                for reference in of_pod(snapshot, ref.namespace, pod)
+                if reference.need != "perhaps"
             )
         for kind in ("LimitRange", "ResourceQuota"):
             yield from snapshot.of(kind, ref.namespace)
@@ -99,42 +103,42 @@ class Dependencies:
                 if selects(table(item, "spec", field), labels(pod)):
                     yield policy
 
-    def _attached_to(self, ref: Ref) -> Iterator[Ref]:
+    def _find_attachments(self, ref: Ref) -> Iterator[Ref]:
         """Yield the autoscalers and Gateway API policies that target an object."""
         for other, reference in self._references.to.get(ref, ()):
             if reference.role in {"scale-target", "policy-target"}:
                 yield other
 
-    def _selected_by(self, ref: Ref, item: JsonObject) -> Iterator[Ref]:
+    def _find_selected_objects(self, ref: Ref, item: JsonObject) -> Iterator[Ref]:
         """Yield the objects that a custom resource selects, such as the rules of a Prometheus."""
         group = group_of(item)
         for field, selector in table(item, "spec").items() if group else ():
-            if (named := _SELECTOR_OF_A_KIND.fullmatch(field)) and isinstance(selector, dict):
-                everywhere = f"{named[1]}NamespaceSelector" in item["spec"]
+            if (match := _SELECTOR_OF_A_KIND.fullmatch(field)) and isinstance(selector, dict):
+                everywhere = f"{match[1]}NamespaceSelector" in item["spec"]
                 yield from (
                     other
                     for other in self._custom[group]
-                    if other.kind.lower().endswith(named[1].lower())
+                    if other.kind.lower().endswith(match[1].lower())
                     and (everywhere or other.namespace == ref.namespace)
                     and selects(table(item, "spec", field), labels(self._snapshot.get(other)))
                 )
 
-    def _controllers(self) -> Mapping[str, tuple[Ref, ...]]:
-        found = defaultdict[str, dict[Ref, None]](dict)
+    def _find_controllers(self) -> Mapping[str, tuple[Ref, ...]]:
+        writers = defaultdict[str, dict[Ref, None]](dict)
         for kind in CONTROLLING:
             for workload, item in self._snapshot.of(kind).items():
                 account = table(template(item), "spec").get("serviceAccountName") or "default"
-                for rule in self._rules(Ref("ServiceAccount", workload.namespace, account)):
-                    if not _WRITING.isdisjoint(rule.get("verbs") or ()):
+                for rule in self._list_rbac_rules(Ref("ServiceAccount", workload.namespace, account)):
+                    if not _WRITE_VERBS.isdisjoint(rule.get("verbs") or ()):
                         for group in rule.get("apiGroups") or ():
-                            found[group][workload] = None
+                            writers[group][workload] = None
         return {
-            group: tuple(found[group])
-            for group in sorted(found)
+            group: tuple(writers[group])
+            for group in sorted(writers)
             if not _BUILT_IN.fullmatch(group) and group != "*"
         }
 
-    def _rules(self, account: Ref) -> Iterator[JsonObject]:
+    def _list_rbac_rules(self, account: Ref) -> Iterator[JsonObject]:
         for binding in self._bindings.get(account, ()):
             for role in self._references.of.get(binding, ()):
                 yield from tables(self._snapshot.get(role.target).get("rules"))

@@ -27,17 +27,17 @@ _VALUES_OF_A_RELEASE = frozenset({"ConfigMap", "Secret", "OCIRepository", "HelmR
 
 def differences(before: Fingerprint, after: Fingerprint) -> tuple[Difference, ...]:
     """Return the added, removed and changed objects. Skip objects that either run could not read."""
-    found = (difference(before, after, ref) for ref in sorted({*before.objects, *after.objects}))
-    return tuple(filter(None, found))
+    changes = (difference(before, after, ref) for ref in sorted({*before.objects, *after.objects}))
+    return tuple(filter(None, changes))
 
 
 def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference | None:
     """Return how one object differs; None if it does not, or if that is not known."""
     old, new = before.objects.get(ref), after.objects.get(ref)
     if not (old and new) and generated_name(ref.name) != ref.name:
-        if old and _other_generation(after, ref):
+        if old and _find_other_generation(after, ref):
             return None
-        old = old or _other_generation(before, ref)
+        old = old or _find_other_generation(before, ref)
     changed: tuple[Field, ...] = ()
     action: Action = "changed"
     if old and new:
@@ -46,7 +46,7 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
             return None
         if old.fields != new.fields:
             alike = before.scrubbed == after.scrubbed
-            changed = tuple(_fields(old, new, has_digests=has_digests, alike=alike))
+            changed = tuple(_diff_fields(old, new, has_digests=has_digests, alike=alike))
         if not changed and (has_digests or not _may_differ_unseen(old, new)):
             return None
     elif (new and before.lacks(ref)) or (old and after.lacks(ref)):
@@ -55,8 +55,8 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
         return None
     # The removal of a field, or a change of a label, may leave the time of the last write as it was.
     at, by = (new.written, new.by) if new and (not old or new.written > old.written) else ("", "")
-    declared_by, applier = _origin(after if new else before, ref)
-    found = Difference(
+    declared_by, applier = _trace_origin(after if new else before, ref)
+    change = Difference(
         ref,
         action,
         changed,
@@ -67,9 +67,9 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
         declared_by=declared_by,
         rollout=old.rollout if old else "",
     )
-    if applier and _came_from_git(found, before, after):
-        return replace(found, revisions=moved(before, after, applier))
-    return found
+    if applier and _came_from_git(change, before, after):
+        return replace(change, revisions=moved(before, after, applier))
+    return change
 
 
 def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint) -> bool:
@@ -87,7 +87,7 @@ def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint)
     return not (is_of_flux and after.objects.get(changed.object, State()).written)
 
 
-def _other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
+def _find_other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
     """Return the newest version of a generated ConfigMap that has a different hash suffix."""
     name = generated_name(ref.name)
     others = (
@@ -99,7 +99,7 @@ def _other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
     return max(others, key=lambda state: state.written, default=None)
 
 
-def _fields(old: State, new: State, *, has_digests: bool, alike: bool) -> Iterator[Field]:
+def _diff_fields(old: State, new: State, *, has_digests: bool, alike: bool) -> Iterator[Field]:
     """Yield the changed fields, metadata last.
 
     `alike` means that both states were scrubbed in the same way, so a missing field is a real difference.
@@ -108,7 +108,9 @@ def _fields(old: State, new: State, *, has_digests: bool, alike: bool) -> Iterat
         was, now = old.fields.get(path), new.fields.get(path)
         if was is None or now is None:
             if alike:
-                yield Field(path, "added" if was is None else "removed", _shown(was), _shown(now))
+                yield Field(
+                    path, "added" if was is None else "removed", _format_value(was), _format_value(now)
+                )
         elif was != now:
             hidden = was.startswith(HIDDEN) + now.startswith(HIDDEN)
             # If only one side hides the value, either the value or the redaction rules changed.
@@ -116,11 +118,13 @@ def _fields(old: State, new: State, *, has_digests: bool, alike: bool) -> Iterat
             if (alike and was_written) if hidden == 1 else (has_digests or not hidden):
                 is_time = path == fields.WRITTEN
                 yield (
-                    Field("data", "changed") if is_time else Field(path, "changed", _shown(was), _shown(now))
+                    Field("data", "changed")
+                    if is_time
+                    else Field(path, "changed", _format_value(was), _format_value(now))
                 )
 
 
-def _shown(value: str | None) -> str:
+def _format_value(value: str | None) -> str:
     return "" if value is None or value == PRESENT or value.startswith(HIDDEN) else value
 
 
@@ -128,7 +132,7 @@ def _may_differ_unseen(old: State, new: State) -> bool:
     return bool(old.version and new.version) and old.version != new.version
 
 
-def _origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], Ref | None]:
+def _trace_origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], Ref | None]:
     """Return the objects whose manifests define an object, and their Kustomization or Application."""
     declared_by = [ref]
     for _ in range(_LONGEST_CHAIN):
@@ -137,19 +141,30 @@ def _origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], Ref | 
             declared_by += (used for used in state.uses if used.kind in _VALUES_OF_A_RELEASE)
         if state.applier and state.applier.kind != "HelmRelease":
             return tuple(dict.fromkeys(declared_by)), state.applier
-        if (above := state.applier or state.owner) is None:
+        if (parent := state.applier or state.owner) is None:
             break
-        declared_by.append(ref := above)
+        declared_by.append(ref := parent)
     return tuple(dict.fromkeys(declared_by)), None
 
 
 def moved(before: Fingerprint, after: Fingerprint, applier: Ref) -> tuple[Revision, Revision] | None:
     """Return an applier's old and new revision, if exactly one of its sources advanced."""
-    old, new = ([found for found in side.revisions if found.applier == applier] for side in (before, after))
+    old, new = (
+        [revision for revision in side.revisions if revision.applier == applier] for side in (before, after)
+    )
     for now in new[len(old) :]:
         # A new applier has no old revision, so use the revision of other appliers of the same source.
-        beside = {found.applied for found in before.revisions if found.url and found.url == now.url}
-        old.append(Revision(applier, beside.pop() if len(beside) == 1 else "", url=now.url, path=now.path))
+        sibling_revisions = {
+            revision.applied for revision in before.revisions if revision.url and revision.url == now.url
+        }
+        old.append(
+            Revision(
+                applier,
+                sibling_revisions.pop() if len(sibling_revisions) == 1 else "",
+                url=now.url,
+                path=now.path,
+            )
+        )
     moved = [
         (was, now)
         for was, now in zip(old, new, strict=False)

@@ -20,7 +20,7 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 
 WRITTEN = "data (last written)"
 """The pseudo-field whose timestamp represents all the values of a Secret."""
-_MOST_FIELDS = 400
+_MAX_FIELDS = 400
 _DEPTHS = (12, 6, 3, 1)
 """Nesting limits, tried in order until the object has few enough fields. Deeper levels are hashed."""
 _NOT_DECLARED = frozenset({"apiVersion", "kind", "metadata", "status"})
@@ -76,18 +76,18 @@ def of_object(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
     """Return the fields of an unscrubbed object. `ref` salts the digests."""
     metadata = table(item, "metadata")
     declared = {name: value for name, value in item.items() if name not in _NOT_DECLARED}
-    noted = {
+    annotations = {
         name: value for name, value in table(metadata, "annotations").items() if not _BOOKKEEPING.match(name)
     }
     if ref.kind == "Secret":
-        return _of_secret(item)
+        return _flatten_secret(item)
     if ref.kind == "Node":
-        return _of_node(ref, item, key)
-    declared["metadata"] = {"labels": table(metadata, "labels"), "annotations": noted}
+        return _flatten_node(ref, item, key)
+    declared["metadata"] = {"labels": table(metadata, "labels"), "annotations": annotations}
     fields: dict[str, str] = {}
     for depth in _DEPTHS:
         fields = dict(_Flattener(ref, key, depth).mapping((), declared))
-        if len(fields) <= _MOST_FIELDS:
+        if len(fields) <= _MAX_FIELDS:
             break
     return fields
 
@@ -104,11 +104,11 @@ def last_write(item: JsonObject) -> tuple[str, str]:
 
 def _owns_declared_fields(entry: JsonObject) -> bool:
     # A snapshot has the names of the fields in a list.
-    tops = [*(top[2:] for top in table(entry, "fieldsV1")), *(entry.get("fields") or ())]
-    return any(str(top).partition(".")[0] not in _NOT_DECLARED for top in tops)
+    top_level_fields = [*(top[2:] for top in table(entry, "fieldsV1")), *(entry.get("fields") or ())]
+    return any(str(top).partition(".")[0] not in _NOT_DECLARED for top in top_level_fields)
 
 
-def _of_secret(item: JsonObject) -> dict[str, str]:
+def _flatten_secret(item: JsonObject) -> dict[str, str]:
     """Return a Secret's keys and write time. Annotations may leak values or hashes and are omitted."""
     fields = {f"data.{name}": PRESENT for name in table(item, "data") if is_name(name)}
     if "data" in item and (written := last_write(item)[0]):
@@ -116,9 +116,9 @@ def _of_secret(item: JsonObject) -> dict[str, str]:
     return fields
 
 
-def _of_node(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
+def _flatten_node(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
     """Return a node's versions, labels and scheduling settings, without Kubernetes' own state taints."""
-    spec, programs = table(item, "spec"), table(item, "status", "nodeInfo")
+    spec, node_info = table(item, "spec"), table(item, "status", "nodeInfo")
     taints = [taint for taint in tables(spec.get("taints")) if not str(taint.get("key")).startswith("node.")]
     declared = {
         "spec": {"unschedulable": spec.get("unschedulable"), "taints": taints},
@@ -126,7 +126,7 @@ def _of_node(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
     }
     versions = ("kubeletVersion", "osImage", "kernelVersion", "containerRuntimeVersion")
     return {
-        **{name: str(programs[name]) for name in versions if name in programs},
+        **{name: str(node_info[name]) for name in versions if name in node_info},
         **dict(_Flattener(ref, key, _DEPTHS[0]).mapping((), declared)),
     }
 
@@ -141,7 +141,7 @@ def is_name(word: str) -> bool:
 
 
 @lru_cache(maxsize=16384)
-def _tells_of_a_secret(name: str) -> bool:
+def _is_sensitive_name(name: str) -> bool:
     return _SECRET_NAME.search(name) is not None
 
 
@@ -155,54 +155,54 @@ class _Flattener:
         unnamed = {str(name): value for name, value in mapping.items() if not is_name(str(name))}
         for name, value in mapping.items():
             if str(name) not in unnamed:
-                yield from self._value((*names, str(name)), value)
+                yield from self._flatten_value((*names, str(name)), value)
         if unnamed:
-            yield self._hidden((*names, "(other keys)"), unnamed)
+            yield self._hash_value((*names, "(other keys)"), unnamed)
 
-    def _value(self, names: tuple[str, ...], value: object) -> Iterator[tuple[str, str]]:
+    def _flatten_value(self, names: tuple[str, ...], value: object) -> Iterator[tuple[str, str]]:
         if value is None or value == [] or (names[0] == "metadata" and value == {}):
             return
         if not isinstance(value, dict | list):
-            yield self._scalar(names, value)
+            yield self._flatten_scalar(names, value)
         elif not value:
-            yield _path(names), PRESENT
+            yield _join_path(names), PRESENT
         elif len(names) >= self._depth or self._may_have_secret_keys(names):
-            yield self._hidden(names, cast("object", value))
+            yield self._hash_value(names, cast("object", value))
         elif isinstance(value, dict):
             yield from self.mapping(names, cast("JsonObject", value))
         elif names[-1] in {"args", "command"}:
-            yield from self._arguments(names, [str(word) for word in cast("list[Any]", value)])
+            yield from self._flatten_arguments(names, [str(word) for word in cast("list[Any]", value)])
         else:
-            yield from self._entries(names, cast("list[Any]", value))
+            yield from self._flatten_list(names, cast("list[Any]", value))
 
     @staticmethod
     def _may_have_secret_keys(names: tuple[str, ...]) -> bool:
         is_free = not _FREE_FORM.isdisjoint(names[:-1]) and not names[-1].endswith(("]", "Ref"))
         return names[-1] in {"encryptedData", "stringData", "sops"} or (
-            is_free and _tells_of_a_secret(names[-1])
+            is_free and _is_sensitive_name(names[-1])
         )
 
-    def _entries(self, names: tuple[str, ...], entries: list[Any]) -> Iterator[tuple[str, str]]:
+    def _flatten_list(self, names: tuple[str, ...], entries: list[Any]) -> Iterator[tuple[str, str]]:
         """Flatten a list. Entries are keyed by name if possible, so an insertion does not shift the rest."""
         own_names = [str(table(entry).get("name", "")) for entry in entries]
         if all(map(is_name, own_names)) and len({*own_names}) == len(entries):
             for name, entry in zip(own_names, entries, strict=True):
                 rest = {field: value for field, value in entry.items() if field != "name"}
-                yield from self._value((*names, f"[{name}]"), rest)
+                yield from self._flatten_value((*names, f"[{name}]"), rest)
         elif not any(isinstance(entry, dict | list) for entry in entries):
-            yield self._scalar(names, ", ".join(map(str, entries)))
+            yield self._flatten_scalar(names, ", ".join(map(str, entries)))
         elif names == ("rules",):  # RBAC rules are numerous and unnamed
-            yield self._hidden(names, entries)
+            yield self._hash_value(names, entries)
         else:
             for number, entry in enumerate(entries):
-                yield from self._value((*names, f"[{number}]"), entry)
+                yield from self._flatten_value((*names, f"[{number}]"), entry)
 
-    def _arguments(self, names: tuple[str, ...], words: Sequence[str]) -> Iterator[tuple[str, str]]:
+    def _flatten_arguments(self, names: tuple[str, ...], words: Sequence[str]) -> Iterator[tuple[str, str]]:
         """Yield one field per long option, and one hashed field for all remaining arguments."""
         options: list[tuple[str, str | None]] = []
         others: list[str] = []
         for before, word in zip(("", *words), words, strict=False):
-            may_be_value = before.startswith("-") and "=" not in before and _tells_of_a_secret(before)
+            may_be_value = before.startswith("-") and "=" not in before and _is_sensitive_name(before)
             if (option := _OPTION.fullmatch(word)) and is_name(option[1]) and not may_be_value:
                 options.append((option[1], option[2]))
             else:
@@ -211,45 +211,49 @@ class _Flattener:
         for name in times:
             values = [value for other, value in options if other == name and value is not None]
             place = (*names, f"[{name}]")
-            yield self._scalar(place, ", ".join(values)) if values else (_path(place), PRESENT)
+            yield self._flatten_scalar(place, ", ".join(values)) if values else (_join_path(place), PRESENT)
         if others:
-            yield self._hidden(names, others)
+            yield self._hash_value(names, others)
 
-    def _scalar(self, names: tuple[str, ...], value: object) -> tuple[str, str]:
-        shown = json.dumps(value) if isinstance(value, bool) else str(value)
-        if not shown:
-            return _path(names), '""'
-        return (_path(names), shown) if _is_public(names, value, shown) else self._hidden(names, value)
+    def _flatten_scalar(self, names: tuple[str, ...], value: object) -> tuple[str, str]:
+        value_text = json.dumps(value) if isinstance(value, bool) else str(value)
+        if not value_text:
+            return _join_path(names), '""'
+        return (
+            (_join_path(names), value_text)
+            if _is_public(names, value, value_text)
+            else self._hash_value(names, value)
+        )
 
-    def _hidden(self, names: tuple[str, ...], value: object) -> tuple[str, str]:
-        path = _path(names)
-        whole = value if isinstance(value, str) else json.dumps(value, sort_keys=True, default=str)
-        return path, HIDDEN + self._key.digest(self._object, path, whole)
+    def _hash_value(self, names: tuple[str, ...], value: object) -> tuple[str, str]:
+        path = _join_path(names)
+        serialized = value if isinstance(value, str) else json.dumps(value, sort_keys=True, default=str)
+        return path, HIDDEN + self._key.digest(self._object, path, serialized)
 
 
-def _path(names: tuple[str, ...]) -> str:
+def _join_path(names: tuple[str, ...]) -> str:
     return ".".join(names).replace(".[", "[")
 
 
-def _is_public(names: tuple[str, ...], value: object, shown: str) -> bool:
+def _is_public(names: tuple[str, ...], value: object, value_text: str) -> bool:
     field = names[-1]
     if isinstance(value, bool):
         return True
     if not _FREE_FORM.isdisjoint(names) or field == "value":
-        return _is_harmless_setting(names[-2] if field == "value" and names[1:] else field, shown)
+        return _is_harmless_setting(names[-2] if field == "value" and names[1:] else field, value_text)
     if field == "image":
-        return _IMAGE.fullmatch(shown) is not None
+        return _IMAGE.fullmatch(value_text) is not None
     if _NAMING_FIELD.fullmatch(field) or names[-2:-1] in {("labels",), ("matchLabels",), ("selector",)}:
         # The path of a webhook may be its secret.
-        is_plain = field != "path" or all(is_name(part) for part in shown.split("/") if part)
-        return is_plain and _NAMING_VALUE.fullmatch(shown) is not None and "//" not in shown
+        is_plain = field != "path" or all(is_name(part) for part in value_text.split("/") if part)
+        return is_plain and _NAMING_VALUE.fullmatch(value_text) is not None and "//" not in value_text
     if isinstance(value, int):
-        return not _tells_of_a_secret(field) and _COUNT.fullmatch(shown) is not None
-    return _is_harmless_setting(field, shown)
+        return not _is_sensitive_name(field) and _COUNT.fullmatch(value_text) is not None
+    return _is_harmless_setting(field, value_text)
 
 
 def _is_harmless_setting(name: str, value: str) -> bool:
-    if _tells_of_a_secret(name.rstrip("]")):
+    if _is_sensitive_name(name.rstrip("]")):
         return False
     is_version = _VERSION_FIELD.fullmatch(name) and _VERSION.fullmatch(value)
     return bool(

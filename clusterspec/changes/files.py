@@ -19,16 +19,16 @@ from clusterspec.state import atomic
 from clusterspec.state.formats import Format, Unreadable
 
 FILE = store.FINGERPRINT_FILE
-_LARGEST_BYTES = 256 * 1024 * 1024
+_MAX_BYTES = 256 * 1024 * 1024
 """The size limit after decompression."""
 
 
-def _unpacked(file: Path) -> object:
+def _read_gzipped_json(file: Path) -> object:
     with gzip.open(file) as packed:
-        return json.loads(packed.read(_LARGEST_BYTES))
+        return json.loads(packed.read(_MAX_BYTES))
 
 
-FORMAT = Format("fingerprint", load=_unpacked)
+FORMAT = Format("fingerprint", load=_read_gzipped_json)
 
 
 def save(fingerprint: Fingerprint, file: Path, redactor: Redactor | None = None) -> None:
@@ -39,24 +39,26 @@ def save(fingerprint: Fingerprint, file: Path, redactor: Redactor | None = None)
         "key": fingerprint.key,
         "scrubbed": fingerprint.scrubbed,
         "complete": fingerprint.complete,
-        "revisions": [{**asdict(found), "applier": str(found.applier)} for found in fingerprint.revisions],
+        "revisions": [
+            {**asdict(revision), "applier": str(revision.applier)} for revision in fingerprint.revisions
+        ],
         "controllers": fingerprint.controllers,
-        "objects": {str(ref): _of_state(state) for ref, state in fingerprint.objects.items()},
+        "objects": {str(ref): _serialize_state(state) for ref, state in fingerprint.objects.items()},
     }
     content = json.dumps(FORMAT.versioned(document), separators=(",", ":"), default=str)
     redactor = redactor or Redactor()
     if redactor.leaks(content.encode()):
-        content = json.dumps(_redacted(json.loads(content), redactor), separators=(",", ":"))
+        content = json.dumps(_drop_leaking_objects(json.loads(content), redactor), separators=(",", ":"))
         store.write(file, gzip.compress(content.encode(), mtime=0), redactor, list)
     else:
         atomic.write(file, gzip.compress(content.encode(), compresslevel=6, mtime=0))
 
 
-def _of_state(state: State) -> dict[str, object]:
+def _serialize_state(state: State) -> dict[str, object]:
     return {name: value for name in State.__slots__ if (value := getattr(state, name))}
 
 
-def _redacted(document: dict[str, Any], redactor: Redactor) -> dict[str, Any]:
+def _drop_leaking_objects(document: dict[str, Any], redactor: Redactor) -> dict[str, Any]:
     """Drop objects that contain one of the run's credentials, and mark their kinds as incomplete."""
     leaking = {
         name
@@ -67,13 +69,15 @@ def _redacted(document: dict[str, Any], redactor: Redactor) -> dict[str, Any]:
     return {
         **document,
         "objects": {name: state for name, state in document["objects"].items() if name not in leaking},
-        "complete": {kind: places for kind, places in document["complete"].items() if kind not in kinds},
+        "complete": {
+            kind: namespaces for kind, namespaces in document["complete"].items() if kind not in kinds
+        },
     }
 
 
 def load(file: Path) -> Fingerprint:
     """Read the file. Raises ``Unreadable``."""
-    return FORMAT.read(file, lambda document: _adapter().validate_python(_with_refs(document)))
+    return FORMAT.read(file, lambda document: _adapter().validate_python(_parse_refs(document)))
 
 
 def of_run(folder: Path) -> Fingerprint | None:
@@ -89,7 +93,7 @@ def _adapter() -> TypeAdapter[Fingerprint]:
     return TypeAdapter(Fingerprint)
 
 
-def _with_refs(document: dict[str, Any]) -> dict[str, Any]:
+def _parse_refs(document: dict[str, Any]) -> dict[str, Any]:
     def state(stored: dict[str, Any]) -> dict[str, Any]:
         edges = {name: [*map(Ref.read, stored.get(name, ()))] for name in ("uses", "calls")}
         return {

@@ -42,7 +42,7 @@ def take(
         CannotObserve: the API does not answer, or does not list the pods.
 
     """
-    declared = _Declared(key.of(api))
+    declared = _FingerprintBuilder(key.of(api))
     snapshot = live.take(api, namespace, secrets=secrets, logs=logs, before_scrubbing=declared.read)
     return snapshot, declared.fingerprint(snapshot)
 
@@ -54,19 +54,19 @@ def of_objects(
     complete: Mapping[str, Iterable[str]] | None = None,
 ) -> Fingerprint:
     """Return the fingerprint of unscrubbed objects. See `health.of_objects` for `taken` and `complete`."""
-    declared = _Declared(secret)
+    declared = _FingerprintBuilder(secret)
     declared.read(items)
     return declared.fingerprint(files.of_objects(items, (), taken, complete))
 
 
 def of_snapshot(snapshot: Snapshot) -> Fingerprint:
     """Return a snapshot's fingerprint. Changes to scrubbed values show only as a new object version."""
-    declared = _Declared(Key())
+    declared = _FingerprintBuilder(Key())
     declared.read(list(snapshot.objects.values()))
     return declared.fingerprint(snapshot, scrubbed=True)
 
 
-class _Declared:
+class _FingerprintBuilder:
     """Collects the data that is only available before the objects are scrubbed."""
 
     def __init__(self, secret: Key) -> None:
@@ -76,13 +76,15 @@ class _Declared:
         self._revisions: tuple[Revision, ...] = ()
 
     def read(self, items: Sequence[JsonObject]) -> None:
-        lasting = [(ref_of(item), item) for item in items if _is_declared(item)]
-        settings = {ref for ref, _ in lasting if ref.kind in {"ConfigMap", "Secret"}}
-        for ref, item in lasting:
+        declared_objects = [(ref_of(item), item) for item in items if _is_declared(item)]
+        settings = {ref for ref, _ in declared_objects if ref.kind in {"ConfigMap", "Secret"}}
+        for ref, item in declared_objects:
             self._fields[str(item.get("apiVersion")), ref] = fields.of_object(ref, item, self._key)
             words = sorted(dependencies.words_of_arguments(item))
-            named = (Ref(kind, ref.namespace, word) for word in words for kind in ("ConfigMap", "Secret"))
-            self._named[ref] = [setting for setting in named if setting in settings]
+            candidates = (
+                Ref(kind, ref.namespace, word) for word in words for kind in ("ConfigMap", "Secret")
+            )
+            self._named[ref] = [setting for setting in candidates if setting in settings]
         self._revisions = revisions.of_objects(items)
 
     def fingerprint(self, snapshot: Snapshot, *, scrubbed: bool = False) -> Fingerprint:
@@ -96,17 +98,17 @@ class _Declared:
             # A chart's values configure what it renders; a Kustomization passes manifests on.
             release = [applier] if applier and applier.kind == "HelmRelease" else []
             uses = dict.fromkeys((*edges.uses(ref), *self._named.get(ref, ()), *release))
-            written, by = fields.last_write(item)
+            written, manager = fields.last_write(item)
             objects[ref] = State(
-                fields=_without_scaling(snapshot, ref, declared),
+                fields=_drop_autoscaled_replicas(snapshot, ref, declared),
                 version=str(metadata.get("generation") or written),
                 written=written,
-                by=by,
+                by=manager,
                 applier=applier,
                 owner=owner(snapshot, ref),
                 uses=tuple(other for other in uses if other != ref and other.kind not in _NEVER_DECLARED),
                 calls=tuple(dict.fromkeys(edges.calls(ref))),
-                hosts=tuple(dict.fromkeys(map(str, _hosts(ref, item)))),
+                hosts=tuple(dict.fromkeys(map(str, _list_hosts(ref, item)))),
                 group=group_of(item),
                 rollout=RolloutStatus("Deployment", item).revision,
             )
@@ -114,7 +116,9 @@ class _Declared:
             taken=text.timestamp(snapshot.taken),
             key=self._key.name,
             objects=objects,
-            complete={kind: tuple(sorted(places)) for kind, places in sorted(snapshot.complete.items())},
+            complete={
+                kind: tuple(sorted(namespaces)) for kind, namespaces in sorted(snapshot.complete.items())
+            },
             revisions=self._revisions,
             controllers=edges.controllers,
             scrubbed=scrubbed,
@@ -131,13 +135,13 @@ def _is_declared(item: JsonObject) -> bool:
     return not owners or is_static_pod or kind in _DECLARED_BY_AN_OPERATOR
 
 
-def _hosts(ref: Ref, item: JsonObject) -> list[str]:
+def _list_hosts(ref: Ref, item: JsonObject) -> list[str]:
     if ref.kind == "Service":
         return routes.published(item)
     return routes.hosts(item) if ref.kind in ROUTES else []
 
 
-def _without_scaling(snapshot: Snapshot, ref: Ref, declared: Mapping[str, str]) -> Mapping[str, str]:
+def _drop_autoscaled_replicas(snapshot: Snapshot, ref: Ref, declared: Mapping[str, str]) -> Mapping[str, str]:
     """Remove `spec.replicas` if an autoscaler manages it."""
     if any(use.role == "scale-target" for _, use in snapshot.derived(References).to.get(ref, ())):
         return {path: value for path, value in declared.items() if path != "spec.replicas"}

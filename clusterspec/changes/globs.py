@@ -16,7 +16,7 @@ def has_wildcard(pattern: str) -> bool:
 
 def matches(pattern: str, path: str) -> bool:
     """Whether a pattern matches a whole path."""
-    return bool(re.fullmatch(_expression(pattern), path, re.DOTALL))
+    return bool(re.fullmatch(_translate_glob(pattern), path, re.DOTALL))
 
 
 def covers(pattern: str, path: str) -> bool:
@@ -25,18 +25,18 @@ def covers(pattern: str, path: str) -> bool:
 
 
 @lru_cache(maxsize=1024)
-def _expression(pattern: str) -> str:
-    return "".join(map(_of_piece, _PIECE.findall(pattern)))
+def _translate_glob(pattern: str) -> str:
+    return "".join(map(_translate_token, _PIECE.findall(pattern)))
 
 
-def _of_piece(piece: str) -> str:
+def _translate_token(piece: str) -> str:
     if piece in _WILD:
         return _WILD[piece]
     if len(piece) > 1 and piece[0] == "{":
-        return f"(?:{'|'.join(map(_expression, piece[1:-1].split(',')))})"
+        return f"(?:{'|'.join(map(_translate_glob, piece[1:-1].split(',')))})"
     if len(piece) > 1 and piece[0] == "[":
         members = piece[1:-1].lstrip("!^")
         ranges = re.findall(r"(.)(?:-(.))?", members, re.DOTALL)
-        listed = "".join(f"{re.escape(low)}-{re.escape(max(low, high))}" for low, high in ranges)
-        return f"[{'' if members == piece[1:-1] else '^/'}{listed}]"
+        character_class = "".join(f"{re.escape(low)}-{re.escape(max(low, high))}" for low, high in ranges)
+        return f"[{'' if members == piece[1:-1] else '^/'}{character_class}]"
     return re.escape(piece[-1])

@@ -14,7 +14,7 @@ from clusterspec.reports import history, store
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.past import Past
 
-_MOST_RUNS_BETWEEN = 50
+_MAX_RUNS_BETWEEN = 50
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,10 +32,10 @@ class PastRuns:
     def __init__(self, out: Path, run: Run, now: Fingerprint) -> None:
         self._out, self._run, self.now = out, run, now
         self._fingerprints: dict[str, Fingerprint | None] = {}
-        found = history.consult(
+        earlier_runs = history.consult(
             out, lambda index: index.runs(run.cluster, run.target, before=run.id), before=run.id
         )
-        self._runs: Sequence[Past] = [past for past in found if not past.faults]
+        self._runs: Sequence[Past] = [past for past in earlier_runs if not past.faults]
 
     def onset(
         self, scenario: str, was_absent: Callable[[Past], bool], was_there: Callable[[Past], bool]
@@ -47,7 +47,7 @@ class PastRuns:
             if past.verdicts.get(scenario) not in {Verdict.PASS, Verdict.FAIL}:
                 continue
             if was_absent(past):
-                if before := self._fingerprint(past.id):
+                if before := self._load_fingerprint(past.id):
                     return Onset(past, before, bad)
                 unbroken = False
             elif was_there(past) and unbroken:
@@ -58,7 +58,7 @@ class PastRuns:
 
     def first_with(self, onset: Onset) -> Fingerprint:
         """Return the fingerprint of the first run with a failure; if it has none, the present one."""
-        return (self._fingerprint(onset.bad.id) if onset.bad else None) or self.now
+        return (self._load_fingerprint(onset.bad.id) if onset.bad else None) or self.now
 
     def as_it_came(self, changed: Difference, onset: Onset) -> Difference | None:
         """Narrow a change to the closest runs before and after it; None if it came after the failure.
@@ -67,32 +67,38 @@ class PastRuns:
         """
         ref, last = changed.object, self.now
         until = self._run.id
-        if onset.bad and (first_red := self._fingerprint(onset.bad.id)):
+        if onset.bad and (first_red := self._load_fingerprint(onset.bad.id)):
             if difference(onset.before, first_red, ref):
                 last, until = first_red, onset.bad.id
             elif not _is_during(changed.at, onset.bad):
                 return None
         between = [folder.name for folder in store.saved(self._out) if onset.good.id < folder.name < until]
         first = onset.before
-        for seen in filter(None, map(self._fingerprint, between[:_MOST_RUNS_BETWEEN])):  # the newest first
-            if ref not in seen.objects and not seen.lacks(ref):
+        for intermediate in filter(
+            None, map(self._load_fingerprint, between[:_MAX_RUNS_BETWEEN])
+        ):  # the newest first
+            if ref not in intermediate.objects and not intermediate.lacks(ref):
                 continue
-            if not difference(onset.before, seen, ref):
-                first = seen if seen.key == onset.before.key else first
+            if not difference(onset.before, intermediate, ref):
+                first = intermediate if intermediate.key == onset.before.key else first
                 break
-            if not difference(seen, last, ref) and seen.key == last.key:
-                last = seen
+            if not difference(intermediate, last, ref) and intermediate.key == last.key:
+                last = intermediate
         return difference(first, last, ref) or changed
 
-    def _fingerprint(self, run_id: str) -> Fingerprint | None:
+    def _load_fingerprint(self, run_id: str) -> Fingerprint | None:
         """Load a run's fingerprint; None if the cluster has since been rebuilt, which changes everything."""
         if run_id not in self._fingerprints:
-            found = files.of_run(store.run_folder(self._out, run_id))
-            self._fingerprints[run_id] = found if found and found.cluster == self.now.cluster else None
+            fingerprint = files.of_run(store.run_folder(self._out, run_id))
+            self._fingerprints[run_id] = (
+                fingerprint if fingerprint and fingerprint.cluster == self.now.cluster else None
+            )
         return self._fingerprints[run_id]
 
 
 def _is_during(stamp: str, run: Past) -> bool:
     """Whether a time precedes the end of a run. A change can break a run after it took its fingerprint."""
-    then, began = text.moment(stamp), text.moment(run.started)
-    return then is not None and began is not None and (then - began).total_seconds() <= run.seconds
+    changed_at, began = text.moment(stamp), text.moment(run.started)
+    return (
+        changed_at is not None and began is not None and (changed_at - began).total_seconds() <= run.seconds
+    )

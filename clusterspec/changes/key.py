@@ -20,7 +20,7 @@ from clusterspec.probes.outcomes import CannotObserve
 VARIABLE = "CLUSTERSPEC_FINGERPRINT_KEY"
 SHORTEST_CHARACTERS = 32
 _DIGEST_CHARACTERS = 10
-_HOLDERS = (
+_KEY_OBJECT_PATHS = (
     "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager",
     "/api/v1/namespaces/default/endpoints/kubernetes",  # a control plane of one node may elect no leader
 )
@@ -49,14 +49,14 @@ def of(api: Api) -> Key:
     """Return the key from the environment variable if it is long enough, otherwise from the cluster."""
     secret = os.environ.get(VARIABLE, "").strip()
     if len(secret) < SHORTEST_CHARACTERS:
-        secret = _of_cluster(api.unrecorded())
+        secret = _read_cluster_key(api.unrecorded())
     if secret:
         sent.announce("the key of the fingerprint", secret)
     return Key(secret.encode(errors="backslashreplace"))
 
 
-def _of_cluster(api: Api) -> str:
-    for path in _HOLDERS:
+def _read_cluster_key(api: Api) -> str:
+    for path in _KEY_OBJECT_PATHS:
         with suppress(CannotObserve):
             holder = api.get("the key of the fingerprint", path, optional=True)
             if uid := part(holder or {}, "metadata").get("uid"):

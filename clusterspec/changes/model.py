@@ -102,8 +102,8 @@ class Fingerprint:
 
     def lacks(self, ref: Ref) -> bool:
         """Whether an object is known not to exist."""
-        places = self.complete.get(ref.kind, ())
-        return ref not in self.objects and (EVERYWHERE in places or ref.namespace in places)
+        namespaces = self.complete.get(ref.kind, ())
+        return ref not in self.objects and (EVERYWHERE in namespaces or ref.namespace in namespaces)
 
     def __repr__(self) -> str:
         return f"Fingerprint({len(self.objects)} objects at {self.taken})"
@@ -174,10 +174,10 @@ class Difference:
         """A readable summary of the changed fields."""
         if self.action != "changed":
             return "created" if self.action == "added" else "deleted"
-        shown = [str(changed) for changed in self.fields[:_FIELDS_SHOWN]]
-        if rest := len(self.fields) - len(shown) + self.cleared:
-            shown.append(text.counted(rest, "more field"))
-        return ", ".join(shown) or "a value that is not recorded was updated"
+        descriptions = [str(changed) for changed in self.fields[:_FIELDS_SHOWN]]
+        if rest := len(self.fields) - len(descriptions) + self.cleared:
+            descriptions.append(text.counted(rest, "more field"))
+        return ", ".join(descriptions) or "a value that is not recorded was updated"
 
     @property
     def when(self) -> str:

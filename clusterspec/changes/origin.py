@@ -17,7 +17,7 @@ from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.reports.model import Cause
 
 _APPLIERS = frozenset({"Application", "Kustomization"})
-_OF_MANIFESTS = Key(b"these digests are compared, and not kept")
+_COMPARISON_KEY = Key(b"these digests are compared, and not kept")
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,12 +36,12 @@ def changed_for(before: Fingerprint, after: Fingerprint, cause: Cause) -> list[D
     if not cause.object:
         return []
     subject = as_ref(cause.object)
-    found = [*paths.changed_on_path(before, after, [subject])]
+    changes = [*paths.changed_on_path(before, after, [subject])]
     rule = findings_catalogue.rule_of(cause.reason)
     if rule and rule.check == "references":
         users = (ref for ref, state in after.objects.items() if subject in state.uses)
-        found += filter(None, (diff.difference(before, after, user) for user in users))
-    return list({changed.object: changed for changed in found}.values())
+        changes += filter(None, (diff.difference(before, after, user) for user in users))
+    return list({changed.object: changed for changed in changes}.values())
 
 
 def as_ref(name: str) -> Ref:
@@ -54,14 +54,14 @@ def origin(before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Chec
     """Return a finding's likely origin. A commit is named only if it made all relevant changes."""
     if cause.object and (failed := of_failed_applier(before, after, cause, checkout)):
         return failed
-    every = changed_for(before, after, cause)
-    changes = relevant(every, cause.reason, cause.message, after) or every
+    all_changes = changed_for(before, after, cause)
+    changes = relevant(all_changes, cause.reason, cause.message, after) or all_changes
     return Origin(tuple(changes), blame_of(changes, checkout))
 
 
 def blame_of(changes: Sequence[Difference], checkout: Checkout | None) -> Blame:
     """Return the combined blame of the changes. It names a commit only if that commit made them all."""
-    return _together([_blame(changed, checkout) for changed in changes])
+    return _merge_blames([_blame(changed, checkout) for changed in changes])
 
 
 def of_failed_applier(
@@ -79,80 +79,97 @@ def of_failed_applier(
     named = [ref for ref in known if f"{ref.kind}/{ref.namespace}/{ref.name} " in cause.message]
     refused = [Difference(ref, "changed", declared_by=(ref,), revisions=revisions) for ref in named]
     if refused:
-        return Origin(blame=_together([commits.blame(changed, checkout) for changed in refused]))
+        return Origin(blame=_merge_blames([commits.blame(changed, checkout) for changed in refused]))
     return Origin(blame=commits.of_folder(Difference(applier, "changed", revisions=revisions), checkout))
 
 
 def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
     """Blame a change. If several commits edited the manifest, choose the last writer of each field."""
-    found = commits.blame(changed, checkout)
-    if found.commit or not (checkout and found.candidates and changed.fields):
-        return found
+    blame = commits.blame(changed, checkout)
+    if blame.commit or not (checkout and blame.candidates and changed.fields):
+        return blame
     try:
-        written = [(commit, _written(checkout, commit, changed.object)) for commit in found.candidates]
-        marking = {commit for commit, own in written if _only_marks(checkout, commit, changed, own)}
+        written = [
+            (commit, _list_written_fields(checkout, commit, changed.object)) for commit in blame.candidates
+        ]
+        cosmetic_commits = {
+            commit
+            for commit, written_paths in written
+            if _is_cosmetic_commit(checkout, commit, changed, written_paths)
+        }
     except GitFailed:
-        return found
+        return blame
     active = [field for field in changed.fields if not is_inert(changed, field)]
-    if not all(own for _, own in written):
-        return commits.blame(changed, checkout, cleared=marking) if active and marking else found
+    if not all(written_paths for _, written_paths in written):
+        return (
+            commits.blame(changed, checkout, cleared=cosmetic_commits)
+            if active and cosmetic_commits
+            else blame
+        )
     last = (
-        next((commit for commit, own in written if field.path in own), None)
+        next((commit for commit, written_paths in written if field.path in written_paths), None)
         for field in active or changed.fields
     )
     # A field that no commit has written is a default of the API.
     writers = tuple(dict.fromkeys(filter(None, last)))
-    return _of_commits(found.range, writers, is_known=len(writers) == 1) if writers else found
+    return _build_blame(blame.range, writers, is_known=len(writers) == 1) if writers else blame
 
 
-def _only_marks(checkout: Checkout, commit: Commit, changed: Difference, written: set[str]) -> bool:
+def _is_cosmetic_commit(checkout: Checkout, commit: Commit, changed: Difference, written: set[str]) -> bool:
     """Whether a commit changed only plain manifests, and only fields with no effect on this object."""
     if not (written and all(is_inert(changed, Field(path, "changed")) for path in written)):
         return False
-    read = (checkout.manifests(commit.id, file) for file in commit.files)
-    return all(found and all(table(one, "metadata").get("name") for one in found) for found in read)
+    parsed_files = (checkout.manifests(commit.id, file) for file in commit.files)
+    return all(
+        documents and all(table(manifest, "metadata").get("name") for manifest in documents)
+        for documents in parsed_files
+    )
 
 
-def _written(checkout: Checkout, commit: Commit, ref: Ref) -> set[str]:
+def _list_written_fields(checkout: Checkout, commit: Commit, ref: Ref) -> set[str]:
     """Return the fields that a commit changes in the manifest of an object; none if it has no plain one."""
     old, new = (
         {
             path: value
-            for manifest in _manifests(checkout, side, commit, ref)
+            for manifest in _flatten_manifests(checkout, revision, commit, ref)
             for path, value in manifest.items()
         }
-        for side in (commit.parents[0], commit.id)
+        for revision in (commit.parents[0], commit.id)
     )
     return {path for path in {*old, *new} if old.get(path) != new.get(path)}
 
 
-def _manifests(checkout: Checkout, side: str, commit: Commit, ref: Ref) -> Iterator[dict[str, str]]:
-    for manifest in (manifest for file in commit.files for manifest in checkout.manifests(side, file) or ()):
+def _flatten_manifests(
+    checkout: Checkout, revision: str, commit: Commit, ref: Ref
+) -> Iterator[dict[str, str]]:
+    for manifest in (
+        manifest for file in commit.files for manifest in checkout.manifests(revision, file) or ()
+    ):
         if (manifest.get("kind"), table(manifest, "metadata").get("name")) == (ref.kind, ref.name):
             yield (
-                _of_secret(manifest)
+                _flatten_secret(manifest)
                 if ref.kind == "Secret"
-                else fields.of_object(ref, manifest, _OF_MANIFESTS)
+                else fields.of_object(ref, manifest, _COMPARISON_KEY)
             )
 
 
-def _of_secret(manifest: JsonObject) -> dict[str, str]:
+def _flatten_secret(manifest: JsonObject) -> dict[str, str]:
     values = {**table(manifest, "data"), **table(manifest, "stringData")}
-    return {**{f"data.{name}": "" for name in values}, "data": _OF_MANIFESTS.digest(str(values))}
+    return {**{f"data.{name}": "" for name in values}, "data": _COMPARISON_KEY.digest(str(values))}
 
 
-def _together(blames: Sequence[Blame]) -> Blame:
+def _merge_blames(blames: Sequence[Blame]) -> Blame:
     if len(blames) <= 1:
         return next(iter(blames), Blame())
-    ranges = {found.range for found in blames if found.range}
+    ranges = {blame.range for blame in blames if blame.range}
     if len(ranges) != 1:
         return Blame()
-    candidates = tuple(dict.fromkeys(commit for found in blames for commit in found.candidates))
+    candidates = tuple(dict.fromkeys(commit for blame in blames for commit in blame.candidates))
     if not candidates:
-        return next(found for found in blames if found.range)
-    is_known = len(candidates) == 1 and all(found.commit for found in blames)
-    return _of_commits(ranges.pop(), candidates, is_known=is_known)
+        return next(blame for blame in blames if blame.range)
+    is_known = len(candidates) == 1 and all(blame.commit for blame in blames)
+    return _build_blame(ranges.pop(), candidates, is_known=is_known)
 
 
-def _of_commits(within: tuple[str, str] | None, candidates: tuple[Commit, ...], *, is_known: bool) -> Blame:
+def _build_blame(within: tuple[str, str] | None, candidates: tuple[Commit, ...], *, is_known: bool) -> Blame:
     return Blame(within, candidates, candidates[0] if is_known else None, commits.revert(candidates))

@@ -23,13 +23,13 @@ _LOGIN = re.compile(r"(?<=://)[^/]*@")
 def of_objects(items: Sequence[JsonObject]) -> tuple[Revision, ...]:
     """Return the revisions of all Kustomizations and Applications among these objects."""
     sources = {ref_of(item): item for item in items if flux.is_source(item) or item["kind"] == GENERATOR}
-    found: list[Revision] = []
+    revisions: list[Revision] = []
     for item in items:
         if argocd.is_application(item):
-            found += _of_application(item)
+            revisions += _read_application_revisions(item)
         elif kind_of(item["kind"], item.get("apiVersion")) == "Kustomization":
-            found.append(_of_kustomization(item, sources))
-    return tuple(sorted(found, key=lambda revision: revision.applier))
+            revisions.append(_read_kustomization_revision(item, sources))
+    return tuple(sorted(revisions, key=lambda revision: revision.applier))
 
 
 def without_login(url: object) -> str:
@@ -37,57 +37,59 @@ def without_login(url: object) -> str:
     return _LOGIN.sub("", free_text.of_field(str(url or ""))).partition("?")[0].partition("#")[0]
 
 
-def _of_kustomization(item: JsonObject, sources: Mapping[Ref, JsonObject]) -> Revision:
+def _read_kustomization_revision(item: JsonObject, sources: Mapping[Ref, JsonObject]) -> Revision:
     kustomization = flux.Kustomization(item)
     source = Derived(sources.get(kustomization.source, {}))
     # If the path is missing, Flux fails before it records the attempted revision.
     ends_early = kustomization.ready.get("reason") == "ArtifactFailed" and not kustomization.is_overtaken(
         source
     )
-    tried = (ends_early and source.revision) or kustomization.attempted
-    applied, attempted = kustomization.applied, tried
+    last_attempt = (ends_early and source.revision) or kustomization.attempted
+    applied, attempted = kustomization.applied, last_attempt
     # An OCI artifact says from which commit it was built, but only once it is applied.
     if origin := commit_of(kustomization.applied_origin):
         applied, attempted = origin, origin if attempted == applied else attempted
     generator = Generator(sources.get(source.maker, {}) if source.maker.kind == GENERATOR else {})
     copies = [*generator.operations(source)]
     if len({copy.source for copy in copies}) != 1:
-        return _revision(ref_of(item), applied, attempted, source.url, kustomization.path)
+        return _build_revision(ref_of(item), applied, attempted, source.url, kustomization.path)
     # A generated artifact's revision is a content digest, so use the commit it was last built from.
     repository = flux.Source(sources.get(copies[0].source, {}))
     if commit_of(repository.origin) and generator.has_generated(source, sources):
         applied = repository.origin if kustomization.applied == source.revision else applied
-        attempted = repository.origin if tried == source.revision else attempted
-    return _revision(
-        ref_of(item), applied, attempted, repository.url, _copied_from(copies, kustomization.path)
+        attempted = repository.origin if last_attempt == source.revision else attempted
+    return _build_revision(
+        ref_of(item), applied, attempted, repository.url, _find_source_folder(copies, kustomization.path)
     )
 
 
-def _copied_from(copies: Sequence[Operation], path: str) -> str:
+def _find_source_folder(copies: Sequence[Operation], path: str) -> str:
     """Map an artifact path to its repository directory; "." if that is ambiguous."""
     (copy, *others), folder = copies, copies[0].pattern.removesuffix("/**")
-    below = posixpath.relpath(f"/{path}", f"/{copy.to}")
-    is_plain = not others and folder != copy.pattern and not below.startswith("..")
-    return posixpath.normpath(posixpath.join(folder, below)) if is_plain else "."
+    relative_path = posixpath.relpath(f"/{path}", f"/{copy.to}")
+    is_plain = not others and folder != copy.pattern and not relative_path.startswith("..")
+    return posixpath.normpath(posixpath.join(folder, relative_path)) if is_plain else "."
 
 
-def _of_application(item: JsonObject) -> Iterator[Revision]:
+def _read_application_revisions(item: JsonObject) -> Iterator[Revision]:
     application = argocd.Application(item)
     for applied, attempted in zip(application.applied, application.attempted, strict=True):
-        yield _revision(ref_of(item), applied.revision, attempted.revision, applied.url, applied.path)
+        yield _build_revision(ref_of(item), applied.revision, attempted.revision, applied.url, applied.path)
 
 
-def _revision(applier: Ref, applied: str, attempted: str, url: str, path: str) -> Revision:
-    succeeded, tried = (
+def _build_revision(applier: Ref, applied: str, attempted: str, url: str, path: str) -> Revision:
+    succeeded, last_attempt = (
         commit_of(word) or free_text.without_assigned(word) for word in (applied, attempted or applied)
     )
     address = without_login(url)
-    return Revision(applier, succeeded, tried, "" if address.startswith("[redacted") else address, path)
+    return Revision(
+        applier, succeeded, last_attempt, "" if address.startswith("[redacted") else address, path
+    )
 
 
 def appliers(snapshot: Snapshot) -> dict[Ref, Ref]:
     """Return for each object the Kustomization, HelmRelease or Application that applies it."""
-    found = {
+    applier_by_ref = {
         applied: application
         for application, item in snapshot.objects.items()
         if argocd.is_application(item)
@@ -96,5 +98,5 @@ def appliers(snapshot: Snapshot) -> dict[Ref, Ref]:
     for ref, item in snapshot.objects.items():
         # Controllers copy labels to the objects that they make.
         if (applier := flux.applier(item)) and applier != ref and not item["metadata"].get("ownerReferences"):
-            found[ref] = applier
-    return found
+            applier_by_ref[ref] = applier
+    return applier_by_ref

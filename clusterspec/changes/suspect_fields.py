@@ -18,19 +18,19 @@ from clusterspec.kube.quantities import quantity
 
 _Test = Callable[[Difference, Field], bool]
 
-_OF_IMAGE_NAMES = re.compile(r"\.image$|imagePullPolicy")
-_OF_PULLS = re.compile(r"\.image$|imagePull|serviceAccount")
-_OF_SCHEDULING = re.compile(
+_IMAGE_FIELDS = re.compile(r"\.image$|imagePullPolicy")
+_PULL_FIELDS = re.compile(r"\.image$|imagePull|serviceAccount")
+_SCHEDULING_FIELDS = re.compile(
     r"nodeSelector|nodeName|affinity|tolerations|topologySpread|resources|replicas|volumes|hostPort|priority|taints"
     r"|unschedulable"
 )
-_OF_REFERENCES = re.compile(r"Ref|(?i:secret|configMap|service|className|port)|volumes")
-_OF_SERVICES = re.compile(r"selector|[pP]ort|template\.metadata\.labels|^spec\.type")
+_REFERENCE_FIELDS = re.compile(r"Ref|(?i:secret|configMap|service|className|port)|volumes")
+_SERVICE_FIELDS = re.compile(r"selector|[pP]ort|template\.metadata\.labels|^spec\.type")
 _PASSIVE_KINDS = frozenset(
     {"ConfigMap", "CronJob", "DaemonSet", "Deployment", "Job", "Service", "StatefulSet"}
 )
 # Annotations that only trigger a restart, and labels that only record a release.
-_MARKS = re.compile(
+_COSMETIC_FIELDS = re.compile(
     r"annotations\..*(?i:restartedAt|checksum|reloader)|labels\.(?:helm\.sh/chart|.*/version)$"
 )
 _FAILURES_OF_A_PROGRAM = (
@@ -55,7 +55,7 @@ def is_inert(changed: Difference, field: Field) -> bool:
     is_own_label = field.path.startswith("metadata.labels")
     # Load balancers and DNS are configured by the annotations of a Service.
     is_own_note = field.path.startswith("metadata.annotations") and changed.object.kind != "Service"
-    return (is_passive and (is_own_label or is_own_note)) or _MARKS.search(field.path) is not None
+    return (is_passive and (is_own_label or is_own_note)) or _COSMETIC_FIELDS.search(field.path) is not None
 
 
 def relevant(
@@ -65,20 +65,26 @@ def relevant(
 
     `message` is the finding's message. `now` identifies image pull Secrets; without it, any Secret may be one.
     """
-    kept = _narrowed(changes, lambda changed, field: not is_inert(changed, field))
-    active = {changed.object: len(changed.fields) for changed in kept}
-    for test in _tests(kept, reason, message, now):
-        kept = _narrowed(kept, test) or kept
-    return [replace(changed, cleared=active[changed.object] - len(changed.fields)) for changed in kept]
+    suspects = _filter_fields(changes, lambda changed, field: not is_inert(changed, field))
+    active = {changed.object: len(changed.fields) for changed in suspects}
+    for test in _build_filters(suspects, reason, message, now):
+        suspects = _filter_fields(suspects, test) or suspects
+    return [replace(changed, cleared=active[changed.object] - len(changed.fields)) for changed in suspects]
 
 
-def _narrowed(changes: Sequence[Difference], test: _Test) -> list[Difference]:
+def _filter_fields(changes: Sequence[Difference], test: _Test) -> list[Difference]:
     """Keep the fields that pass the test. Added and removed objects have no fields and are always kept."""
-    own = ((changed, tuple(field for field in changed.fields if test(changed, field))) for changed in changes)
-    return [replace(changed, fields=fields) for changed, fields in own if fields or not changed.fields]
+    filtered_changes = (
+        (changed, tuple(field for field in changed.fields if test(changed, field))) for changed in changes
+    )
+    return [
+        replace(changed, fields=fields)
+        for changed, fields in filtered_changes
+        if fields or not changed.fields
+    ]
 
 
-def _tests(
+def _build_filters(
     changes: Sequence[Difference], reason: str, message: str, now: Fingerprint | None
 ) -> Iterator[_Test]:
     """Yield the filters for suspect fields. The caller skips a filter that would remove every change."""
@@ -87,23 +93,23 @@ def _tests(
         return
     # These failures come from Kubernetes itself, so the fields that can cause them are known.
     if rule is INVALID_IMAGE_NAME:
-        yield _one_of(_OF_IMAGE_NAMES)
+        yield _match_paths(_IMAGE_FIELDS)
     elif rule is IMAGE_PULL_BACK_OFF:
-        yield _one_of(_OF_PULLS, of_data=lambda changed, _: _is_for_pulls(changed.object, now))
+        yield _match_paths(_PULL_FIELDS, of_data=lambda changed, _: _is_pull_secret(changed.object, now))
     elif rule is UNSCHEDULABLE:
-        yield _one_of(_OF_SCHEDULING)
+        yield _match_paths(_SCHEDULING_FIELDS)
     elif rule.check == "references":
-        yield _one_of(_OF_REFERENCES, of_data=lambda _, field: field.action == "removed")
+        yield _match_paths(_REFERENCE_FIELDS, of_data=lambda _, field: field.action == "removed")
     elif rule.check == "services":
-        yield _one_of(_OF_SERVICES)
+        yield _match_paths(_SERVICE_FIELDS)
     elif rule in _FAILURES_OF_A_PROGRAM:
-        yield lambda _, field: not _gives_more_room(field)
+        yield lambda _, field: not _adds_capacity(field)
         # If the message quotes no changed field, no field can be ruled out.
         if any(_is_quoted(field, message) for changed in changes for field in changed.fields):
             yield lambda _, field: _is_quoted(field, message)
 
 
-def _one_of(pattern: re.Pattern[str], of_data: _Test = lambda *_: False) -> _Test:
+def _match_paths(pattern: re.Pattern[str], of_data: _Test = lambda *_: False) -> _Test:
     def test(changed: Difference, field: Field) -> bool:
         if field.path.startswith("data"):
             return of_data(changed, field)
@@ -112,14 +118,14 @@ def _one_of(pattern: re.Pattern[str], of_data: _Test = lambda *_: False) -> _Tes
     return test
 
 
-def _is_for_pulls(ref: Ref, now: Fingerprint | None) -> bool:
+def _is_pull_secret(ref: Ref, now: Fingerprint | None) -> bool:
     if ref.kind != "Secret" or now is None:
         return ref.kind == "Secret"
     neighbours = (state for other, state in now.objects.items() if other.namespace == ref.namespace)
     return any(f"imagePullSecrets[{ref.name}]" in path for state in neighbours for path in state.fields)
 
 
-def _gives_more_room(field: Field) -> bool:
+def _adds_capacity(field: Field) -> bool:
     """Whether a change adds replicas or raises a resource limit."""
     if field.action != "changed" or not (field.path == "spec.replicas" or _LIMIT.search(field.path)):
         return False
@@ -133,8 +139,8 @@ def _gives_more_room(field: Field) -> bool:
 def _is_quoted(field: Field, message: str) -> bool:
     """Whether a failure names a changed option or variable, a new container, or the new target of a probe."""
     message = _REDACTED.sub("", message)
-    named = _OPTION_OR_VARIABLE.search(field.path)
-    if not named and field.action == "added":
-        named = _CONTAINER.search(field.path)
-    word = named[1] if named else field.after if _TARGET_OF_A_PROBE.search(field.path) else ""
+    match = _OPTION_OR_VARIABLE.search(field.path)
+    if not match and field.action == "added":
+        match = _CONTAINER.search(field.path)
+    word = match[1] if match else field.after if _TARGET_OF_A_PROBE.search(field.path) else ""
     return len(word) > 1 and re.search(rf"(?<![A-Za-z_-]){re.escape(word)}(?![\w/-])", message) is not None

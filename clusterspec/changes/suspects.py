@@ -32,7 +32,7 @@ CHANGED = Rule(
 Starts = Callable[[Scenario], Sequence[Start]]
 """Returns where the path of a scenario begins."""
 _OTHERS_SHOWN = 3
-_REMOTE = 100
+_COSMETIC_PENALTY = 100
 """The distance penalty that ranks cosmetic changes last."""
 
 
@@ -49,7 +49,9 @@ class _Lead:
 
     @property
     def effects(self) -> str:
-        return "".join(f" This also changed {changed.object}: {changed.what}." for changed in self.changes[1:2])
+        return "".join(
+            f" This also changed {changed.object}: {changed.what}." for changed in self.changes[1:2]
+        )
 
 
 def explained(
@@ -57,12 +59,12 @@ def explained(
 ) -> tuple[Scenario, ...]:
     """Return the scenarios annotated with changes. `checkouts` may contain the applied commits."""
     finder = _Finder(earlier, [Checkout(folder) for folder in checkouts])
-    beside: dict[str, Scenario] = {}
+    annotated: dict[str, Scenario] = {}
     unexplained: dict[str, list[_Lead]] = {}
     for scenario in filter(_has_failed, scenarios):
         starts = starts_of(scenario)
         causes = [finder.with_change(scenario.id, cause, starts) for cause in scenario.diagnosis]
-        beside[scenario.id] = replace(scenario, diagnosis=tuple(causes))
+        annotated[scenario.id] = replace(scenario, diagnosis=tuple(causes))
         is_consequence = scenario.root and not causes
         if not is_consequence and all(
             (cause.suspect or cause.blamed) and not cause.change for cause in causes
@@ -73,8 +75,8 @@ def explained(
     for name, leads in unexplained.items():
         if leads:
             leads.sort(key=lambda lead: (lead.distance, -shared[lead.edited.object], lead.edited.object))
-            beside[name] = _with_suspect(beside[name], finder.suspect(beside[name], leads))
-    return tuple(beside.get(scenario.id, scenario) for scenario in scenarios)
+            annotated[name] = _with_suspect(annotated[name], finder.suspect(annotated[name], leads))
+    return tuple(annotated.get(scenario.id, scenario) for scenario in scenarios)
 
 
 def _has_failed(scenario: Scenario) -> bool:
@@ -107,26 +109,31 @@ class _Finder:
         onset = None if cause.accepted else self._earlier.onset(scenario, lacks_it, has_it)
         if onset is None:
             return cause
-        if refused := self._refused(cause, onset):
-            return _blamed(replace(cause, change=f"the revision of {cause.object}; {refused}."), refused)
-        around = (*cause.effects, *(hop.name for hop in cause.path))
-        own = [Start(Ref.read(cause.object)), *(Start(Ref.read(name), 1, alone=True) for name in around)]
+        if refused := self._blame_failed_apply(cause, onset):
+            return _attach_blame(
+                replace(cause, change=f"the revision of {cause.object}; {refused}."), refused
+            )
+        related_names = (*cause.effects, *(hop.name for hop in cause.path))
+        cause_starts = [
+            Start(Ref.read(cause.object)),
+            *(Start(Ref.read(name), 1, alone=True) for name in related_names),
+        ]
         # An object that a step merely blames does not narrow down the dependency or the field.
         others = (start for start in starts if start.is_subject or cause.blamed)
-        leads = self._leads(onset, [*own, *others], None if cause.blamed else cause)
+        leads = self._find_leads(onset, [*cause_starts, *others], None if cause.blamed else cause)
         if not leads:
             return replace(cause, change="")
         first, blame = leads[0], self._blame([lead.edited for lead in leads])
-        change = f"{first.edited}.{first.effects}{_others(leads)}"
-        return _blamed(replace(cause, change=f"{change} {_from(blame)}".strip()), blame)
+        change = f"{first.edited}.{first.effects}{_describe_other_leads(leads)}"
+        return _attach_blame(replace(cause, change=f"{change} {_describe_blame(blame)}".strip()), blame)
 
-    def _refused(self, cause: Cause, onset: Onset) -> Blame | None:
+    def _blame_failed_apply(self, cause: Cause, onset: Onset) -> Blame | None:
         """Return the commits of a revision that a Kustomization or an Application cannot apply."""
         after = self._earlier.first_with(onset)
         revisions = diff.moved(onset.before, after, Ref.read(cause.object))
         checkout = self._checkout([revisions[0].applied, revisions[1].attempted]) if revisions else None
-        found = origin.of_failed_applier(onset.before, after, cause, checkout)
-        return found.blame if found else None
+        apply_origin = origin.of_failed_applier(onset.before, after, cause, checkout)
+        return apply_origin.blame if apply_origin else None
 
     def suspects(self, scenario: str, starts: Sequence[Start]) -> list[_Lead]:
         """Return what has changed on the path of a scenario since it last passed."""
@@ -135,23 +142,25 @@ class _Finder:
             lambda past: past.verdicts[scenario] is Verdict.PASS,
             lambda past: not _is_explained(past, scenario),
         )
-        return self._leads(onset, starts) if onset else []
+        return self._find_leads(onset, starts) if onset else []
 
     def suspect(self, scenario: Scenario, leads: Sequence[_Lead]) -> Cause:
         """Return the first lead as a suspected cause."""
         first, blame = leads[0], self._blame([leads[0].edited])
         edited = first.edited
         message = (
-            " ".join(filter(None, (f"{edited.what}; {edited.when}.", _from(blame))))
+            " ".join(filter(None, (f"{edited.what}; {edited.when}.", _describe_blame(blame))))
             + first.effects
-            + _others(leads)
+            + _describe_other_leads(leads)
         )
-        looking = "" if edited.action == "removed" else f"Inspect the object: `{edited.object.kubectl('describe')}`"
+        advice = (
+            "" if edited.action == "removed" else f"Inspect the object: `{edited.object.kubectl('describe')}`"
+        )
         suspect = Cause(
             str(edited.object),
             CHANGED.reason,
             message,
-            looking,
+            advice,
             evidence=(
                 f"“{scenario.name}” passed before this change and now fails: {text.first_line(scenario.reason)}",
                 *(
@@ -163,23 +172,28 @@ class _Finder:
             suspect=True,
             since=edited.at,
         )
-        return _blamed(suspect, blame)
+        return _attach_blame(suspect, blame)
 
-    def _leads(self, onset: Onset, starts: Sequence[Start], cause: Cause | None = None) -> list[_Lead]:
+    def _find_leads(self, onset: Onset, starts: Sequence[Start], cause: Cause | None = None) -> list[_Lead]:
         """Return the edits on the dependency path, nearest first; with `cause`, only the relevant ones."""
         on_path = paths.with_distances(onset.before, self._earlier.now, starts)
         distances = {changed.object: distance for changed, distance in on_path}
-        came = [*filter(None, (self._earlier.as_it_came(changed, onset) for changed, _ in on_path))]
+        changes = [*filter(None, (self._earlier.as_it_came(changed, onset) for changed, _ in on_path))]
         if cause and cause.reason:
-            kept = suspect_fields.relevant(came, cause.reason, cause.message, self._earlier.now)
+            relevant_changes = suspect_fields.relevant(
+                changes, cause.reason, cause.message, self._earlier.now
+            )
             # Attribute rendered objects to their HelmRelease.
-            sources = {source for changed in kept for source in changed.declared_by[1:]}
-            came = [*(changed for changed in came if changed.object in sources), *kept]
-        near = {
-            changed.object: (changed, distances[changed.object] + (_REMOTE if is_slight(changed) else 0))
-            for changed in came
+            sources = {source for changed in relevant_changes for source in changed.declared_by[1:]}
+            changes = [*(changed for changed in changes if changed.object in sources), *relevant_changes]
+        ranked_changes = {
+            changed.object: (
+                changed,
+                distances[changed.object] + (_COSMETIC_PENALTY if is_slight(changed) else 0),
+            )
+            for changed in changes
         }
-        return sorted(_by_edit(near), key=lambda lead: lead.distance)
+        return sorted(_group_by_edit(ranked_changes), key=lambda lead: lead.distance)
 
     def _blame(self, changes: Sequence[Difference]) -> Blame:
         return origin.blame_of(changes, self._checkout(changes[0].range))
@@ -188,11 +202,11 @@ class _Finder:
         return next((checkout for checkout in self._checkouts if checkout.has(revisions)), None)
 
 
-def _blamed(cause: Cause, blame: Blame) -> Cause:
+def _attach_blame(cause: Cause, blame: Blame) -> Cause:
     return replace(cause, commit=blame.commit.id if blame.commit else "", revert=blame.revert)
 
 
-def _from(blame: Blame) -> str:
+def _describe_blame(blame: Blame) -> str:
     return f"It came {'with ' if blame.commit else ''}{blame}." if blame.range else ""
 
 
@@ -200,16 +214,16 @@ def _is_explained(past: Past, scenario: str) -> bool:
     return any(scenario in finding.scenarios for finding in past.findings)
 
 
-def _by_edit(near: Mapping[Ref, tuple[Difference, int]]) -> Iterator[_Lead]:
+def _group_by_edit(ranked_changes: Mapping[Ref, tuple[Difference, int]]) -> Iterator[_Lead]:
     """Group changes by edit, such as a HelmRelease together with the Deployment it renders."""
-    made_of: dict[Ref, list[Ref]] = {}
-    for ref, (changed, _) in near.items():
-        sources = (source for source in reversed(changed.declared_by) if source in near)
-        edited = next((source for source in sources if not is_slight(near[source][0])), ref)
-        made_of.setdefault(ref if changed.is_by_hand else edited, []).append(ref)
-    for edited, refs in made_of.items():
-        changes = (near[ref][0] for ref in dict.fromkeys((edited, *refs)))
-        yield _Lead(tuple(changes), min(near[ref][1] for ref in refs))
+    derived_refs: dict[Ref, list[Ref]] = {}
+    for ref, (changed, _) in ranked_changes.items():
+        sources = (source for source in reversed(changed.declared_by) if source in ranked_changes)
+        edited = next((source for source in sources if not is_slight(ranked_changes[source][0])), ref)
+        derived_refs.setdefault(ref if changed.is_by_hand else edited, []).append(ref)
+    for edited, refs in derived_refs.items():
+        changes = (ranked_changes[ref][0] for ref in dict.fromkeys((edited, *refs)))
+        yield _Lead(tuple(changes), min(ranked_changes[ref][1] for ref in refs))
 
 
 def is_slight(changed: Difference) -> bool:
@@ -223,6 +237,6 @@ def _is_renamed(field: Field) -> bool:
     return field.before != field.after and generated_name(field.before) == generated_name(field.after)
 
 
-def _others(leads: Sequence[_Lead]) -> str:
-    others = [str(lead.edited.object) for lead in leads[1:] if lead.distance < _REMOTE]
+def _describe_other_leads(leads: Sequence[_Lead]) -> str:
+    others = [str(lead.edited.object) for lead in leads[1:] if lead.distance < _COSMETIC_PENALTY]
     return f" Also changed on this path: {text.listed(others, _OTHERS_SHOWN)}." if others else ""
