@@ -1,5 +1,6 @@
-"""Which claims and databases there are, what backs them up, and what is wrong with that.
+"""Finds the PVCs and databases of a cluster, their backups, and problems with those backups.
 
-`tools.toml` has the fields of each tool. `plans` reads them into `Backup`s, each with what it is set to copy and the
-evidence of what it has copied. `data` alone decides which evidence counts, `problems` judges, and `table` lists.
+`tools.toml` describes each backup tool's fields. `plans` reads them into `Backup` objects, which hold the configured
+sources and the evidence of completed backups. `data` decides which evidence counts, `problems` reports findings, and
+`table` builds the overview.
 """

@@ -1,6 +1,6 @@
-"""CronJobs that copy a claim which they mount, or dump a database which they call.
+"""Detects CronJobs that back up a mounted PVC or dump a database.
 
-No object shows what a script does. So a CronJob is a backup by its owner's word, and otherwise only by a guess.
+The API does not show what a script does, so a CronJob is only a presumed backup unless it is annotated as one.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ from clusterspec.text import listed
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
-    """Yield those that are declared, and those that look like backups by their names or their mounts."""
+    """Yield the CronJobs that are annotated as backups, or whose names or mounts suggest a backup."""
     for ref, item in snapshot.of("CronJob").items():
         read, written = _mounted(item)
         folders = [volume for volume in written if volume.keys() & {"hostPath", "nfs"}]
@@ -115,13 +115,13 @@ def _what_settles(ref: Ref, data: Sequence[Ref]) -> str:
         for each in data
     )
     return (
-        f"{ref} only looks like a backup; if it is one, give it the annotation "
-        f'{DECLARATION}: "{",".join(names) or "NAME"}", and otherwise an empty one'
+        f"{ref} looks like a backup; to confirm this, add the annotation "
+        f'{DECLARATION}: "{",".join(names) or "NAME"}" (or an empty value if it is not a backup)'
     )
 
 
 def _declared(snapshot: Snapshot, ref: Ref, declaration: str) -> list[Ref]:
-    """A name that nothing has stands for a claim that does not exist."""
+    """Resolve the names in the backup annotation. An unknown name becomes a missing PVC."""
     found: list[Ref] = []
     for place in declaration.replace(",", " ").split():
         if ":" in place:
@@ -138,13 +138,13 @@ def _declared(snapshot: Snapshot, ref: Ref, declaration: str) -> list[Ref]:
 
 
 def _copied(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copied]:
-    """A Job counts if it had the claim as the CronJob has it now, or else has called the same hosts."""
+    """Yield evidence from completed Jobs that mounted the data or used the CronJob's current hosts."""
     item, newest = snapshot.get(ref), ""
     is_mounted = _mounts_data(ref, item, data)
     own_jobs = snapshot.derived(Pods).owned.get(ref, ())
-    # Only the last log is read, so an earlier Job is not known to have done better.
+    # Only the latest log is read, so assume that earlier Jobs skipped data too.
     omitting = next((name for name in own_jobs if name in snapshot.derived(_omitting)), None)
-    doubt = f"the log of {omitting} says that it has left out data" if omitting else ""
+    doubt = f"the log of {omitting} reports skipped data" if omitting else ""
     for name in own_jobs:
         job = snapshot.get(name)
         if (end := condition(job, "Complete")).get("status") != "True":
@@ -174,13 +174,13 @@ def _describe_coverage(snapshot: Snapshot, cron_job: Ref, job: Ref, data: Ref) -
 
 
 def _omitting(snapshot: Snapshot) -> set[Ref | None]:
-    """Return the Jobs of whose logs `jobs.BACKUP_INCOMPLETE` warns."""
+    """Return the successful Jobs whose logs report skipped data (`jobs.BACKUP_INCOMPLETE`)."""
     ended = (log for log in snapshot.logs if text_at(snapshot.get(log.pod), "status.phase") == "Succeeded")
     return {owner(snapshot, log.pod) for log in ended if OMITTED.search(log.text)}
 
 
 def _folders(item: JsonObject, claim: Ref) -> set[PurePosixPath]:
-    """Return the folders of a claim that the containers of a workload mount."""
+    """Return the folders of a PVC that the containers of a workload mount."""
     pod = template(item)
     volumes = [
         volume.get("name")
@@ -196,7 +196,7 @@ def _folders(item: JsonObject, claim: Ref) -> set[PurePosixPath]:
 
 
 def _part(snapshot: Snapshot, job: JsonObject, claim: Ref) -> str:
-    """Return "" if a Job sees all of a claim that its applications use."""
+    """Describe the part of a PVC that a Job mounts; "" if that covers everything the applications use."""
     seen, users = _folders(job, claim), snapshot.derived(Users)
     applications = (user for user in users.workloads.get(claim, ()) if user.kind != "CronJob")
     whole = {PurePosixPath()}
@@ -226,7 +226,7 @@ def _programs(item: JsonObject) -> list[str]:
 
 
 def _mounted(item: JsonObject) -> tuple[list[JsonObject], list[JsonObject]]:
-    """Return the volumes that its containers can only read, and those that they can write."""
+    """Return a workload's read-only volumes and its writable volumes."""
     mounts = [
         mount for container in containers(template(item)) for mount in tables(container.get("volumeMounts"))
     ]
@@ -247,7 +247,10 @@ def _claims(ref: Ref, volumes: Sequence[JsonObject]) -> list[Ref]:
 def _sources_and_destinations(
     snapshot: Snapshot, ref: Ref, read: Sequence[JsonObject], written: Sequence[JsonObject]
 ) -> tuple[list[Ref], list[Ref]]:
-    """A claim that it can write is a source only if an application has it too, and it is not named for backups."""
+    """Split a CronJob's PVCs into backup sources and destinations.
+
+    A writable PVC is a source only if an application also mounts it and its name does not suggest a backup.
+    """
     users = snapshot.derived(Users).workloads
     writable = _claims(ref, written)
     sources = _claims(ref, read) or [
@@ -260,7 +263,7 @@ def _sources_and_destinations(
 
 
 def _dumped(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
-    """Return the data of the database that it calls. Another server that it calls may be where the copy goes."""
+    """Return the volumes of the database that a CronJob connects to. Other servers may be destinations."""
     users, images = snapshot.derived(Users), _images(item)
     if any("etcd" in name for name in (ref.name, *images)) and not _servers_with(
         snapshot, ref.namespace, images
@@ -271,7 +274,7 @@ def _dumped(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
         for server in called_by(snapshot, ref)
         if keeps_a_database(snapshot.get(server)) or images & _images(snapshot.get(server))
     ]
-    # The host may stand in a Secret. A dump is usually made with the server's own image.
+    # The host may be in a Secret. A dump is usually made with the server's own image.
     alike = [
         server
         for server in _servers_with(snapshot, ref.namespace, images)
@@ -286,7 +289,7 @@ def _dumped(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
 
 
 def called_by(snapshot: Snapshot, ref: Ref) -> list[Ref]:
-    """Return the workloads behind the Services that the settings of an object name."""
+    """Return the workloads behind the Services that an object's configuration refers to."""
     targets = (reference.target for reference in snapshot.derived(References).of.get(ref, ()))
     services = (target for target in targets if target.kind == "Service")
     return [*dict.fromkeys(server for service in services for server in behind(snapshot, service))]
@@ -304,7 +307,7 @@ def _servers_with(snapshot: Snapshot, namespace: str, images: set[str]) -> list[
 
 
 def _images(item: JsonObject) -> set[str]:
-    """Return the last part of the name of each image: "postgres". Init containers often have a general one."""
+    """Return short image names such as "postgres". Skip init containers, whose images are often generic."""
     main = tables(table(template(item), "spec").get("containers"))
     return {
         str(container.get("image")).partition("@")[0].rpartition("/")[2].partition(":")[0]
@@ -313,7 +316,7 @@ def _images(item: JsonObject) -> set[str]:
 
 
 def _running(snapshot: Snapshot, ref: Ref) -> Iterator[Run]:
-    """`jobs` judges those that have ended."""
+    """Yield a CronJob's active Jobs. The `jobs` module checks finished Jobs."""
     for job in snapshot.derived(Pods).owned.get(ref, ()):
         if table(snapshot.get(job), "status").get("active"):
             yield Run(

@@ -1,6 +1,6 @@
 """The PVCs, databases and inline volumes of a snapshot, each with its backups and their copies.
 
-What a plan is set to copy never counts as a copy. Evidence does, if it is of this very claim and has not expired.
+A configured backup is not enough. Data counts as backed up only with unexpired evidence for that exact PVC.
 """
 
 from __future__ import annotations
@@ -27,14 +27,14 @@ class Data:
 
     Attributes:
         ref: the PVC, the inline volume or the database.
-        claims: where it is stored.
-        backups: those that are set to copy its files, or have a copy of them.
-        objects_only: those that have only its object.
-        destination_of: the plans whose copies it holds.
-        doubt: why it may have a backup that the snapshot does not show; "" if it cannot.
-        copies: by plan, the newest one that still exists; a whole one goes before any other.
-        expired: when a copy of it has last expired; "" if the objects have none.
-        guess: what would settle whether a CronJob that looks like a backup copies it, or writes to it.
+        claims: the PVCs that store the data.
+        backups: the backups that are configured to include the files, or that already contain them.
+        objects_only: the backups that contain only the Kubernetes object.
+        destination_of: the backup plans that write to this volume.
+        doubt: why a backup may exist that the snapshot does not show; otherwise "".
+        copies: each plan's newest unexpired backup; complete backups take precedence.
+        expired: when a backup of the data last expired; "" if none did.
+        guess: how to confirm that a CronJob that reads or writes the data is a backup.
 
     """
 
@@ -50,18 +50,18 @@ class Data:
 
     @property
     def whole_copies(self) -> list[tuple[Backup, Copied]]:
-        """Those of which a restore brings it back."""
+        """The backups from which the data can be fully restored."""
         pairs = ((backup, self.copies.get(backup.plan)) for backup in self.backups)
         return [(backup, copied) for backup, copied in pairs if copied and copied.is_whole]
 
     @property
     def plans(self) -> list[Backup]:
-        """Its backups that are meant to run again."""
+        """The scheduled backups of the data."""
         return [backup for backup in self.backups if backup.schedules]
 
 
 def every(snapshot: Snapshot) -> Sequence[Data]:
-    """Return all data, by namespace and name; without the caches of tools, and claims that end with their pod."""
+    """Return all persistent data by namespace and name, except tool caches and ephemeral PVCs."""
     return snapshot.derived(_every)
 
 
@@ -85,7 +85,7 @@ def _every(snapshot: Snapshot) -> list[Data]:
 
 
 class _Index:
-    """For each claim and database: what is set to copy it, what has copied it, and what writes copies to it."""
+    """For each PVC and database: its configured backups, completed backups, and plans writing to it."""
 
     def __init__(self, snapshot: Snapshot) -> None:
         self.set_to_copy = defaultdict[Ref, list[Backup]](list)
@@ -106,7 +106,7 @@ class _Index:
 
 
 def _is_of_present_data(snapshot: Snapshot, copied: Copied) -> bool:
-    """A claim that was made anew is another claim."""
+    """Whether the evidence is for the current PVC rather than an earlier one with the same name."""
     item = snapshot.get(copied.data)
     return copied.uid == uid_of(item) if copied.uid and uid_of(item) else created(item) <= copied.started
 
@@ -157,11 +157,14 @@ def _data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, ...]) 
 
 
 def _as_copy_of(ref: Ref, copied: Copied) -> Copied:
-    """A database writes while its files are read one by one, and may have them on several claims."""
+    """Mark a file-level backup of a database as uncertain.
+
+    The database keeps writing while its files are read, and it may span several PVCs.
+    """
     if copied.data == ref or copied.doubt:
         return copied
     return replace(
-        copied, doubt=f"{copied.run} has files of the database, which may not start on them; try a restore"
+        copied, doubt=f"{copied.run} is a file-level backup of the database and may be inconsistent; test a restore"
     )
 
 
@@ -177,7 +180,7 @@ def _doubts(snapshot: Snapshot, ref: Ref, claims: Sequence[Ref]) -> Iterator[str
         else:
             may_have_it = backup.tool not in _TOOLS_OF_ONE_NAMESPACE or backup.plan.namespace == ref.namespace
         if may_have_it:
-            yield f"the objects do not show whether {backup.plan} copies it"
+            yield f"it is unknown whether {backup.plan} backs it up"
     yield from snapshot.derived(_unseen)
 
 
@@ -191,12 +194,12 @@ def _unseen(snapshot: Snapshot) -> list[str]:
     if unread := sorted(telling & snapshot.unread.keys()):
         return [f"{listed(unread)} could not be listed"]
     if snapshot.namespace and not snapshot.knows("Pod"):
-        return [f"only the namespace {snapshot.namespace} was read, and Velero and Longhorn have their own"]
-    return [] if _shows_a_tool(snapshot) else ["the file lists no CronJob, and no kind of any backup tool"]
+        return [f"only the namespace {snapshot.namespace} was read, but Velero and Longhorn use their own namespaces"]
+    return [] if _shows_a_tool(snapshot) else ["the file contains no CronJobs and no resources of a backup tool"]
 
 
 def _shows_a_tool(snapshot: Snapshot) -> bool:
-    """Whether backups were asked for. A dump has only the kinds that somebody has thought of."""
+    """Whether any backup-related kind was listed. A dump only has the kinds that its author selected."""
     kinds = {"CronJob", *(kind for _, kind in tools.kinds())}
     return any(kind.partition(".")[0] in kinds for kind in snapshot.complete)
 
@@ -209,10 +212,10 @@ def last_copy(snapshot: Snapshot, data: Data, backup: Backup) -> str | None:  # 
 
 
 def place(ref: Ref) -> str:
-    """Return the name by which an owner means a claim or a database: "media/photos", or "etcd"."""
+    """Return the user-facing name of a PVC or database, such as "media/photos" or "etcd"."""
     return f"{ref.namespace}/{ref.name}" if ref.namespace else ref.name
 
 
 def destination_claims(snapshot: Snapshot, backup: Backup) -> list[Ref]:
-    """Return the claims that hold the copies of a backup, as far as the objects show them."""
+    """Return the PVCs that are known to store a backup."""
     return [*stores.of(snapshot, backup).claims]

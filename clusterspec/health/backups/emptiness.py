@@ -1,6 +1,7 @@
-"""Whether a claim lacks the data of its former volume: a backup has looked into it, or nothing has filled it.
+"""Detects a recreated PVC that lacks the data of its previous volume.
 
-The kubelet's statistics would not tell. They have no hostPath volume, and of a folder they give the whole file system.
+The evidence is a size measured by a backup, or the absence of any restore. Kubelet statistics do not help: they omit
+hostPath volumes, and report the whole file system for a directory.
 """
 
 from __future__ import annotations
@@ -19,14 +20,17 @@ from clusterspec.kube.quantities import quantity
 from clusterspec.text import size
 
 _SHRUNK_FACTOR = 100
-"""An application writes its first files at once. A database that was loaded from a dump is smaller too, but by less."""
+"""How much smaller a volume must be to count as empty.
+
+Applications write some files at startup. A database restored from a dump also shrinks, but by less.
+"""
 _TOGETHER_SECONDS = 60
-"""A pod that is applied with its claim may be created after the volume. Nobody restores data in between."""
+"""A pod created this soon after its volume was deployed with it, leaving no time for a restore."""
 _PLACES = ("spec.hostPath.path", "spec.local.path", "spec.nfs.path", "spec.csi.volumeHandle")
 
 
 class _Look(NamedTuple):
-    """total_bytes: None if the tool does not say."""
+    """A volume size measured by a backup. `total_bytes` is None if the tool does not report it."""
 
     at: str
     by: Ref
@@ -34,7 +38,7 @@ class _Look(NamedTuple):
 
 
 def evidence(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
-    """Return what shows that a claim lacks the data of its former volume; "" if nothing does."""
+    """Describe the evidence that a PVC lacks the data of its previous volume; "" if there is none."""
     looks = (*_of_velero(snapshot, uid_of(snapshot.get(claim))), *_of_volsync(snapshot, claim))
     last = max(looks, key=lambda look: look.at, default=None)
     if last is None or last.total_bytes is None:
@@ -47,26 +51,26 @@ def evidence(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
         if had is None and not last.total_bytes:
             return f"{last.by} found it empty at {last.at}"
         if had and is_small:
-            return f"{last.by} found {size(last.total_bytes)} on it at {last.at}, and it had {size(had)}"
+            return f"{last.by} found {size(last.total_bytes)} on it at {last.at}, down from {size(had)}"
     return _never_filled(snapshot, claim, former) if is_small else ""
 
 
 def is_same_place(volume: JsonObject, former: JsonObject) -> bool:
-    """Whether two volumes are one folder, as with a provisioner that names it after the claim."""
+    """Whether two PVs use the same directory, as when a provisioner names it after the PVC."""
     places = [(text_at(each, *_PLACES), text_at(each, "spec.nfs.server")) for each in (volume, former)]
     nodes = [table(each, "spec").get("nodeAffinity") for each in (volume, former)]
     return bool(places[0][0]) and places[0] == places[1] and nodes[0] == nodes[1]
 
 
 def restores_nothing(snapshot: Snapshot, claim: Ref) -> bool:
-    """Whether it was filled by VolSync, which succeeds also with an empty repository: mover-restic/entry.sh."""
+    """Whether VolSync populated a PVC from an empty repository, which succeeds (mover-restic/entry.sh)."""
     source = table(snapshot.get(claim), "spec", "dataSourceRef")
     item = snapshot.get(Ref(str(source.get("kind")), claim.namespace, str(source.get("name"))))
     return "No eligible snapshots found" in text_at(item, "status.latestMoverStatus.logs")
 
 
 def has_a_source(item: JsonObject) -> bool:
-    """Whether a claim was made from a snapshot, by a populator, or by a restore of Velero."""
+    """Whether a PVC was created from a snapshot, by a volume populator, or by a Velero restore."""
     spec = table(item, "spec")
     return bool(spec.get("dataSource") or spec.get("dataSourceRef")) or "velero.io/restore-name" in labels(
         item
@@ -74,7 +78,10 @@ def has_a_source(item: JsonObject) -> bool:
 
 
 def _never_filled(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
-    """A restore needs a pod of its own, or a new start of the application. Either leaves a later pod."""
+    """Describe why no restore can have happened, or return "".
+
+    A restore needs its own pod or an application restart. Both leave a pod that is newer than the volume.
+    """
     if not _began_empty(snapshot, claim, former) or has_a_source(snapshot.get(claim)):
         return ""
     since = created(snapshot.get(volume_of(snapshot, claim)))
@@ -89,16 +96,16 @@ def _never_filled(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
     receivers = of_kind(snapshot, ("volsync.backube", "ReplicationDestination"))
     if not (pods and are_the_first) or jobs or any(ref.namespace == claim.namespace for ref in receivers):
         return ""
-    return "the new volume was provisioned empty, its application has run on it since, and nothing else has had it"
+    return "the new volume was provisioned empty, and only its application has mounted it since"
 
 
 def _began_empty(snapshot: Snapshot, claim: Ref, former: JsonObject) -> bool:
-    """Whether a provisioner has made the same again. Another class or size is a move, which somebody has meant."""
+    """Whether an identical volume was newly provisioned. A new class or size suggests a migration."""
     ref = volume_of(snapshot, claim)
     volume = snapshot.get(ref)
     annotations = table(volume, "metadata", "annotations")
     is_provisioned = "pv.kubernetes.io/provisioned-by" in annotations or ref.name.startswith("pvc-")
-    # A driver that names a folder after the claim finds the former one.
+    # A driver that names the directory after the PVC reuses the previous directory.
     may_be_reused = claim.name in text_at(volume, "spec.csi.volumeHandle").replace(ref.name, "")
     is_alike = all(
         text_at(volume, path) == text_at(former, path)
@@ -108,7 +115,7 @@ def _began_empty(snapshot: Snapshot, claim: Ref, former: JsonObject) -> bool:
 
 
 def _writers(snapshot: Snapshot, claim: Ref, kind: str) -> list[JsonObject]:
-    """Return the pods or Jobs that have a claim; without those that only read it, as a backup does."""
+    """Return the pods or Jobs that use a PVC, except read-only users such as backups."""
     found: list[JsonObject] = []
     for item in snapshot.of(kind, claim.namespace).values():
         pod = template(item)

@@ -1,6 +1,6 @@
-"""Which claims the runs of K8up have copied: operator/backupcontroller/executor.go, v2.13.1.
+"""Determines which PVCs K8up has backed up (operator/backupcontroller/executor.go, v2.13.1).
 
-A Backup succeeds also with "nothing to backup". Only the volumes of its Jobs, or its Snapshots, say what it has.
+A Backup also succeeds with "nothing to backup". Only its Jobs' volumes or its Snapshots show what it contains.
 """
 
 from __future__ import annotations
@@ -39,13 +39,13 @@ _GROUP = "k8up.io"
 _BACKUP = (_GROUP, "Backup")
 _WISH, _ARGUMENTS, _COMMAND = "k8up.io/backup", "k8up.io/backup-restic-args", "k8up.io/backupcommand"
 _BACKENDS = ("spec.backup.backend", "spec.backend")
-_FILTERED = "what the filters of its restic let pass"
+_FILTERED = "the files that pass its restic filters"
 _GO_TRUE = frozenset({"1", "t", "T", "true", "TRUE", "True"})
-"""What ``strconv.ParseBool`` takes for true."""
+"""The values that Go's ``strconv.ParseBool`` accepts as true."""
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
-    """Yield the schedules, then the backups that have none."""
+    """Yield the scheduled backups, then the one-off backups."""
     runs = dict(by_plan(snapshot, _BACKUP))
     for ref, item in of_kind(snapshot, (_GROUP, "Schedule")).items():
         if spec := table(item, "spec", "backup"):
@@ -64,7 +64,7 @@ def _annotations(item: JsonObject) -> JsonObject:
 
 
 def _selected(snapshot: Snapshot, namespace: str, spec: JsonObject) -> Iterator[Ref]:
-    """The rules of ``listAndFilterPVCs``."""
+    """Yield the PVCs that K8up's ``listAndFilterPVCs`` selects."""
     selectors = tables(spec.get("labelSelectors")) or [{}]
     for ref, claim in snapshot.of(CLAIM, namespace).items():
         wish = _annotations(claim).get(_WISH)
@@ -90,7 +90,7 @@ def _needs_annotation(snapshot: Snapshot) -> bool:
 
 
 def _jobs(snapshot: Snapshot) -> dict[tuple[str, str], list[JsonObject]]:
-    """Return them by the namespace and the name of their Backup."""
+    """Group K8up's Jobs by the namespace and name of their Backup."""
     found = defaultdict[tuple[str, str], list[JsonObject]](list)
     for ref, job in snapshot.of("Job").items():
         for above in tables(job["metadata"].get("ownerReferences")):
@@ -113,9 +113,9 @@ def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
         if not _stores_in_its_pod(snapshot, run)
         for copy in [*_mounted(snapshot, run)] or _in_snapshots(snapshot, run)
     ]
-    # Only the last logs are read, so an earlier run is not known to have done better.
+    # Only the latest logs are read, so assume that earlier runs had the same errors.
     doubts = {
-        claim: f"{run.object} has succeeded, but {why}"
+        claim: f"{run.object} succeeded, but {why}"
         for run in backup.succeeded
         for claim, why, _ in _unread(snapshot, run)
     }
@@ -132,11 +132,11 @@ def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     said = text_at(snapshot.get(last.object), "status.conditions[Completed].message")
     left_out: list[LeftOut] = []
     if _stores_in_its_pod(snapshot, last):
-        why = "its backend is a folder of its own pod, which is gone with the pod"
-        left_out += (LeftOut(claim, last.object, why, "Mount a volume there.") for claim in lacking)
+        why = "its backend is a directory inside the backup pod, which is deleted with the pod"
+        left_out += (LeftOut(claim, last.object, why, "Mount a persistent volume at the backend's path.") for claim in lacking)
     elif _jobs_of(snapshot, last) or "nothing to backup" in said:
         remediation = (
-            f"Read why in the log of K8up's operator; it skips a claim whose {_ARGUMENTS} is no JSON."
+            f"Check the K8up operator's log. K8up skips a PVC whose {_ARGUMENTS} annotation is not valid JSON."
         )
         left_out += (
             LeftOut(claim, last.object, "none of its Jobs mounts it", remediation)
@@ -144,13 +144,13 @@ def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
             if _was_asked_for(snapshot.get(claim), last)
         )
     else:
-        doubt = f"only a Job or a Snapshot shows whether {last.object} has it, and there is none"
+        doubt = f"no Job or Snapshot shows whether {last.object} includes it"
         copied += (replace(last.copy_of(claim), doubt=doubt) for claim in lacking)
     return replace(backup, copied=(*copied, *_dumped(snapshot, last)), left_out=tuple(left_out))
 
 
 def _other_password(snapshot: Snapshot, of: Ref, copy: Copied) -> str:
-    """of: a Backup, or a Schedule."""
+    """Return a warning if the repository password of a Backup or Schedule may have changed."""
     name, key = (
         text_at(snapshot.get(of), *(f"{backend}.repoPasswordSecretRef.{field}" for backend in _BACKENDS))
         for field in ("name", "key")
@@ -159,7 +159,7 @@ def _other_password(snapshot: Snapshot, of: Ref, copy: Copied) -> str:
 
 
 def _without_history(snapshot: Snapshot, backup: Backup) -> Backup:
-    """Each Backup is deleted as soon as it has succeeded, so only the Snapshots tell of it."""
+    """Add evidence from Snapshots, for a Schedule that deletes each Backup as soon as it succeeds."""
     schedule, namespace = snapshot.get(backup.plan), backup.plan.namespace
     if not snapshot.knows("Snapshot", namespace):
         return replace(backup, last_success=backup.last_success or None)
@@ -172,7 +172,7 @@ def _without_history(snapshot: Snapshot, backup: Backup) -> Backup:
             run.started <= date <= (run.ended or date) for run in present
         ):
             for copy in _of_snapshot(snapshot, Run(ref, "succeeded", date, date), item):
-                local = f"{backup.plan} writes to a folder, and no Job shows whether that outlasts its pod"
+                local = f"{backup.plan} writes to a local directory, and no Job shows whether that directory is persistent"
                 copied.append(
                     replace(copy, doubt=local if is_local else _other_password(snapshot, backup.plan, copy))
                 )
@@ -181,34 +181,34 @@ def _without_history(snapshot: Snapshot, backup: Backup) -> Backup:
 
 
 def incomplete(snapshot: Snapshot, every: Iterable[Backup]) -> Iterator[Finding]:
-    """Yield warnings: a file that was deleted during the run is an error too."""
+    """Report runs with read errors. These are warnings, because a file deleted mid-run also counts."""
     for run in (run for backup in every if backup.tool == "K8up" for run in backup.succeeded):
         for claim, why, log in _unread(snapshot, run):
             yield Finding.of(
                 BACKUP_INCOMPLETE,
                 claim,
-                f"{run.object} has succeeded, but {why}",
+                f"{run.object} succeeded, but {why}",
                 of_log(log.pod, log.container, log.text),
-                remediation=f"Read which files it lacks: `{log.pod.kubectl('logs')}`",
+                remediation=f"Check which files were skipped: `{log.pod.kubectl('logs')}`",
                 check="backups",
                 latent=True,
             )
 
 
 def _unread(snapshot: Snapshot, run: Run) -> Iterator[tuple[Ref, str, Log]]:
-    """Yield each claim of which a run may lack files, with the reason and the log that says so."""
+    """Yield each PVC with files that a run could not read, with the reason and the log."""
     for log in snapshot.derived(_logs).get(run.object, ()):
         job = owner(snapshot, log.pod)
         for name, count in k8up_logs.errors(log.text).items():
-            what = f"the claim {name}" if name else "one of its claims"
-            why = f"its log counts {counted(count, 'error')} in reading the files of {what}"
+            what = f"PVC {name}" if name else "one of its PVCs"
+            why = f"its log reports {counted(count, 'error')} while reading the files of {what}"
             for source in _sources(snapshot, run, snapshot.get(job)) if job else ():
                 if name in {"", source}:
                     yield Ref(CLAIM, run.object.namespace, source), why, log
 
 
 def _logs(snapshot: Snapshot) -> dict[Ref, list[Log]]:
-    """Return them by their Backup."""
+    """Group the latest K8up pod logs by Backup."""
     found = defaultdict[Ref, list[Log]](list)
     for log in snapshot.logs:
         if log.pod in k8up_logs.last_pods(snapshot):
@@ -217,13 +217,13 @@ def _logs(snapshot: Snapshot) -> dict[Ref, list[Log]]:
 
 
 def _was_asked_for(claim: JsonObject, run: Run) -> bool:
-    """Whether it was bound and had its annotation when the run began. The removal of one leaves no time."""
+    """Whether a PVC was bound and annotated before the run. Removing an annotation leaves no timestamp."""
     writes = [last_write(claim, field) for field in ("metadata.annotations", "spec.volumeName")]
     return _annotations(claim).get(_WISH) in _GO_TRUE and bool(writes[0]) and max(writes) < run.started
 
 
 def _sources(snapshot: Snapshot, run: Run, job: JsonObject) -> list[str]:
-    """The volume of a source has the name of its claim. The Backup and its PodConfig may add others."""
+    """Return the PVCs that a Job backs up: volumes named after their PVC and not added by the Backup."""
     added = texts_at(snapshot.get(run.object), "spec.volumes.name")
     return [
         str(volume["name"])
@@ -259,7 +259,7 @@ def _mounted(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
 
 
 def _in_snapshots(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
-    """For a run whose Jobs were deleted."""
+    """Yield evidence from K8up Snapshots, for a run whose Jobs were deleted."""
     for item in snapshot.derived(_snapshots).get(run.object.namespace, {}).values():
         if run.started <= time_at(item, "spec.date") <= run.ended:
             yield from _of_snapshot(snapshot, run, item)
@@ -280,7 +280,7 @@ def _snapshots(snapshot: Snapshot) -> dict[str, dict[Ref, JsonObject]]:
 
 
 def _dumped(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
-    """Yield the volumes of the pods whose own command a run has asked for a dump."""
+    """Yield uncertain evidence for the volumes of pods whose backup command a run executed."""
     if not any(str(job["metadata"]["name"]).endswith("-prebackup") for job in _jobs_of(snapshot, run)):
         return
     namespace = run.object.namespace
@@ -294,5 +294,5 @@ def _dumped(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
             ]
     for volume, pods in pods_by_volume.items():
         if any(_COMMAND in _annotations(snapshot.get(pod)) for pod in pods):
-            doubt = f"{run.object} has stored what the {_COMMAND} of its pod prints; only a restore shows what that is"
+            doubt = f"{run.object} stored the output of the pod's {_COMMAND}; only a restore can verify its content"
             yield replace(run.copy_of(volume), doubt=doubt)

@@ -35,7 +35,7 @@ _SNAPSHOT_TASKS = ("snapshot", "snapshot-force-create")
 
 
 def volumes(snapshot: Snapshot) -> Mapping[Ref, Ref]:
-    """Return the Volume of Longhorn behind each claim that has one."""
+    """Map each Longhorn-backed PVC to its Longhorn Volume."""
     return snapshot.derived(_volumes)
 
 
@@ -44,14 +44,14 @@ def _volumes(snapshot: Snapshot) -> dict[Ref, Ref]:
     for ref, item in of_kind(snapshot, (_GROUP, "Volume")).items():
         said = table(item, "status", "kubernetesStatus")
         claim = Ref(CLAIM, text_at(said, "namespace"), text_at(said, "pvcName"))
-        # A released volume keeps the name of its former claim.
+        # A released volume keeps the name of its former PVC.
         if claim.name and volume_of(snapshot, claim).name in {"", text_at(said, "pvName") or ref.name}:
             found[claim] = ref
     return found
 
 
 def nodes_with_replicas(snapshot: Snapshot, claim: Ref) -> list[Ref]:
-    """Return the nodes that have a replica of a claim which has not failed, and is not being built."""
+    """Return the nodes with a replica of a PVC that is neither failed nor rebuilding."""
     volume = volumes(snapshot).get(claim)
     return snapshot.derived(_replica_nodes).get(volume.name, []) if volume else []
 
@@ -91,7 +91,7 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
 
 
 def _selects(job: Ref, job_item: JsonObject, volume: JsonObject) -> bool:
-    """Longhorn itself labels a volume without any job with the group "default"."""
+    """Whether a RecurringJob selects a volume. Longhorn itself adds the "default" group label."""
     groups = (f"recurring-job-group.longhorn.io/{group}" for group in texts_at(job_item, "spec.groups"))
     return any(
         labels(volume).get(key) == "enabled" for key in (f"recurring-job.longhorn.io/{job.name}", *groups)
@@ -112,13 +112,16 @@ def _by_job(snapshot: Snapshot, job: Ref, of_volume: Backup) -> Backup:
 
 
 def _copied(snapshot: Snapshot, of_volume: Backup) -> tuple[Copied, ...]:
-    """The time is that of the volume itself, so it holds for whichever claim is bound to it now."""
+    """Return evidence for the currently bound PVC, since Longhorn tracks backups per volume."""
     (claim,), last = of_volume.data, of_volume.last_success
     return (Copied(claim, of_volume.plan, last, last, uid_of(snapshot.get(claim))),) if last else ()
 
 
 def _is_unused_since(volume: JsonObject, last_copy: str) -> bool:
-    """A job skips a detached volume, also one that is in use every day: app/recurringjob/util.go."""
+    """Whether a volume is detached and unused since its last backup.
+
+    Jobs skip detached volumes, even ones that are used daily (app/recurringjob/util.go).
+    """
     last_use = time_at(volume, "status.kubernetesStatus.lastPodRefAt")
     return text_at(volume, "status.state") == "detached" and last_use <= last_copy
 

@@ -1,4 +1,4 @@
-"""Which data had a backup: a file for each cluster beside the saved runs. No object shows a backup that was deleted."""
+"""Records which data had a backup, in one state file per cluster, to detect deleted backup plans."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ FORMAT = Format("memory of backups")
 
 
 def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snapshot:
-    """Return the snapshot with the backups and drills that its cluster had, and note the schedules with a copy.
+    """Add the previously seen backups and restore tests to a snapshot, and update the state file.
 
-    out: the folder of saved runs. forget: patterns of "namespace/name" that need no backup any longer.
+    `out` is the directory of saved runs. `forget` holds "namespace/name" patterns that no longer need a backup.
     """
     identity = table(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid")
     if not identity:
@@ -53,7 +53,7 @@ def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snaps
 
 
 def _read(file: Path) -> dict[str, str] | None:
-    """Return None for the file of a later release, which must stay as it is. A damaged one begins anew."""
+    """Read the state file; {} if it is damaged, None if a newer release wrote it and it must be kept."""
     try:
         return FORMAT.recall(file, _plans) or {}
     except Newer:

@@ -1,4 +1,4 @@
-"""A backup and its runs, whichever tool makes it."""
+"""Tool-independent data classes for backups and their runs."""
 
 from __future__ import annotations
 
@@ -35,12 +35,12 @@ INLINE_SOURCE_FIELDS = {
 }
 """The fields that identify an inline volume, by type. Without any, the volume is named after its workload."""
 ETCD = Ref("Database", "", "etcd")
-"""The cluster's own store, which is no object."""
+"""A pseudo-reference for etcd, which is not an API object."""
 
 
 @dataclass(frozen=True, slots=True)
 class Run:
-    """One attempt. Times are in UTC, as Kubernetes writes them; ended: "" if it does not say."""
+    """One backup attempt. Times are Kubernetes UTC timestamps; `ended` is "" if unknown."""
 
     object: Ref
     state: Literal["succeeded", "failed", "running"]
@@ -48,24 +48,24 @@ class Run:
     ended: str = ""
 
     def copy_of(self, data: Ref) -> Copied:
-        """Return the evidence that it has copied this."""
+        """Return the evidence that this run backed up `data`."""
         return Copied(data, self.object, self.started, self.ended or self.started)
 
 
 @dataclass(frozen=True, slots=True)
 class Copied:
-    """The evidence that one run has copied one claim or database. Nothing else makes a row "backed up".
+    """Evidence that a run backed up a PVC or database. The status "backed up" requires such evidence.
 
     Attributes:
-        data: what it has copied.
-        run: the object that shows it.
-        started: without a uid, only data that existed by then can be meant.
-        ended: the time of the copy.
-        uid: of the data, if the tool gives it.
-        expires: when the tool deletes the copy; "" if it does not say.
-        part: what it has, if that is not all: "the folder settings".
-        doubt: why this may be no copy, and what would tell; "" if it is one.
-        store: the object that says where this run has put it, if that need not be where its plan puts the next.
+        data: the PVC or database.
+        run: the object that provides the evidence.
+        started: the start time. Without a UID, the evidence only applies to data that existed by then.
+        ended: the completion time.
+        uid: the UID of the data, if the tool records it.
+        expires: when the tool deletes the backup; "" if unknown.
+        part: the content of a partial backup, such as "the folder settings".
+        doubt: why the evidence is uncertain and how to confirm it; "" if it is certain.
+        store: the object that names this run's destination, which may differ from the plan's current one.
 
     """
 
@@ -81,13 +81,13 @@ class Copied:
 
     @property
     def is_whole(self) -> bool:
-        """Whether a restore of it brings back the data."""
+        """Whether the backup is certain and complete."""
         return not (self.doubt or self.part)
 
 
 @dataclass(frozen=True, slots=True)
 class LeftOut:
-    """A claim that the last completed run should have copied, and has not."""
+    """A PVC that is missing from the last completed run although it should be included."""
 
     data: Ref
     run: Ref
@@ -97,7 +97,7 @@ class LeftOut:
 
 @dataclass(frozen=True, slots=True)
 class Needed:
-    """An object without which a backup cannot be stored. what: "destination" or "credential". by: what names it."""
+    """A backup dependency. `what` is "destination" or "credential"; `by` is the referring object."""
 
     target: Ref
     what: str
@@ -107,36 +107,36 @@ class Needed:
 
 @dataclass(frozen=True, slots=True)
 class Backup:
-    """What one object of a tool copies, and how that has gone.
+    """A backup plan with its configuration and results.
 
     Attributes:
-        tool: the product.
-        plan: the object that declares it; for a copy without a schedule, the run itself.
-        data: the claims and databases that it is set to copy.
-        is_one_run: it was made once, and nothing plans another.
-        is_named: the plan names its data, and does not select them.
+        tool: the backup product.
+        plan: the object that declares the backup; for a one-off backup, the run itself.
+        data: the PVCs and databases that the plan is configured to back up.
+        is_one_run: the backup is one-off.
+        is_named: the plan lists its data by name instead of using a selector.
         schedules: cron expressions.
-        zone: of these; "" if the objects do not say.
+        zone: the time zone of the schedules; "" if unknown.
         is_suspended: no further run starts.
-        last_success: "" if there is none; None if the snapshot lacks the objects that would tell.
-        runs: those that still exist, the oldest first.
-        usual_seconds: how long a run takes; 0 if that is not known.
-        jitter_seconds: by which a start may be delayed.
-        needs: its destinations and credentials.
-        no_destination: why it has none; "" if it has.
-        is_snapshot: the copy stays in the storage system of its source.
-        writes_to_node: the copy is in a folder of the node on which the run takes place.
-        only_objects: it copies the objects of the claims, and not their files.
-        is_unreadable: the snapshot does not show what it copies.
-        is_idle: the tool leaves out this data for now, as it does a volume that no pod uses.
-        subject: the object that has its last success, if that is not the plan.
-        helpers: further objects that take part, such as its schedules.
-        copied: what its runs have copied, also what it is no longer set to.
-        left_out: what its last completed run lacks.
-        guess: only its name or its mounts say that it is a backup; this is what would settle it.
-        retention_seconds: after which a copy is deleted, even the last one; 0 if it is not.
-        last_start: of a schedule whose runs are deleted with their copies.
-        method: of a tool whose methods are programs of their own.
+        last_success: the time of the last success; "" if there is none, None if unknown.
+        runs: the runs that still exist, oldest first.
+        usual_seconds: the typical duration of a run; 0 if unknown.
+        jitter_seconds: the maximum start delay.
+        needs: the destinations and credentials.
+        no_destination: why there is no destination; otherwise "".
+        is_snapshot: the backup stays in the storage system of its source.
+        writes_to_node: the backup is in a directory of the node that runs it.
+        only_objects: the backup contains the PVC objects but not their files.
+        is_unreadable: the snapshot does not show what the plan backs up.
+        is_idle: the tool currently skips the data, for example an unused volume.
+        subject: the object that records the last success, if that is not the plan.
+        helpers: related objects, such as schedules.
+        copied: the evidence from all runs, including data that is no longer selected.
+        left_out: the PVCs missing from the last completed run.
+        guess: how to confirm a backup that is only inferred from its name or mounts.
+        retention_seconds: the age at which a backup is deleted, even the last one; 0 for never.
+        last_start: the last start of a schedule whose run objects expire with their backups.
+        method: the backup method, if the tool has several independent ones.
 
     """
 
@@ -170,19 +170,19 @@ class Backup:
 
     @property
     def succeeded(self) -> list[Run]:
-        """Its runs that have, the oldest first."""
+        """The successful runs, oldest first."""
         return [run for run in self.runs if run.state == "succeeded"]
 
     @property
     def under_way(self) -> list[Run]:
-        """Its runs that have not ended. One that a restart has abandoned is over once a later one has succeeded."""
+        """The unfinished runs, except abandoned ones that started before the last success."""
         return [
             run for run in self.runs if run.state == "running" and run.started >= (self.last_success or "")
         ]
 
     @property
     def objects(self) -> tuple[Ref, ...]:
-        """Those whose findings are findings of this backup."""
+        """The objects whose findings also apply to this backup."""
         last_run = [run.object for run in self.runs if run.state != "running"][-1:]
         targets = (need.target for need in self.needs)
         return (self.plan, *self.helpers, *last_run, *targets)

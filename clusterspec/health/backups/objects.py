@@ -1,4 +1,4 @@
-"""Reads the objects of any tool by its entry in ``tools.toml``."""
+"""Reads the resources of backup tools using the field paths in ``tools.toml``."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def _by_kind(snapshot: Snapshot) -> dict[GroupKind, dict[Ref, JsonObject]]:
 
 
 def named(snapshot: Snapshot, kind: GroupKind, namespace: str, name: str) -> Ref:
-    """Return the name under which the snapshot has an object, or would have it."""
+    """Return the snapshot's key for an object, qualified with the API group where necessary."""
     group, plain_kind = kind
     with_group = Ref(f"{plain_kind}.{group}", namespace, name)
     return with_group if with_group in snapshot.objects else Ref(plain_kind, namespace, name)
@@ -64,12 +64,12 @@ def is_redacted(text: str) -> bool:
 
 
 def entry_of(item: JsonObject) -> tools.Kind:
-    """Return the entry about an object of a tool."""
+    """Return the ``tools.toml`` entry for an object."""
     return tools.kinds()[tools.group_kind(item)]
 
 
 def run_of(snapshot: Snapshot, ref: Ref) -> Run | None:
-    """Return the run that an object is or tells of; None if it is in none of the three states."""
+    """Return the run that an object represents; None unless it has succeeded, failed or is running."""
     item = snapshot.get(ref)
     entry = entry_of(item)
     for state in ("succeeded", "failed", "running"):
@@ -88,7 +88,7 @@ def runs_of(snapshot: Snapshot, refs: Iterable[Ref]) -> tuple[Run, ...]:
 
 
 def by_plan(snapshot: Snapshot, kind: GroupKind) -> Mapping[tuple[str, str], list[Ref]]:
-    """Return the objects of a kind by the namespace and the name of what has made them; "" for those made by hand."""
+    """Group objects by the namespace and name of their plan. The name is "" for manual runs."""
     found = defaultdict[tuple[str, str], list[Ref]](list)
     for ref, item in of_kind(snapshot, kind).items():
         above = owner(snapshot, ref)
@@ -114,10 +114,10 @@ def last_write(item: JsonObject, field: str) -> str:
 
 
 def by_own_word(snapshot: Snapshot, plan: Ref, data: Ref, last: str, field: str) -> Copied:
-    """Return the evidence of a plan that has the time of its last success, and in `field` what it copies now."""
+    """Return evidence from a plan's last success time; uncertain if its source `field` changed since."""
     is_changed = last_write(snapshot.get(plan), field) > last
     doubt = (
-        f"{plan} was changed after its last run, which may have copied something else; its next run will tell"
+        f"{plan} was changed after its last run, which may have backed up different data; check again after the next run"
     )
     return Copied(data, plan, last, last, doubt=doubt if is_changed else "")
 
@@ -127,13 +127,13 @@ def other_password(snapshot: Snapshot, secret: Ref, key: str, copied: Copied) ->
     item = snapshot.get(secret)
     written = max(created(item), *(last_write(item, f"{field}.{key}") for field in ("data", "stringData")))
     doubt = (
-        f"{secret} was written after {copied.run}, and may no longer open its copy; the next run will tell"
+        f"{secret} was updated after {copied.run} and may no longer decrypt that backup; check again after the next run"
     )
     return doubt if written > copied.ended else ""
 
 
 def needs_of(snapshot: Snapshot, ref: Ref) -> Iterator[Needed]:
-    """Yield the destinations and credentials that an object names, and those that these name."""
+    """Yield the destinations and credentials that an object refers to, recursively."""
     item = snapshot.get(ref)
     entry = tools.kinds().get(tools.group_kind(item))
     for need in entry.needs if entry else ():
@@ -144,7 +144,7 @@ def needs_of(snapshot: Snapshot, ref: Ref) -> Iterator[Needed]:
 
 
 def needing(snapshot: Snapshot, by: Ref, target: Ref, what: str = "destination") -> Iterator[Needed]:
-    """Yield that one object needs another, and what that one needs."""
+    """Yield a dependency on `target`, followed by the target's own dependencies."""
     yield Needed(target, what, by, snapshot.lacks(target))
     yield from needs_of(snapshot, target)
 
@@ -156,7 +156,7 @@ def backup_of(
     run_kind: GroupKind | None = None,
     runs: Iterable[Ref] = (),
 ) -> Backup:
-    """Return a backup with all that the entry of its plan says. runs: its objects of the kind `run_kind`."""
+    """Build a `Backup` from a plan object. `runs` are the plan's objects of kind `run_kind`."""
     item = snapshot.get(plan)
     entry = entry_of(item)
     attempts = runs_of(snapshot, runs)
@@ -181,11 +181,11 @@ def backup_of(
 
 
 class Users:
-    """Who mounts each claim: `snapshot.derived(Users)`.
+    """The pods and workloads that mount each PVC. Use `snapshot.derived(Users)`.
 
     Attributes:
-        pods: those that have not ended.
-        workloads: also those that have no pod now; without the Jobs of backup tools.
+        pods: the pods that have not terminated.
+        workloads: the workloads, even if they have no pods, except the Jobs of backup tools.
 
     """
 
@@ -207,12 +207,12 @@ class Users:
                         self.workloads[claim][top(ref)] = None
 
     def claims(self, workload: Ref) -> list[Ref]:
-        """Return those that a workload mounts."""
+        """Return the PVCs that a workload mounts."""
         return [claim for claim, users in self.workloads.items() if workload in users]
 
 
 def _own_claims(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
-    """Yield the claims that a StatefulSet has made from its templates."""
+    """Yield the PVCs created from a StatefulSet's volumeClaimTemplates."""
     for claim_template in tables(table(snapshot.get(ref), "spec").get("volumeClaimTemplates")):
         prefix = f"{table(claim_template, 'metadata').get('name')}-{ref.name}-"
         claims = snapshot.of(CLAIM, ref.namespace)
@@ -222,7 +222,7 @@ def _own_claims(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
 
 
 def is_made_by_a_tool(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether an object is a tool's cache, mover or passing copy. What a database owns is not."""
+    """Whether an object is a backup tool's cache, mover or temporary copy. Database objects are not."""
     owners = tables(table(snapshot.get(ref), "metadata").get("ownerReferences"))
     groups = {group for group, _ in tools.kinds()}
     return any(group in groups and kind != "Cluster" for group, kind in map(tools.group_kind, owners))

@@ -1,4 +1,4 @@
-"""The addresses and names that lead into the cluster, as its objects show them."""
+"""Indexes the IP addresses and hostnames that point into the cluster."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube import routes
 
 KINDS = ("Node", "Service", "Pod", "Gateway", *ROUTES)
-"""Those that have one. An earlier kind names an address better: a pod in the network of its node has the node's."""
+"""Kinds that have an address, by priority: a hostNetwork pod shares the address of its node."""
 _PATHS = ("status.podIPs.ip", "spec.clusterIPs", "spec.externalIPs", "status.addresses.address")
 _PUBLISHED_NAMES = "external-dns.alpha.kubernetes.io/hostname"
 
@@ -28,13 +28,13 @@ def _owners(snapshot: Snapshot) -> dict[str, list[Ref]]:
     for kind in KINDS:
         for ref, item in snapshot.of(kind).items():
             addresses = map(_plain, (*texts_at(item, *_PATHS), *routes.published(item)))
-            for host in {*addresses, *names(item)} - {"", "none"}:  # "None" is that of a headless Service
+            for host in {*addresses, *names(item)} - {"", "none"}:  # "None" marks a headless Service
                 found[host].append(ref)
     return dict(found)
 
 
 def names(item: JsonObject) -> list[str]:
-    """Return the names that an object asks for itself. Its addresses it may share with others."""
+    """Return the hostnames that an object requests. Unlike IP addresses, these identify the object."""
     published = str(table(item, "metadata", "annotations").get(_PUBLISHED_NAMES) or "")
     return [*map(_plain, (*routes.hosts(item), *published.replace(",", " ").split()))]
 
