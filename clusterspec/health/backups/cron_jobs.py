@@ -39,22 +39,25 @@ from clusterspec.text import listed
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
     """Yield the CronJobs that are annotated as backups, or whose names or mounts suggest a backup."""
     for ref, item in snapshot.of("CronJob").items():
-        read, written = _mounted(item)
+        read, written = _split_volumes(item)
         folders = [volume for volume in written if volume.keys() & {"hostPath", "nfs"}]
         declaration = table(item, "metadata", "annotations").get(DECLARATION)
         if isinstance(declaration, str) and not is_redacted(declaration):
-            data, guess = _declared(snapshot, ref, declaration), ""
-            own = {*data, *(claim for database in data for claim in postgres.claims(snapshot, database))}
-            destinations = [claim for claim in _claims(ref, written) if data and claim not in own]
+            data, guess = _resolve_annotation(snapshot, ref, declaration), ""
+            source_refs = {
+                *data,
+                *(claim for database in data for claim in postgres.claims(snapshot, database)),
+            }
+            destinations = [claim for claim in _list_pvcs(ref, written) if data and claim not in source_refs]
         else:
             sources, destinations = _sources_and_destinations(snapshot, ref, read, written)
-            copies = any(source in _claims(ref, read) for source in sources) and (destinations or folders)
+            copies = any(source in _list_pvcs(ref, read) for source in sources) and (destinations or folders)
             if not (copies or is_named_as_backup(snapshot, ref)):
                 continue
             data = [
                 *dict.fromkeys(
                     (
-                        *(sources or _dumped(snapshot, ref, item)),
+                        *(sources or _find_dumped_data(snapshot, ref, item)),
                         *inline_copies.find_mounted(snapshot, ref, read),
                     )
                 )
@@ -63,7 +66,7 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
                 for volume in inline_copies.find_mounted(snapshot, ref, written)
                 if not jobs.names_a_backup(volume.name)
             ]
-            guess = _what_settles(ref, data)
+            guess = _suggest_annotation(ref, data)
         if data or destinations:
             yield Backup(
                 "CronJob",
@@ -74,13 +77,13 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
                 zone=text_at(item, "spec.timeZone"),
                 is_suspended=is_suspended(item),
                 last_success=time_at(item, "status.lastSuccessfulTime"),
-                runs=tuple(_running(snapshot, ref)),
+                runs=tuple(_list_active_runs(snapshot, ref)),
                 needs=tuple(Needed(claim, "destination", ref) for claim in destinations),
                 writes_to_node=any("hostPath" in volume for volume in _exclude_sources(ref, folders, data)),
                 copied=tuple(
                     replace(copy, doubt=guess or copy.doubt)
                     for stored in data
-                    for copy in _copied(snapshot, ref, stored)
+                    for copy in _collect_evidence(snapshot, ref, stored)
                 ),
                 guess=guess,
             )
@@ -88,13 +91,13 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
 
 def is_named_as_backup(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether a workload is a CronJob whose name, image or command suggests a backup."""
-    return ref.kind == "CronJob" and jobs.names_a_backup(ref.name, *_programs(snapshot.get(ref)))
+    return ref.kind == "CronJob" and jobs.names_a_backup(ref.name, *_describe_containers(snapshot.get(ref)))
 
 
 def list_nfs_destinations(snapshot: Snapshot, backup: Backup) -> list[str]:
     """Return the NFS servers to which a CronJob may write its backup."""
     item = snapshot.get(backup.plan)
-    read_only, _ = _mounted(item)
+    read_only, _ = _split_volumes(item)
     volumes = [
         volume for volume in tables(table(template(item), "spec").get("volumes")) if volume not in read_only
     ]
@@ -109,10 +112,10 @@ def _exclude_sources(ref: Ref, volumes: Sequence[JsonObject], data: Sequence[Ref
     return [volume for volume in volumes if not inline_copies.exposes(ref, volume, data)]
 
 
-def _what_settles(ref: Ref, data: Sequence[Ref]) -> str:
+def _suggest_annotation(ref: Ref, data: Sequence[Ref]) -> str:
     names = (
-        each.name if each.namespace in {"", ref.namespace} else f"{each.namespace}/{each.name}"
-        for each in data
+        source.name if source.namespace in {"", ref.namespace} else f"{source.namespace}/{source.name}"
+        for source in data
     )
     return (
         f"{ref} looks like a backup; to confirm this, add the annotation "
@@ -120,30 +123,34 @@ def _what_settles(ref: Ref, data: Sequence[Ref]) -> str:
     )
 
 
-def _declared(snapshot: Snapshot, ref: Ref, declaration: str) -> list[Ref]:
+def _resolve_annotation(snapshot: Snapshot, ref: Ref, declaration: str) -> list[Ref]:
     """Resolve the names in the backup annotation. An unknown name becomes a missing PVC."""
-    found: list[Ref] = []
-    for place in declaration.replace(",", " ").split():
-        if ":" in place:
-            found += inline_copies.resolve_declared(snapshot, ref, place)
+    sources: list[Ref] = []
+    for pattern in declaration.replace(",", " ").split():
+        if ":" in pattern:
+            sources += inline_copies.resolve_declared(snapshot, ref, pattern)
             continue
-        other, _, name = place.rpartition("/")
+        other, _, name = pattern.rpartition("/")
         namespace = other or ref.namespace
-        databases = (each for each in of_kind(snapshot, postgres.CLUSTER) if each.namespace == namespace)
-        fitting = [
-            each for each in (*databases, *snapshot.of(CLAIM, namespace)) if fnmatchcase(each.name, name)
+        databases = (
+            source for source in of_kind(snapshot, postgres.CLUSTER) if source.namespace == namespace
+        )
+        matches = [
+            source
+            for source in (*databases, *snapshot.of(CLAIM, namespace))
+            if fnmatchcase(source.name, name)
         ]
-        found += fitting or [ETCD if place == ETCD.name else Ref(CLAIM, namespace, name)]
-    return [*dict.fromkeys(found)]
+        sources += matches or [ETCD if pattern == ETCD.name else Ref(CLAIM, namespace, name)]
+    return [*dict.fromkeys(sources)]
 
 
-def _copied(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copied]:
+def _collect_evidence(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copied]:
     """Yield evidence from completed Jobs that mounted the data or used the CronJob's current hosts."""
     item, newest = snapshot.get(ref), ""
     is_mounted = _mounts_data(ref, item, data)
     own_jobs = snapshot.derived(Pods).owned.get(ref, ())
     # Only the latest log is read, so assume that earlier Jobs skipped data too.
-    omitting = next((name for name in own_jobs if name in snapshot.derived(_omitting)), None)
+    omitting = next((name for name in own_jobs if name in snapshot.derived(_find_incomplete_jobs)), None)
     doubt = f"the log of {omitting} reports skipped data" if omitting else ""
     for name in own_jobs:
         job = snapshot.get(name)
@@ -163,23 +170,23 @@ def _copied(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copied]:
 def _mounts_data(cron_job: Ref, job: JsonObject, data: Ref) -> bool:
     if data.kind == INLINE_VOLUME:
         return bool(inline_copies.list_visible_parts(cron_job, job, data))
-    return data.namespace == cron_job.namespace and bool(_folders(job, data))
+    return data.namespace == cron_job.namespace and bool(_list_mounted_folders(job, data))
 
 
 def _describe_coverage(snapshot: Snapshot, cron_job: Ref, job: Ref, data: Ref) -> tuple[str, str]:
     """Return `Copied.part` and `Copied.doubt` for a Job that mounts the data."""
     if data.kind == INLINE_VOLUME:
         return inline_copies.describe_coverage(snapshot, cron_job, job, data)
-    return _part(snapshot, snapshot.get(job), data), ""
+    return _describe_mounted_part(snapshot, snapshot.get(job), data), ""
 
 
-def _omitting(snapshot: Snapshot) -> set[Ref | None]:
+def _find_incomplete_jobs(snapshot: Snapshot) -> set[Ref | None]:
     """Return the successful Jobs whose logs report skipped data (`jobs.BACKUP_INCOMPLETE`)."""
     ended = (log for log in snapshot.logs if text_at(snapshot.get(log.pod), "status.phase") == "Succeeded")
     return {owner(snapshot, log.pod) for log in ended if OMITTED.search(log.text)}
 
 
-def _folders(item: JsonObject, claim: Ref) -> set[PurePosixPath]:
+def _list_mounted_folders(item: JsonObject, claim: Ref) -> set[PurePosixPath]:
     """Return the folders of a PVC that the containers of a workload mount."""
     pod = template(item)
     volumes = [
@@ -195,17 +202,19 @@ def _folders(item: JsonObject, claim: Ref) -> set[PurePosixPath]:
     }
 
 
-def _part(snapshot: Snapshot, job: JsonObject, claim: Ref) -> str:
+def _describe_mounted_part(snapshot: Snapshot, job: JsonObject, claim: Ref) -> str:
     """Describe the part of a PVC that a Job mounts; "" if that covers everything the applications use."""
-    seen, users = _folders(job, claim), snapshot.derived(Users)
+    mounted_folders, users = _list_mounted_folders(job, claim), snapshot.derived(Users)
     applications = (user for user in users.workloads.get(claim, ()) if user.kind != "CronJob")
     whole = {PurePosixPath()}
     used = {
-        folder for user in applications for folder in _folders(snapshot.get(user), claim) or whole
+        folder
+        for user in applications
+        for folder in _list_mounted_folders(snapshot.get(user), claim) or whole
     } or whole
-    if all(any(folder.is_relative_to(copied) for copied in seen) for folder in used):
+    if all(any(folder.is_relative_to(copied) for copied in mounted_folders) for folder in used):
         return ""
-    return f"the folder {listed(sorted(map(str, seen)))}"
+    return f"the folder {listed(sorted(map(str, mounted_folders)))}"
 
 
 def named_hosts(item: JsonObject) -> set[str]:
@@ -218,14 +227,14 @@ def named_hosts(item: JsonObject) -> set[str]:
     return {host for text in texts for host, _ in addresses(text)}
 
 
-def _programs(item: JsonObject) -> list[str]:
+def _describe_containers(item: JsonObject) -> list[str]:
     return [
         f"{container.get('name')} {container.get('image')} {container.get('command')}"
         for container in containers(template(item))
     ]
 
 
-def _mounted(item: JsonObject) -> tuple[list[JsonObject], list[JsonObject]]:
+def _split_volumes(item: JsonObject) -> tuple[list[JsonObject], list[JsonObject]]:
     """Return a workload's read-only volumes and its writable volumes."""
     mounts = [
         mount for container in containers(template(item)) for mount in tables(container.get("volumeMounts"))
@@ -233,13 +242,15 @@ def _mounted(item: JsonObject) -> tuple[list[JsonObject], list[JsonObject]]:
     read: list[JsonObject] = []
     written: list[JsonObject] = []
     for volume in tables(table(template(item), "spec").get("volumes")):
-        if own := [mount for mount in mounts if mount.get("name") == volume.get("name")]:
-            only_read = inline_volumes.is_read_only(volume) or all(mount.get("readOnly") for mount in own)
+        if volume_mounts := [mount for mount in mounts if mount.get("name") == volume.get("name")]:
+            only_read = inline_volumes.is_read_only(volume) or all(
+                mount.get("readOnly") for mount in volume_mounts
+            )
             (read if only_read else written).append(volume)
     return read, written
 
 
-def _claims(ref: Ref, volumes: Sequence[JsonObject]) -> list[Ref]:
+def _list_pvcs(ref: Ref, volumes: Sequence[JsonObject]) -> list[Ref]:
     names = (text_at(volume, "persistentVolumeClaim.claimName") for volume in volumes)
     return [Ref(CLAIM, ref.namespace, name) for name in names if name]
 
@@ -252,8 +263,8 @@ def _sources_and_destinations(
     A writable PVC is a source only if an application also mounts it and its name does not suggest a backup.
     """
     users = snapshot.derived(Users).workloads
-    writable = _claims(ref, written)
-    sources = _claims(ref, read) or [
+    writable = _list_pvcs(ref, written)
+    sources = _list_pvcs(ref, read) or [
         claim
         for claim in writable
         if any(user.kind != "CronJob" for user in users.get(claim, ()))
@@ -262,7 +273,7 @@ def _sources_and_destinations(
     return sources, [claim for claim in writable if claim not in sources]
 
 
-def _dumped(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
+def _find_dumped_data(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
     """Return the volumes of the database that a CronJob connects to. Other servers may be destinations."""
     users, images = snapshot.derived(Users), _images(item)
     if any("etcd" in name for name in (ref.name, *images)) and not _servers_with(
@@ -275,12 +286,12 @@ def _dumped(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
         if keeps_a_database(snapshot.get(server)) or images & _images(snapshot.get(server))
     ]
     # The host may be in a Secret. A dump is usually made with the server's own image.
-    alike = [
+    same_image_servers = [
         server
         for server in _servers_with(snapshot, ref.namespace, images)
         if keeps_a_database(snapshot.get(server))
     ]
-    servers = called or (alike if len(alike) == 1 else [])
+    servers = called or (same_image_servers if len(same_image_servers) == 1 else [])
     return [
         volume
         for server in servers
@@ -315,7 +326,7 @@ def _images(item: JsonObject) -> set[str]:
     }
 
 
-def _running(snapshot: Snapshot, ref: Ref) -> Iterator[Run]:
+def _list_active_runs(snapshot: Snapshot, ref: Ref) -> Iterator[Run]:
     """Yield a CronJob's active Jobs. The `jobs` module checks finished Jobs."""
     for job in snapshot.derived(Pods).owned.get(ref, ()):
         if table(snapshot.get(job), "status").get("active"):

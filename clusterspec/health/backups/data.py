@@ -62,13 +62,17 @@ class Data:
 
 def every(snapshot: Snapshot) -> Sequence[Data]:
     """Return all persistent data by namespace and name, except tool caches and ephemeral PVCs."""
-    return snapshot.derived(_every)
+    return snapshot.derived(_collect_data)
 
 
-def _every(snapshot: Snapshot) -> list[Data]:
+def _collect_data(snapshot: Snapshot) -> list[Data]:
     stored = {ref: tuple(postgres.claims(snapshot, ref)) for ref in of_kind(snapshot, postgres.CLUSTER)}
-    of_databases = {claim for claims in stored.values() for claim in claims}
-    stored |= {ref: (ref,) for ref in snapshot.of(CLAIM) if ref not in of_databases and _lasts(snapshot, ref)}
+    database_pvcs = {claim for claims in stored.values() for claim in claims}
+    stored |= {
+        ref: (ref,)
+        for ref in snapshot.of(CLAIM)
+        if ref not in database_pvcs and _is_persistent(snapshot, ref)
+    }
     index = snapshot.derived(_Index)
     if ETCD in index.set_to_copy:
         stored[ETCD] = ()
@@ -78,7 +82,7 @@ def _every(snapshot: Snapshot) -> list[Data]:
         if not all(cron_jobs.is_named_as_backup(snapshot, writer) for writer in usage.writers - backup_plans):
             stored[ref] = ()
     return [
-        _data(snapshot, index, ref, claims)
+        _build_data(snapshot, index, ref, claims)
         for ref, claims in sorted(stored.items(), key=lambda pair: (pair[0].namespace, pair[0].name))
         if snapshot.namespace in {"", ref.namespace} and not is_scratch(snapshot, ref)
     ]
@@ -111,14 +115,16 @@ def _is_of_present_data(snapshot: Snapshot, copied: Copied) -> bool:
     return copied.uid == uid_of(item) if copied.uid and uid_of(item) else created(item) <= copied.started
 
 
-def _data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, ...]) -> Data:
+def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, ...]) -> Data:
     parts = dict.fromkeys((*claims, ref))
     set_to_copy = [
         backup for part in parts for backup in index.set_to_copy.get(part, ()) if not backup.is_unreadable
     ]
     backups = {backup.plan: backup for backup in set_to_copy if not backup.only_objects}
     evidence = [
-        (backup, _as_copy_of(ref, copied)) for part in parts for backup, copied in index.copied.get(part, ())
+        (backup, _flag_database_files(ref, copied))
+        for part in parts
+        for backup, copied in index.copied.get(part, ())
     ]
     copies: dict[Ref, Copied] = {}
     expired = ""
@@ -131,7 +137,7 @@ def _data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, ...]) 
         copies[backup.plan] = copied
         # A plan that is no longer set to copy it makes no further copy.
         backups.setdefault(backup.plan, replace(backup, schedules=(), is_one_run=True, is_suspended=False))
-    doubts = [*_doubts(snapshot, ref, claims)]
+    doubts = [*_list_doubts(snapshot, ref, claims)]
     if not any(copied.is_whole for copied in copies.values()):
         doubts += (
             copied.doubt for plan, copied in copies.items() if copied.doubt and not backups[plan].guess
@@ -156,7 +162,7 @@ def _data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, ...]) 
     )
 
 
-def _as_copy_of(ref: Ref, copied: Copied) -> Copied:
+def _flag_database_files(ref: Ref, copied: Copied) -> Copied:
     """Mark a file-level backup of a database as uncertain.
 
     The database keeps writing while its files are read, and it may span several PVCs.
@@ -164,17 +170,18 @@ def _as_copy_of(ref: Ref, copied: Copied) -> Copied:
     if copied.data == ref or copied.doubt:
         return copied
     return replace(
-        copied, doubt=f"{copied.run} is a file-level backup of the database and may be inconsistent; test a restore"
+        copied,
+        doubt=f"{copied.run} is a file-level backup of the database and may be inconsistent; test a restore",
     )
 
 
-def _lasts(snapshot: Snapshot, claim: Ref) -> bool:
-    above = owner(snapshot, claim)
-    return not is_made_by_a_tool(snapshot, claim) and not (above and above.kind == "Pod")
+def _is_persistent(snapshot: Snapshot, claim: Ref) -> bool:
+    parent = owner(snapshot, claim)
+    return not is_made_by_a_tool(snapshot, claim) and not (parent and parent.kind == "Pod")
 
 
-def _doubts(snapshot: Snapshot, ref: Ref, claims: Sequence[Ref]) -> Iterator[str]:
-    for backup in snapshot.derived(_unreadable):
+def _list_doubts(snapshot: Snapshot, ref: Ref, claims: Sequence[Ref]) -> Iterator[str]:
+    for backup in snapshot.derived(_list_unreadable_backups):
         if backup.data or ref.kind == INLINE_VOLUME:
             may_have_it = not {ref, *claims}.isdisjoint(backup.data)
         else:
@@ -184,18 +191,22 @@ def _doubts(snapshot: Snapshot, ref: Ref, claims: Sequence[Ref]) -> Iterator[str
     yield from snapshot.derived(_unseen)
 
 
-def _unreadable(snapshot: Snapshot) -> list[Backup]:
+def _list_unreadable_backups(snapshot: Snapshot) -> list[Backup]:
     return [backup for backup in plans.backups(snapshot) if backup.is_unreadable]
 
 
 def _unseen(snapshot: Snapshot) -> list[str]:
     """Return why the snapshot may lack the plans of a tool."""
-    telling = {"CronJob", "Pod", *(kind for _, kind in tools.kinds().keys() - {_RECEIVER})}
-    if unread := sorted(telling & snapshot.unread.keys()):
+    required_kinds = {"CronJob", "Pod", *(kind for _, kind in tools.kinds().keys() - {_RECEIVER})}
+    if unread := sorted(required_kinds & snapshot.unread.keys()):
         return [f"{listed(unread)} could not be listed"]
     if snapshot.namespace and not snapshot.knows("Pod"):
-        return [f"only the namespace {snapshot.namespace} was read, but Velero and Longhorn use their own namespaces"]
-    return [] if _shows_a_tool(snapshot) else ["the file contains no CronJobs and no resources of a backup tool"]
+        return [
+            f"only the namespace {snapshot.namespace} was read, but Velero and Longhorn use their own namespaces"
+        ]
+    return (
+        [] if _shows_a_tool(snapshot) else ["the file contains no CronJobs and no resources of a backup tool"]
+    )
 
 
 def _shows_a_tool(snapshot: Snapshot) -> bool:

@@ -26,7 +26,7 @@ Applications write some files at startup. A database restored from a dump also s
 """
 _TOGETHER_SECONDS = 60
 """A pod created this soon after its volume was deployed with it, leaving no time for a restore."""
-_PLACES = ("spec.hostPath.path", "spec.local.path", "spec.nfs.path", "spec.csi.volumeHandle")
+_LOCATION_FIELDS = ("spec.hostPath.path", "spec.local.path", "spec.nfs.path", "spec.csi.volumeHandle")
 
 
 class _Look(NamedTuple):
@@ -39,26 +39,33 @@ class _Look(NamedTuple):
 
 def evidence(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
     """Describe the evidence that a PVC lacks the data of its previous volume; "" if there is none."""
-    looks = (*_of_velero(snapshot, uid_of(snapshot.get(claim))), *_of_volsync(snapshot, claim))
-    last = max(looks, key=lambda look: look.at, default=None)
+    measurements = (
+        *_read_velero_sizes(snapshot, uid_of(snapshot.get(claim))),
+        *_read_volsync_sizes(snapshot, claim),
+    )
+    last = max(measurements, key=lambda measurement: measurement.at, default=None)
     if last is None or last.total_bytes is None:
-        return _never_filled(snapshot, claim, former)
-    earlier = _of_velero(snapshot, text_at(former, "spec.claimRef.uid"))
-    had = max(earlier, key=lambda look: look.at, default=_Look("", claim, None)).total_bytes
-    room = quantity(text_at(former, "spec.capacity.storage") or "0")
-    is_small = last.total_bytes * _SHRUNK_FACTOR < (room if had is None else had)
-    if not any(created(pod) > last.at for pod in _writers(snapshot, claim, "Pod")):
-        if had is None and not last.total_bytes:
+        return _explain_never_restored(snapshot, claim, former)
+    earlier = _read_velero_sizes(snapshot, text_at(former, "spec.claimRef.uid"))
+    previous_bytes = max(
+        earlier, key=lambda measurement: measurement.at, default=_Look("", claim, None)
+    ).total_bytes
+    capacity_bytes = quantity(text_at(former, "spec.capacity.storage") or "0")
+    is_small = last.total_bytes * _SHRUNK_FACTOR < (
+        capacity_bytes if previous_bytes is None else previous_bytes
+    )
+    if not any(created(pod) > last.at for pod in _list_writers(snapshot, claim, "Pod")):
+        if previous_bytes is None and not last.total_bytes:
             return f"{last.by} found it empty at {last.at}"
-        if had and is_small:
-            return f"{last.by} found {size(last.total_bytes)} on it at {last.at}, down from {size(had)}"
-    return _never_filled(snapshot, claim, former) if is_small else ""
+        if previous_bytes and is_small:
+            return f"{last.by} found {size(last.total_bytes)} on it at {last.at}, down from {size(previous_bytes)}"
+    return _explain_never_restored(snapshot, claim, former) if is_small else ""
 
 
 def is_same_place(volume: JsonObject, former: JsonObject) -> bool:
     """Whether two PVs use the same directory, as when a provisioner names it after the PVC."""
-    places = [(text_at(each, *_PLACES), text_at(each, "spec.nfs.server")) for each in (volume, former)]
-    nodes = [table(each, "spec").get("nodeAffinity") for each in (volume, former)]
+    places = [(text_at(pv, *_LOCATION_FIELDS), text_at(pv, "spec.nfs.server")) for pv in (volume, former)]
+    nodes = [table(pv, "spec").get("nodeAffinity") for pv in (volume, former)]
     return bool(places[0][0]) and places[0] == places[1] and nodes[0] == nodes[1]
 
 
@@ -77,7 +84,7 @@ def has_a_source(item: JsonObject) -> bool:
     )
 
 
-def _never_filled(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
+def _explain_never_restored(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
     """Describe why no restore can have happened, or return "".
 
     A restore needs its own pod or an application restart. Both leave a pod that is newer than the volume.
@@ -85,14 +92,16 @@ def _never_filled(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
     if not _began_empty(snapshot, claim, former) or has_a_source(snapshot.get(claim)):
         return ""
     since = created(snapshot.get(volume_of(snapshot, claim)))
-    pods = _writers(snapshot, claim, "Pod")
+    pods = _list_writers(snapshot, claim, "Pod")
     are_the_first = all(
         is_alive(pod)
         and snapshot.age(since) - snapshot.age(created(pod)) <= _TOGETHER_SECONDS
-        and not _mounts(pod, claim, "initContainers")
+        and not _list_mounts(pod, claim, "initContainers")
         for pod in pods
     )
-    jobs = [job for job in _writers(snapshot, claim, "Job") if created(job) >= created(snapshot.get(claim))]
+    jobs = [
+        job for job in _list_writers(snapshot, claim, "Job") if created(job) >= created(snapshot.get(claim))
+    ]
     receivers = of_kind(snapshot, ("volsync.backube", "ReplicationDestination"))
     if not (pods and are_the_first) or jobs or any(ref.namespace == claim.namespace for ref in receivers):
         return ""
@@ -114,18 +123,18 @@ def _began_empty(snapshot: Snapshot, claim: Ref, former: JsonObject) -> bool:
     return is_provisioned and is_alike and not may_be_reused
 
 
-def _writers(snapshot: Snapshot, claim: Ref, kind: str) -> list[JsonObject]:
+def _list_writers(snapshot: Snapshot, claim: Ref, kind: str) -> list[JsonObject]:
     """Return the pods or Jobs that use a PVC, except read-only users such as backups."""
-    found: list[JsonObject] = []
+    writers: list[JsonObject] = []
     for item in snapshot.of(kind, claim.namespace).values():
         pod = template(item)
         if claim in claims_of(claim.namespace, table(pod, "spec")):
-            mounts = _mounts(pod, claim, "initContainers", "containers")
-            found += [] if mounts and all(mount.get("readOnly") for mount in mounts) else [item]
-    return found
+            mounts = _list_mounts(pod, claim, "initContainers", "containers")
+            writers += [] if mounts and all(mount.get("readOnly") for mount in mounts) else [item]
+    return writers
 
 
-def _mounts(pod: JsonObject, claim: Ref, *lists: str) -> list[JsonObject]:
+def _list_mounts(pod: JsonObject, claim: Ref, *lists: str) -> list[JsonObject]:
     spec = table(pod, "spec")
     names = [
         volume.get("name")
@@ -135,13 +144,13 @@ def _mounts(pod: JsonObject, claim: Ref, *lists: str) -> list[JsonObject]:
     containers = (container for key in lists for container in tables(spec.get(key)))
     return [
         mount
-        for each in containers
-        for mount in tables(each.get("volumeMounts"))
+        for container in containers
+        for mount in tables(container.get("volumeMounts"))
         if mount.get("name") in names
     ]
 
 
-def _of_velero(snapshot: Snapshot, uid: str) -> Iterator[_Look]:
+def _read_velero_sizes(snapshot: Snapshot, uid: str) -> Iterator[_Look]:
     for kind in ("PodVolumeBackup", "DataUpload") if uid else ():
         for ref, item in of_kind(snapshot, ("velero.io", kind)).items():
             if labels(item).get("velero.io/pvc-uid") == uid and text_at(item, "status.phase") == "Completed":
@@ -150,7 +159,7 @@ def _of_velero(snapshot: Snapshot, uid: str) -> Iterator[_Look]:
                 )
 
 
-def _of_volsync(snapshot: Snapshot, claim: Ref) -> Iterator[_Look]:
+def _read_volsync_sizes(snapshot: Snapshot, claim: Ref) -> Iterator[_Look]:
     for ref, item in of_kind(snapshot, ("volsync.backube", "ReplicationSource")).items():
         at = time_at(item, "status.lastSyncTime")
         is_its_own = (ref.namespace, text_at(item, "spec.sourcePVC")) == (claim.namespace, claim.name)

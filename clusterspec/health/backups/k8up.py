@@ -37,7 +37,11 @@ from clusterspec.text import counted
 
 _GROUP = "k8up.io"
 _BACKUP = (_GROUP, "Backup")
-_WISH, _ARGUMENTS, _COMMAND = "k8up.io/backup", "k8up.io/backup-restic-args", "k8up.io/backupcommand"
+_BACKUP_ANNOTATION, _ARGUMENTS, _COMMAND = (
+    "k8up.io/backup",
+    "k8up.io/backup-restic-args",
+    "k8up.io/backupcommand",
+)
 _BACKENDS = ("spec.backup.backend", "spec.backend")
 _FILTERED = "the files that pass its restic filters"
 _GO_TRUE = frozenset({"1", "t", "T", "true", "TRUE", "True"})
@@ -49,13 +53,13 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
     runs = dict(by_plan(snapshot, _BACKUP))
     for ref, item in of_kind(snapshot, (_GROUP, "Schedule")).items():
         if spec := table(item, "spec", "backup"):
-            data = _selected(snapshot, ref.namespace, spec)
-            own = runs.pop((ref.namespace, ref.name), ())
-            backup = _with_evidence(snapshot, backup_of(snapshot, ref, data, _BACKUP, own))
+            data = _select_pvcs(snapshot, ref.namespace, spec)
+            schedule_runs = runs.pop((ref.namespace, ref.name), ())
+            backup = _with_evidence(snapshot, backup_of(snapshot, ref, data, _BACKUP, schedule_runs))
             history = spec.get("successfulJobsHistoryLimit", spec.get("keepJobs"))
-            yield _without_history(snapshot, backup) if history == 0 else backup
+            yield _add_snapshot_evidence(snapshot, backup) if history == 0 else backup
     for ref in (ref for refs in runs.values() for ref in refs):
-        data = _selected(snapshot, ref.namespace, table(snapshot.get(ref), "spec"))
+        data = _select_pvcs(snapshot, ref.namespace, table(snapshot.get(ref), "spec"))
         yield _with_evidence(snapshot, backup_of(snapshot, ref, data, runs=[ref]))
 
 
@@ -63,18 +67,18 @@ def _annotations(item: JsonObject) -> JsonObject:
     return table(item, "metadata", "annotations")
 
 
-def _selected(snapshot: Snapshot, namespace: str, spec: JsonObject) -> Iterator[Ref]:
+def _select_pvcs(snapshot: Snapshot, namespace: str, spec: JsonObject) -> Iterator[Ref]:
     """Yield the PVCs that K8up's ``listAndFilterPVCs`` selects."""
     selectors = tables(spec.get("labelSelectors")) or [{}]
     for ref, claim in snapshot.of(CLAIM, namespace).items():
-        wish = _annotations(claim).get(_WISH)
-        if wish is None:
+        annotation = _annotations(claim).get(_BACKUP_ANNOTATION)
+        if annotation is None:
             modes = values_at(claim, "spec.accessModes")
             is_wanted = not snapshot.derived(_needs_annotation) and (
                 not modes or "ReadWriteOnce" in modes or "ReadWriteMany" in modes
             )
         else:
-            is_wanted = wish in _GO_TRUE
+            is_wanted = annotation in _GO_TRUE
         is_bound = table(claim, "status").get("phase") == "Bound"
         if is_wanted and is_bound and any(selects(selector, labels(claim)) for selector in selectors):
             yield ref
@@ -89,18 +93,18 @@ def _needs_annotation(snapshot: Snapshot) -> bool:
     )
 
 
-def _jobs(snapshot: Snapshot) -> dict[tuple[str, str], list[JsonObject]]:
+def _index_jobs(snapshot: Snapshot) -> dict[tuple[str, str], list[JsonObject]]:
     """Group K8up's Jobs by the namespace and name of their Backup."""
-    found = defaultdict[tuple[str, str], list[JsonObject]](list)
+    jobs_by_backup = defaultdict[tuple[str, str], list[JsonObject]](list)
     for ref, job in snapshot.of("Job").items():
-        for above in tables(job["metadata"].get("ownerReferences")):
-            if group_kind(above) == _BACKUP:
-                found[ref.namespace, str(above.get("name"))].append(job)
-    return found
+        for parent in tables(job["metadata"].get("ownerReferences")):
+            if group_kind(parent) == _BACKUP:
+                jobs_by_backup[ref.namespace, str(parent.get("name"))].append(job)
+    return jobs_by_backup
 
 
 def _jobs_of(snapshot: Snapshot, run: Run) -> list[JsonObject]:
-    return snapshot.derived(_jobs).get((run.object.namespace, run.object.name), [])
+    return snapshot.derived(_index_jobs).get((run.object.namespace, run.object.name), [])
 
 
 def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
@@ -111,54 +115,58 @@ def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
         replace(copy, store=run.object)
         for run in backup.succeeded
         if not _stores_in_its_pod(snapshot, run)
-        for copy in [*_mounted(snapshot, run)] or _in_snapshots(snapshot, run)
+        for copy in [*_read_job_evidence(snapshot, run)] or _find_snapshot_evidence(snapshot, run)
     ]
     # Only the latest logs are read, so assume that earlier runs had the same errors.
     doubts = {
-        claim: f"{run.object} succeeded, but {why}"
+        claim: f"{run.object} succeeded, but {reason}"
         for run in backup.succeeded
-        for claim, why, _ in _unread(snapshot, run)
+        for claim, reason, _ in _list_read_errors(snapshot, run)
     }
     copied = [
-        replace(copy, doubt=doubts.get(copy.data) or _other_password(snapshot, copy.run, copy))
+        replace(copy, doubt=doubts.get(copy.data) or _check_password(snapshot, copy.run, copy))
         for copy in copied
     ]
     in_last = {copy.data for copy in copied if copy.run == last.object}
-    lacking = [
+    missing_pvcs = [
         claim
-        for claim in _selected(snapshot, last.object.namespace, table(snapshot.get(last.object), "spec"))
+        for claim in _select_pvcs(snapshot, last.object.namespace, table(snapshot.get(last.object), "spec"))
         if claim in backup.data and claim not in in_last and created(snapshot.get(claim)) <= last.started
     ]
-    said = text_at(snapshot.get(last.object), "status.conditions[Completed].message")
+    message = text_at(snapshot.get(last.object), "status.conditions[Completed].message")
     left_out: list[LeftOut] = []
     if _stores_in_its_pod(snapshot, last):
-        why = "its backend is a directory inside the backup pod, which is deleted with the pod"
-        left_out += (LeftOut(claim, last.object, why, "Mount a persistent volume at the backend's path.") for claim in lacking)
-    elif _jobs_of(snapshot, last) or "nothing to backup" in said:
+        reason = "its backend is a directory inside the backup pod, which is deleted with the pod"
+        left_out += (
+            LeftOut(claim, last.object, reason, "Mount a persistent volume at the backend's path.")
+            for claim in missing_pvcs
+        )
+    elif _jobs_of(snapshot, last) or "nothing to backup" in message:
         remediation = (
-            f"Check the K8up operator's log. K8up skips a PVC whose {_ARGUMENTS} annotation is not valid JSON."
+            f"Check the K8up operator's log. K8up skips a PVC whose {_ARGUMENTS} annotation is not valid "
+            "JSON."
         )
         left_out += (
             LeftOut(claim, last.object, "none of its Jobs mounts it", remediation)
-            for claim in lacking
-            if _was_asked_for(snapshot.get(claim), last)
+            for claim in missing_pvcs
+            if _was_annotated_before(snapshot.get(claim), last)
         )
     else:
         doubt = f"no Job or Snapshot shows whether {last.object} includes it"
-        copied += (replace(last.copy_of(claim), doubt=doubt) for claim in lacking)
-    return replace(backup, copied=(*copied, *_dumped(snapshot, last)), left_out=tuple(left_out))
+        copied += (replace(last.copy_of(claim), doubt=doubt) for claim in missing_pvcs)
+    return replace(backup, copied=(*copied, *_read_dump_evidence(snapshot, last)), left_out=tuple(left_out))
 
 
-def _other_password(snapshot: Snapshot, of: Ref, copy: Copied) -> str:
+def _check_password(snapshot: Snapshot, plan: Ref, copy: Copied) -> str:
     """Return a warning if the repository password of a Backup or Schedule may have changed."""
     name, key = (
-        text_at(snapshot.get(of), *(f"{backend}.repoPasswordSecretRef.{field}" for backend in _BACKENDS))
+        text_at(snapshot.get(plan), *(f"{backend}.repoPasswordSecretRef.{field}" for backend in _BACKENDS))
         for field in ("name", "key")
     )
-    return other_password(snapshot, Ref("Secret", of.namespace, name), key, copy)
+    return other_password(snapshot, Ref("Secret", plan.namespace, name), key, copy)
 
 
-def _without_history(snapshot: Snapshot, backup: Backup) -> Backup:
+def _add_snapshot_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     """Add evidence from Snapshots, for a Schedule that deletes each Backup as soon as it succeeds."""
     schedule, namespace = snapshot.get(backup.plan), backup.plan.namespace
     if not snapshot.knows("Snapshot", namespace):
@@ -166,15 +174,18 @@ def _without_history(snapshot: Snapshot, backup: Backup) -> Backup:
     present = runs_of(snapshot, (ref for ref in of_kind(snapshot, _BACKUP) if ref.namespace == namespace))
     is_local = any(values_at(schedule, f"{backend}.local") for backend in _BACKENDS)
     copied: list[Copied] = []
-    for ref, item in snapshot.derived(_snapshots).get(namespace, {}).items():
+    for ref, item in snapshot.derived(_index_snapshots).get(namespace, {}).items():
         date = time_at(item, "spec.date")
         if date >= created(schedule) and not any(
             run.started <= date <= (run.ended or date) for run in present
         ):
-            for copy in _of_snapshot(snapshot, Run(ref, "succeeded", date, date), item):
-                local = f"{backup.plan} writes to a local directory, and no Job shows whether that directory is persistent"
+            for copy in _read_snapshot_evidence(snapshot, Run(ref, "succeeded", date, date), item):
+                local = (
+                    f"{backup.plan} writes to a local directory, and no Job shows whether that directory is "
+                    "persistent"
+                )
                 copied.append(
-                    replace(copy, doubt=local if is_local else _other_password(snapshot, backup.plan, copy))
+                    replace(copy, doubt=local if is_local else _check_password(snapshot, backup.plan, copy))
                 )
     last = max((backup.last_success or "", *(copy.ended for copy in copied)))
     return replace(backup, copied=(*backup.copied, *copied), last_success=last)
@@ -183,11 +194,11 @@ def _without_history(snapshot: Snapshot, backup: Backup) -> Backup:
 def incomplete(snapshot: Snapshot, every: Iterable[Backup]) -> Iterator[Finding]:
     """Report runs with read errors. These are warnings, because a file deleted mid-run also counts."""
     for run in (run for backup in every if backup.tool == "K8up" for run in backup.succeeded):
-        for claim, why, log in _unread(snapshot, run):
+        for claim, reason, log in _list_read_errors(snapshot, run):
             yield Finding.of(
                 BACKUP_INCOMPLETE,
                 claim,
-                f"{run.object} succeeded, but {why}",
+                f"{run.object} succeeded, but {reason}",
                 of_log(log.pod, log.container, log.text),
                 remediation=f"Check which files were skipped: `{log.pod.kubectl('logs')}`",
                 check="backups",
@@ -195,31 +206,35 @@ def incomplete(snapshot: Snapshot, every: Iterable[Backup]) -> Iterator[Finding]
             )
 
 
-def _unread(snapshot: Snapshot, run: Run) -> Iterator[tuple[Ref, str, Log]]:
+def _list_read_errors(snapshot: Snapshot, run: Run) -> Iterator[tuple[Ref, str, Log]]:
     """Yield each PVC with files that a run could not read, with the reason and the log."""
-    for log in snapshot.derived(_logs).get(run.object, ()):
+    for log in snapshot.derived(_index_logs).get(run.object, ()):
         job = owner(snapshot, log.pod)
         for name, count in k8up_logs.errors(log.text).items():
-            what = f"PVC {name}" if name else "one of its PVCs"
-            why = f"its log reports {counted(count, 'error')} while reading the files of {what}"
+            subject = f"PVC {name}" if name else "one of its PVCs"
+            reason = f"its log reports {counted(count, 'error')} while reading the files of {subject}"
             for source in _sources(snapshot, run, snapshot.get(job)) if job else ():
                 if name in {"", source}:
-                    yield Ref(CLAIM, run.object.namespace, source), why, log
+                    yield Ref(CLAIM, run.object.namespace, source), reason, log
 
 
-def _logs(snapshot: Snapshot) -> dict[Ref, list[Log]]:
+def _index_logs(snapshot: Snapshot) -> dict[Ref, list[Log]]:
     """Group the latest K8up pod logs by Backup."""
-    found = defaultdict[Ref, list[Log]](list)
+    logs_by_backup = defaultdict[Ref, list[Log]](list)
     for log in snapshot.logs:
         if log.pod in k8up_logs.last_pods(snapshot):
-            found[snapshot.derived(Pods).top(log.pod)].append(log)
-    return found
+            logs_by_backup[snapshot.derived(Pods).top(log.pod)].append(log)
+    return logs_by_backup
 
 
-def _was_asked_for(claim: JsonObject, run: Run) -> bool:
+def _was_annotated_before(claim: JsonObject, run: Run) -> bool:
     """Whether a PVC was bound and annotated before the run. Removing an annotation leaves no timestamp."""
     writes = [last_write(claim, field) for field in ("metadata.annotations", "spec.volumeName")]
-    return _annotations(claim).get(_WISH) in _GO_TRUE and bool(writes[0]) and max(writes) < run.started
+    return (
+        _annotations(claim).get(_BACKUP_ANNOTATION) in _GO_TRUE
+        and bool(writes[0])
+        and max(writes) < run.started
+    )
 
 
 def _sources(snapshot: Snapshot, run: Run, job: JsonObject) -> list[str]:
@@ -248,7 +263,7 @@ def _stores_in_its_pod(snapshot: Snapshot, run: Run) -> bool:
     )
 
 
-def _mounted(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
+def _read_job_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     for job in _jobs_of(snapshot, run):
         settings = texts_at(template(job), "spec.containers.args", "spec.containers.env.name")
         part = _FILTERED if any(map(K8UP_FILTER.match, settings)) else ""
@@ -258,28 +273,28 @@ def _mounted(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
             yield replace(copy, started=max(run.started, created(job)), part=part)
 
 
-def _in_snapshots(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
+def _find_snapshot_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     """Yield evidence from K8up Snapshots, for a run whose Jobs were deleted."""
-    for item in snapshot.derived(_snapshots).get(run.object.namespace, {}).values():
+    for item in snapshot.derived(_index_snapshots).get(run.object.namespace, {}).values():
         if run.started <= time_at(item, "spec.date") <= run.ended:
-            yield from _of_snapshot(snapshot, run, item)
+            yield from _read_snapshot_evidence(snapshot, run, item)
 
 
-def _of_snapshot(snapshot: Snapshot, run: Run, item: JsonObject) -> Iterator[Copied]:
+def _read_snapshot_evidence(snapshot: Snapshot, run: Run, item: JsonObject) -> Iterator[Copied]:
     for path in texts_at(item, "spec.paths"):
         claim = Ref(CLAIM, run.object.namespace, path.removeprefix("/data/"))
         part = _FILTERED if _ARGUMENTS in _annotations(snapshot.get(claim)) else ""
         yield replace(run.copy_of(claim), part=part)
 
 
-def _snapshots(snapshot: Snapshot) -> dict[str, dict[Ref, JsonObject]]:
-    found = defaultdict[str, dict[Ref, JsonObject]](dict)
+def _index_snapshots(snapshot: Snapshot) -> dict[str, dict[Ref, JsonObject]]:
+    by_namespace = defaultdict[str, dict[Ref, JsonObject]](dict)
     for ref, item in of_kind(snapshot, (_GROUP, "Snapshot")).items():
-        found[ref.namespace][ref] = item
-    return found
+        by_namespace[ref.namespace][ref] = item
+    return by_namespace
 
 
-def _dumped(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
+def _read_dump_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     """Yield uncertain evidence for the volumes of pods whose backup command a run executed."""
     if not any(str(job["metadata"]["name"]).endswith("-prebackup") for job in _jobs_of(snapshot, run)):
         return

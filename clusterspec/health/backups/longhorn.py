@@ -36,18 +36,18 @@ _SNAPSHOT_TASKS = ("snapshot", "snapshot-force-create")
 
 def volumes(snapshot: Snapshot) -> Mapping[Ref, Ref]:
     """Map each Longhorn-backed PVC to its Longhorn Volume."""
-    return snapshot.derived(_volumes)
+    return snapshot.derived(_index_volumes)
 
 
-def _volumes(snapshot: Snapshot) -> dict[Ref, Ref]:
-    found: dict[Ref, Ref] = {}
+def _index_volumes(snapshot: Snapshot) -> dict[Ref, Ref]:
+    volume_by_pvc: dict[Ref, Ref] = {}
     for ref, item in of_kind(snapshot, (_GROUP, "Volume")).items():
-        said = table(item, "status", "kubernetesStatus")
-        claim = Ref(CLAIM, text_at(said, "namespace"), text_at(said, "pvcName"))
+        status = table(item, "status", "kubernetesStatus")
+        claim = Ref(CLAIM, text_at(status, "namespace"), text_at(status, "pvcName"))
         # A released volume keeps the name of its former PVC.
-        if claim.name and volume_of(snapshot, claim).name in {"", text_at(said, "pvName") or ref.name}:
-            found[claim] = ref
-    return found
+        if claim.name and volume_of(snapshot, claim).name in {"", text_at(status, "pvName") or ref.name}:
+            volume_by_pvc[claim] = ref
+    return volume_by_pvc
 
 
 def nodes_with_replicas(snapshot: Snapshot, claim: Ref) -> list[Ref]:
@@ -57,14 +57,14 @@ def nodes_with_replicas(snapshot: Snapshot, claim: Ref) -> list[Ref]:
 
 
 def _replica_nodes(snapshot: Snapshot) -> dict[str, list[Ref]]:
-    found = defaultdict[str, list[Ref]](list)
+    nodes_by_volume = defaultdict[str, list[Ref]](list)
     for replica in of_kind(snapshot, (_GROUP, "Replica")).values():
         is_being_built = table(replica, "spec").get("healthyAt") == ""
         if (node := text_at(replica, "spec.nodeID")) and not (
             is_being_built or text_at(replica, "spec.failedAt")
         ):
-            found[text_at(replica, "spec.volumeName")].append(Ref("Node", "", node))
-    return found
+            nodes_by_volume[text_at(replica, "spec.volumeName")].append(Ref("Node", "", node))
+    return nodes_by_volume
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
@@ -79,15 +79,24 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
             yield Backup("Longhorn", ref, (), is_unreadable=True)
     for claim, volume in volumes(snapshot).items():
         item = snapshot.get(volume)
-        own = {ref: text_at(job, "spec.task") for ref, job in jobs.items() if _selects(ref, job, item)}
-        copied = backup_of(snapshot, volume, [claim], _BACKUP, runs.get((volume.namespace, volume.name), ()))
-        for job, task in own.items():
+        tasks = {ref: text_at(job, "spec.task") for ref, job in jobs.items() if _selects(ref, job, item)}
+        volume_backup = backup_of(
+            snapshot, volume, [claim], _BACKUP, runs.get((volume.namespace, volume.name), ())
+        )
+        for job, task in tasks.items():
             if task in _BACKUP_TASKS:
-                yield _by_job(snapshot, job, _with_target(snapshot, job, copied))
+                yield _assign_to_job(snapshot, job, _with_target(snapshot, job, volume_backup))
             elif task in _SNAPSHOT_TASKS:
-                yield _by_job(snapshot, job, _of_snapshots(snapshot, copied, snapshots[volume.name]))
-        if copied.last_success and not any(task in _BACKUP_TASKS for task in own.values()):
-            yield replace(copied, is_one_run=True, is_named=True, copied=_copied(snapshot, copied))
+                yield _assign_to_job(
+                    snapshot, job, _build_snapshot_backup(snapshot, volume_backup, snapshots[volume.name])
+                )
+        if volume_backup.last_success and not any(task in _BACKUP_TASKS for task in tasks.values()):
+            yield replace(
+                volume_backup,
+                is_one_run=True,
+                is_named=True,
+                copied=_collect_evidence(snapshot, volume_backup),
+            )
 
 
 def _selects(job: Ref, job_item: JsonObject, volume: JsonObject) -> bool:
@@ -98,23 +107,23 @@ def _selects(job: Ref, job_item: JsonObject, volume: JsonObject) -> bool:
     )
 
 
-def _by_job(snapshot: Snapshot, job: Ref, of_volume: Backup) -> Backup:
+def _assign_to_job(snapshot: Snapshot, job: Ref, volume_backup: Backup) -> Backup:
     return replace(
-        of_volume,
+        volume_backup,
         plan=job,
-        subject=of_volume.plan,
+        subject=volume_backup.plan,
         is_named=True,
         schedules=tuple(overdue.schedules_of(snapshot.get(job))),
-        is_idle=_is_unused_since(snapshot.get(of_volume.plan), of_volume.last_success or ""),
+        is_idle=_is_unused_since(snapshot.get(volume_backup.plan), volume_backup.last_success or ""),
         helpers=(Ref("CronJob", job.namespace, job.name),),
-        copied=_copied(snapshot, of_volume),
+        copied=_collect_evidence(snapshot, volume_backup),
     )
 
 
-def _copied(snapshot: Snapshot, of_volume: Backup) -> tuple[Copied, ...]:
+def _collect_evidence(snapshot: Snapshot, volume_backup: Backup) -> tuple[Copied, ...]:
     """Return evidence for the currently bound PVC, since Longhorn tracks backups per volume."""
-    (claim,), last = of_volume.data, of_volume.last_success
-    return (Copied(claim, of_volume.plan, last, last, uid_of(snapshot.get(claim))),) if last else ()
+    (claim,), last = volume_backup.data, volume_backup.last_success
+    return (Copied(claim, volume_backup.plan, last, last, uid_of(snapshot.get(claim))),) if last else ()
 
 
 def _is_unused_since(volume: JsonObject, last_copy: str) -> bool:
@@ -137,7 +146,7 @@ def _with_target(snapshot: Snapshot, job: Ref, backup: Backup) -> Backup:
     )
 
 
-def _of_snapshots(snapshot: Snapshot, backup: Backup, refs: Sequence[Ref]) -> Backup:
+def _build_snapshot_backup(snapshot: Snapshot, backup: Backup, refs: Sequence[Ref]) -> Backup:
     is_known = snapshot.knows("Snapshot", backup.plan.namespace)
     last = last_success(runs_of(snapshot, refs)) if is_known else None
     return replace(backup, runs=(), last_success=last, is_snapshot=True)

@@ -36,29 +36,29 @@ def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snaps
         if not inline_volumes.is_absent(snapshot, Ref.parse(name))
         and not any(fnmatchcase(data.place(Ref.parse(name)), pattern) for pattern in forget)
     }
-    drills = tuple(drilled for drilled in restores.every(out) if drilled.cluster == identity)
+    drills = tuple(restore_test for restore_test in restores.every(out) if restore_test.cluster == identity)
     recalled = snapshot.expecting(replace(snapshot.expectations, former_backups=former, drills=drills))
-    now = former | {
+    current = former | {
         str(stored.ref): str(backup.plan)
         for stored in data.every(recalled)
         for backup in reversed(stored.plans)
         if data.last_copy(recalled, stored, backup)
     }
-    if before is not None and now != before:
+    if before is not None and current != before:
         ignoring.make(out)
         # The run itself reports a folder that cannot be written.
         with suppress(OSError):
-            FORMAT.write(file, {"backups": now})
+            FORMAT.write(file, {"backups": current})
     return recalled
 
 
 def _read(file: Path) -> dict[str, str] | None:
     """Read the state file; {} if it is damaged, None if a newer release wrote it and it must be kept."""
     try:
-        return FORMAT.recall(file, _plans) or {}
+        return FORMAT.recall(file, _parse_plans) or {}
     except Newer:
         return None
 
 
-def _plans(document: Document) -> dict[str, str]:
+def _parse_plans(document: Document) -> dict[str, str]:
     return {str(Ref.parse(name)): str(plan) for name, plan in table(document, "backups").items()}

@@ -22,16 +22,16 @@ _REDACTED = "[redacted"
 
 def of_kind(snapshot: Snapshot, kind: GroupKind) -> Mapping[Ref, JsonObject]:
     """Return the objects of a kind of ``tools.toml``, without those that are being deleted."""
-    return snapshot.derived(_by_kind).get(kind, {})
+    return snapshot.derived(_index_by_kind).get(kind, {})
 
 
-def _by_kind(snapshot: Snapshot) -> dict[GroupKind, dict[Ref, JsonObject]]:
-    found = defaultdict[GroupKind, dict[Ref, JsonObject]](dict)
+def _index_by_kind(snapshot: Snapshot) -> dict[GroupKind, dict[Ref, JsonObject]]:
+    index = defaultdict[GroupKind, dict[Ref, JsonObject]](dict)
     known = tools.kinds()
     for ref, item in snapshot.objects.items():
         if (kind := tools.group_kind(item)) in known and "deletionTimestamp" not in item["metadata"]:
-            found[kind][ref] = item
-    return found
+            index[kind][ref] = item
+    return index
 
 
 def named(snapshot: Snapshot, kind: GroupKind, namespace: str, name: str) -> Ref:
@@ -83,18 +83,18 @@ def run_of(snapshot: Snapshot, ref: Ref) -> Run | None:
 
 def runs_of(snapshot: Snapshot, refs: Iterable[Ref]) -> tuple[Run, ...]:
     """Return the runs among these objects, the oldest first."""
-    found = filter(None, (run_of(snapshot, ref) for ref in refs))
-    return tuple(sorted(found, key=lambda run: (run.started, run.object)))
+    runs = filter(None, (run_of(snapshot, ref) for ref in refs))
+    return tuple(sorted(runs, key=lambda run: (run.started, run.object)))
 
 
 def by_plan(snapshot: Snapshot, kind: GroupKind) -> Mapping[tuple[str, str], list[Ref]]:
     """Group objects by the namespace and name of their plan. The name is "" for manual runs."""
-    found = defaultdict[tuple[str, str], list[Ref]](list)
+    index = defaultdict[tuple[str, str], list[Ref]](list)
     for ref, item in of_kind(snapshot, kind).items():
-        above = owner(snapshot, ref)
-        name = labels(item).get(entry_of(item).plan_label) or (above.name if above else "")
-        found[ref.namespace, name].append(ref)
-    return found
+        parent = owner(snapshot, ref)
+        name = labels(item).get(entry_of(item).plan_label) or (parent.name if parent else "")
+        index[ref.namespace, name].append(ref)
+    return index
 
 
 def last_success(runs: Iterable[Run]) -> str:
@@ -117,7 +117,8 @@ def by_own_word(snapshot: Snapshot, plan: Ref, data: Ref, last: str, field: str)
     """Return evidence from a plan's last success time; uncertain if its source `field` changed since."""
     is_changed = last_write(snapshot.get(plan), field) > last
     doubt = (
-        f"{plan} was changed after its last run, which may have backed up different data; check again after the next run"
+        f"{plan} was changed after its last run, which may have backed up different data; check again after "
+        "the next run"
     )
     return Copied(data, plan, last, last, doubt=doubt if is_changed else "")
 
@@ -127,7 +128,8 @@ def other_password(snapshot: Snapshot, secret: Ref, key: str, copied: Copied) ->
     item = snapshot.get(secret)
     written = max(created(item), *(last_write(item, f"{field}.{key}") for field in ("data", "stringData")))
     doubt = (
-        f"{secret} was updated after {copied.run} and may no longer decrypt that backup; check again after the next run"
+        f"{secret} was updated after {copied.run} and may no longer decrypt that backup; check again after "
+        "the next run"
     )
     return doubt if written > copied.ended else ""
 
@@ -199,7 +201,7 @@ class Users:
                     continue
                 for claim in (
                     *claims_of(ref.namespace, table(template(item), "spec")),
-                    *_own_claims(snapshot, ref),
+                    *_list_template_pvcs(snapshot, ref),
                 ):
                     if kind == "Pod":
                         self.pods[claim].append(ref)
@@ -211,7 +213,7 @@ class Users:
         return [claim for claim, users in self.workloads.items() if workload in users]
 
 
-def _own_claims(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
+def _list_template_pvcs(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
     """Yield the PVCs created from a StatefulSet's volumeClaimTemplates."""
     for claim_template in tables(table(snapshot.get(ref), "spec").get("volumeClaimTemplates")):
         prefix = f"{table(claim_template, 'metadata').get('name')}-{ref.name}-"

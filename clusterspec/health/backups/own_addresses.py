@@ -20,24 +20,24 @@ _PUBLISHED_NAMES = "external-dns.alpha.kubernetes.io/hostname"
 
 def owners(snapshot: Snapshot) -> Mapping[str, Sequence[Ref]]:
     """Return for each address, name or wildcard the objects that have it, in the order of `KINDS`."""
-    return snapshot.derived(_owners)
+    return snapshot.derived(_index_owners)
 
 
-def _owners(snapshot: Snapshot) -> dict[str, list[Ref]]:
-    found = defaultdict[str, list[Ref]](list)
+def _index_owners(snapshot: Snapshot) -> dict[str, list[Ref]]:
+    owners_by_host = defaultdict[str, list[Ref]](list)
     for kind in KINDS:
         for ref, item in snapshot.of(kind).items():
-            addresses = map(_plain, (*texts_at(item, *_PATHS), *routes.published(item)))
+            addresses = map(_normalize_host, (*texts_at(item, *_PATHS), *routes.published(item)))
             for host in {*addresses, *names(item)} - {"", "none"}:  # "None" marks a headless Service
-                found[host].append(ref)
-    return dict(found)
+                owners_by_host[host].append(ref)
+    return dict(owners_by_host)
 
 
 def names(item: JsonObject) -> list[str]:
     """Return the hostnames that an object requests. Unlike IP addresses, these identify the object."""
     published = str(table(item, "metadata", "annotations").get(_PUBLISHED_NAMES) or "")
-    return [*map(_plain, (*routes.hosts(item), *published.replace(",", " ").split()))]
+    return [*map(_normalize_host, (*routes.hosts(item), *published.replace(",", " ").split()))]
 
 
-def _plain(host: str) -> str:
+def _normalize_host(host: str) -> str:
     return host.lower().rstrip(".")
