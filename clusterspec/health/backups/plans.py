@@ -1,4 +1,4 @@
-"""All backups of a snapshot. The tools with few rules of selection are here; the others have a module each."""
+"""Collects the backups of all tools. Simple tools are read here; the others have their own modules."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 CONTINUOUSLY = "continuously"
-"""In place of a schedule: one run follows the other."""
+"""The schedule of a backup that starts again as soon as it finishes."""
 _KOPIUR = "kopiur.home-operations.com"
 
 
@@ -61,7 +61,7 @@ def _plans(snapshot: Snapshot) -> set[Ref]:
 
 def _volsync(snapshot: Snapshot) -> Iterator[Backup]:
     for ref, item in of_kind(snapshot, ("volsync.backube", "ReplicationSource")).items():
-        # Syncthing passes on every deletion at once, and never ends.
+        # Syncthing is not a backup: it propagates deletions immediately and never completes.
         if "syncthing" in table(item, "spec"):
             continue
         name = text_at(item, "spec.sourcePVC")
@@ -71,7 +71,7 @@ def _volsync(snapshot: Snapshot) -> Iterator[Backup]:
         schedules = backup.schedules if texts_at(item, "spec.trigger.*") else (CONTINUOUSLY,)
         copied = tuple(_stated(snapshot, backup, "spec.sourcePVC"))
         if OMITTED.search(text_at(item, "status.latestMoverStatus.logs")):
-            doubt = f"the status of {ref} says that its last run has left out data"
+            doubt = f"the status of {ref} reports that the last run skipped data"
             copied = tuple(replace(copy, doubt=doubt) for copy in copied)
         yield replace(
             backup,
@@ -82,11 +82,11 @@ def _volsync(snapshot: Snapshot) -> Iterator[Backup]:
 
 
 def _stated(snapshot: Snapshot, backup: Backup, field: str) -> Iterator[Copied]:
-    """One time in a status says nothing of any one claim, unless the plan names only that."""
+    """Yield evidence from a plan's status. It is certain only if the plan names exactly one PVC."""
     for claim in backup.data if backup.last_success else ():
         copied = by_own_word(snapshot, backup.plan, claim, backup.last_success or "", field)
         if len(backup.data) > 1 or not backup.is_named:
-            doubt = f"{backup.plan} does not say which claims its last run had; one that names only this claim would"
+            doubt = f"{backup.plan} does not report which PVCs its last run included; use a separate plan for this PVC"
             copied = replace(copied, doubt=doubt)
         yield copied
 

@@ -1,4 +1,4 @@
-"""The databases of CloudNativePG, and their backups."""
+"""Reads CloudNativePG clusters and their backups."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _SKIPS_WAL = "cnpg.io/skipWalArchiving"
 
 
 def claims(snapshot: Snapshot, cluster: Ref) -> list[Ref]:
-    """Return the claims of the instances of a database."""
+    """Return the PVCs of a database's instances."""
     in_namespace = snapshot.of(CLAIM, cluster.namespace)
     return [
         ref for ref, claim in in_namespace.items() if labels(claim).get("cnpg.io/cluster") == cluster.name
@@ -75,9 +75,9 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
 def _copied(
     snapshot: Snapshot, backup: Backup, cluster: Ref, method: str, said: str = ""
 ) -> Iterator[Copied]:
-    """said: the last success that the database knows of, whose Backup may have been deleted."""
+    """Yield a database's backup evidence. `reported_success` comes from its status and outlives Backups."""
     copies = [*_of_runs(snapshot, backup, cluster, method)]
-    # A run says more of itself. A store outlives a database, and its time may be that of an earlier one of this name.
+    # Prefer Backup objects. A store's timestamp may belong to an earlier database with the same name.
     if said > last_success(backup.runs):
         copies.append(Copied(cluster, cluster, said, said))
     for copy in copies:
@@ -85,7 +85,10 @@ def _copied(
 
 
 def _of_runs(snapshot: Snapshot, backup: Backup, cluster: Ref, method: str) -> Iterator[Copied]:
-    """A Backup stays completed after its snapshots were deleted, and for a while after its store was emptied."""
+    """Yield evidence from Backups whose data still exists.
+
+    A Backup stays completed after its snapshots are deleted, and for a while after its store is emptied.
+    """
     newest = _newest_in_store(snapshot, cluster) if method == "plugin" else None
     for run in backup.succeeded:
         item = snapshot.get(run.object)
@@ -102,14 +105,14 @@ def _of_runs(snapshot: Snapshot, backup: Backup, cluster: Ref, method: str) -> I
 
 
 def _lacks_wal(snapshot: Snapshot, cluster: Ref, copy: Copied) -> str:
-    """Return why a base backup may not start: it needs the WAL that was written while it ran."""
+    """Explain why a base backup may be missing the WAL written while it ran; "" if it is not."""
     item = snapshot.get(cluster)
     if table(item, "metadata", "annotations").get(_SKIPS_WAL) == "enabled":
-        return f"{cluster} has the annotation {_SKIPS_WAL}, and a base backup does not start without its WAL"
+        return f"{cluster} has the annotation {_SKIPS_WAL}, and a base backup cannot be restored without its WAL"
     since = time_at(condition(item, "ContinuousArchiving"), "lastTransitionTime")
     if _archives_nothing(snapshot, cluster) and since and since < copy.ended:
         return (
-            f"{cluster} has archived no WAL since {since}, and a later base backup does not start without it"
+            f"{cluster} has archived no WAL since {since}, and a later base backup cannot be restored without it"
         )
     return ""
 
@@ -135,12 +138,12 @@ def _cluster_and_method(snapshot: Snapshot, ref: Ref, item: JsonObject) -> tuple
 
 
 def _archives_nothing(snapshot: Snapshot, cluster: Ref) -> bool:
-    """Then its finding is one of its backups too: what was written since is in no copy."""
+    """Whether WAL archiving fails, which leaves recent writes without a backup."""
     return condition(snapshot.get(cluster), "ContinuousArchiving").get("status") == "False"
 
 
 def _own_word(snapshot: Snapshot, cluster: Ref, method: str) -> str:
-    """Return the last success that the database or its store knows of."""
+    """Return the last successful backup time that the database or its ObjectStore reports."""
     item = of_kind(snapshot, CLUSTER).get(cluster)
     if item is None:
         return ""
@@ -153,7 +156,7 @@ def _own_word(snapshot: Snapshot, cluster: Ref, method: str) -> str:
 
 
 def _lacks_destination(snapshot: Snapshot, cluster: Ref, method: str) -> str:
-    """A database that tells of a backup by this method has the settings for it, whatever a file shows of them."""
+    """Name the missing backup setting, or return "". A reported success implies that the setting exists."""
     spec = table(of_kind(snapshot, CLUSTER).get(cluster), "spec")
     if not spec or is_redacted(method):
         return ""

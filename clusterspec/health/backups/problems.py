@@ -1,4 +1,4 @@
-"""What is wrong with backups, beyond what their objects say themselves."""
+"""Finds backup problems that the backup objects do not report in their own status."""
 
 from __future__ import annotations
 
@@ -28,17 +28,17 @@ from clusterspec.text import duration, listed, sentence
 
 BACKUP_HANGS = Rule(
     "BackupHangs",
-    summary="A run of a backup takes ten times as long as those before it, or a day if they do not say.",
-    remediation=f"Find out what it waits for: {DESCRIBE}",
-    failing="A nightly Backup of Velero, which takes five minutes, is in progress after twenty hours.",
-    harmless="It is in progress after two hours.",
+    summary="A backup has been running ten times longer than earlier runs, or for a day if their duration is unknown.",
+    remediation=f"Find out what the backup is waiting for: {DESCRIBE}",
+    failing="A nightly Velero Backup that normally takes five minutes is still in progress after twenty hours.",
+    harmless="The same Backup is in progress after two hours.",
     check="backups",
     grace=6 * 3600,
 )
 BACKUP_SOURCE_MISSING = Rule(
     "BackupSourceMissing",
-    summary="The claim or the database that a backup names does not exist.",
-    remediation="Name the claim or the database that has the data now, or delete the backup.",
+    summary="A backup refers to a PVC or database that does not exist.",
+    remediation="Point the backup at the PVC or database that now holds the data, or delete the backup.",
     failing="The `sourcePVC` of a ReplicationSource was renamed.",
     harmless="That ReplicationSource is paused.",
     check="backups",
@@ -47,10 +47,10 @@ BACKUP_SOURCE_MISSING = Rule(
 )
 BACKUP_SOURCE_REPLACED = Rule(
     "BackupSourceReplaced",
-    summary="A backup copies a claim that nothing mounts, while its application has a newer one without a backup.",
-    remediation="Back up the claim that the application mounts.",
-    failing="`photos` was moved to the claim `photos-v2`, and its backup still names `photos`.",
-    harmless="`photos` is scaled to 0, and has its claim as before.",
+    summary="A backup covers an unused PVC, while the application uses a newer PVC that has no backup.",
+    remediation="Back up the PVC that the application mounts.",
+    failing="`photos` was moved to the PVC `photos-v2`, and its backup still names `photos`.",
+    harmless="`photos` is scaled to 0 and still refers to the same PVC.",
     check="backups",
     needs=("PersistentVolumeClaim", "Pod"),
 )
@@ -65,55 +65,55 @@ BACKUP_DESTINATION_MISSING = Rule(
 )
 CLAIM_LEFT_OUT = Rule(
     "ClaimLeftOut",
-    summary="The last completed run of a backup should have copied a claim, and has not.",
-    remediation="Remove the obstacle, or exclude the claim from the backup.",
-    failing="Velero is to copy the files of an application that is scaled to 0.",
+    summary="The last completed backup run skipped a PVC that it should have included.",
+    remediation="Fix the reason why the PVC is skipped, or exclude the PVC from the backup.",
+    failing="Velero's file system backup is enabled for an application that is scaled to 0.",
     harmless="The pod got its annotation after that run.",
     check="backups",
     needs=("PersistentVolumeClaim", "Pod"),
 )
 BACKUP_EXPIRES = Rule(
     "BackupExpires",
-    summary="The copies of a schedule are deleted before it makes the next.",
+    summary="A schedule's backups expire before its next run.",
     remediation="Raise `spec.template.ttl` to several times the interval.",
-    failing="A daily Schedule of Velero has a ttl of twelve hours.",
-    harmless="It has one of three days.",
+    failing="A daily Velero Schedule has a TTL of twelve hours.",
+    harmless="A daily Velero Schedule has a TTL of three days.",
     check="backups",
     grace=600,
 )
 BACKUP_REMOVED = Rule(
     "BackupRemoved",
-    summary="A claim or a database had a backup when it was last seen from this folder, and has none now.",
-    remediation="Restore its backup.",
-    failing="A commit has pruned the ReplicationSource of a claim.",
-    harmless="The claim has moved from VolSync to K8up.",
+    summary="A PVC or database had a scheduled backup in an earlier saved run and no longer has one.",
+    remediation="Recreate the backup schedule.",
+    failing="A commit has pruned the ReplicationSource of a PVC.",
+    harmless="The PVC has moved from VolSync to K8up.",
     check="backups",
     needs=("PersistentVolumeClaim",),
     permanent=True,
 )
 BACKUP_PROMISE_BROKEN = Rule(
     "BackupPromiseBroken",
-    summary="A claim or a database has no backup of the age that `cluster.promised_backups` promises.",
-    remediation="Set up a backup of it.",
-    failing="`shop/*` is promised a backup of the last 26 hours, and a claim there has none.",
-    harmless="The claim without a backup is in another namespace.",
+    summary="A PVC or database has no backup as recent as `cluster.promised_backups` requires.",
+    remediation="Set up a backup for this data.",
+    failing="`shop/*` requires a backup from the last 26 hours, and a PVC in that namespace has none.",
+    harmless="The PVC without a backup is in another namespace.",
     check="backups",
     needs=("PersistentVolumeClaim",),
 )
 
 _HANGS_FACTOR = 10
-"""A run hangs if it takes so many times as long as the longest one before it."""
+"""A run is stuck if it takes this many times longer than the longest earlier run."""
 _UNCOMPARED_SECONDS = 86400
-"""And after so long, if nothing tells how long a run takes."""
+"""The time limit for a run when no earlier duration is known."""
 _APPLICATION_LABELS = ("app.kubernetes.io/instance", "app.kubernetes.io/name", "app")
 
 
 def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield the findings of backups, and of data that should have one. others: those of the general rules."""
+    """Yield findings about broken and missing backups. `others` are the general rules' findings."""
     reported = {finding.object for finding in others if finding.level == "problem" and not finding.young}
     reported |= {finding.object for finding in others if finding.rule is OVERDUE}
     for backup in plans.backups(snapshot):
-        # The general rules judge the Jobs and the references of a CronJob.
+        # The general rules check the Jobs and the references of a CronJob.
         if not (backup.is_suspended or backup.is_one_run or backup.plan.kind == "CronJob"):
             lacking = [*_absent_source(snapshot, backup), *_absent_destination(snapshot, backup, reported)]
             yield from lacking or _of_runs(snapshot, backup, reported)
@@ -133,7 +133,7 @@ def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[F
 
 
 def concerns_a_backup(snapshot: Snapshot, finding: Finding) -> bool:
-    """Whether a finding of any rule is about an object of a backup, one that this needs, or lost data."""
+    """Whether a finding concerns a backup object, one of its dependencies, or lost data."""
     if finding.rule is CLAIM_LOST:
         return True
     involved = snapshot.derived(_involved)
@@ -145,12 +145,12 @@ def _involved(snapshot: Snapshot) -> set[Ref]:
 
 
 def _is_new(snapshot: Snapshot, backup: Backup, seconds: float) -> bool:
-    """What a new plan needs may still be on its way, unless it has worked already."""
+    """Whether a plan is recent and has never succeeded, so its dependencies may still be deploying."""
     return not backup.last_success and snapshot.age(created(snapshot.get(backup.plan))) < seconds
 
 
 def _absent_source(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
-    # Longhorn keeps a volume whose claim is gone, and goes on copying it.
+    # Longhorn keeps backing up a volume after its PVC is deleted.
     if backup.subject or not backup.is_named:
         return
     if absent := [ref for ref in backup.data if snapshot.lacks(ref)]:
@@ -159,7 +159,7 @@ def _absent_source(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
             BACKUP_SOURCE_MISSING,
             backup.plan,
             f"it backs up {absent[0]}, which does not exist"
-            + (f"; there is {listed(others)}" if others else ""),
+            + (f"; the namespace has {listed(others)}" if others else ""),
             related=absent,
             latent=True,
             young=_is_new(snapshot, backup, BACKUP_SOURCE_MISSING.grace),
@@ -167,7 +167,7 @@ def _absent_source(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
 
 
 def _misdeclared(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
-    """The claim that was meant has no backup by it, so nothing is green in error."""
+    """Report unknown names in a CronJob's annotation. This is a warning: no data is wrongly marked safe."""
     mounted = claims_of(backup.plan.namespace, table(template(snapshot.get(backup.plan)), "spec"))
     if absent := [
         data.place(ref)
@@ -177,7 +177,7 @@ def _misdeclared(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
         yield Finding.of(
             BACKUP_SOURCE_MISSING,
             backup.plan,
-            f"its annotation {DECLARATION} names {listed(absent)}, and no claim or database has such a name",
+            f"its annotation {DECLARATION} names {listed(absent)}, but no PVC or database has that name",
             level="warning",
             latent=True,
             young=_is_new(snapshot, backup, BACKUP_SOURCE_MISSING.grace),
@@ -188,14 +188,14 @@ def _expiring(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     kept = backup.retention_seconds
     gap = max((longest_gap_seconds(snapshot, each) for each in backup.schedules), default=0) if kept else 0
     if kept < gap:
-        message = f"it keeps a copy for {duration(kept)}, but up to {duration(gap)} pass between two runs"
+        message = f"backups expire after {duration(kept)}, but runs are up to {duration(gap)} apart"
         yield Finding.of(BACKUP_EXPIRES, backup.plan, message, latent=True, permanent=True)
     elif backup.last_start and not backup.runs and backup.last_success is not None:
         yield Finding.of(
             BACKUP_EXPIRES,
             backup.plan,
             f"it last ran at {backup.last_start}, and none of its Backups is left",
-            remediation="Start a run now, and find out whether they have expired or were deleted.",
+            remediation="Start a backup now, and find out whether the earlier Backups expired or were deleted.",
             latent=True,
             young=snapshot.age(backup.last_start) < BACKUP_EXPIRES.grace,
         )
@@ -209,7 +209,7 @@ def _left_out(stored: Data, backup: Backup, left_out: LeftOut) -> Finding:
     return Finding.of(
         CLAIM_LEFT_OUT,
         stored.ref,
-        f"{left_out.run} has completed without its files: {left_out.why}",
+        f"{left_out.run} completed without backing up this PVC's files: {left_out.why}",
         remediation=left_out.remediation,
         level="warning" if has_another else "problem",
         latent=True,
@@ -220,7 +220,7 @@ def _absent_destination(snapshot: Snapshot, backup: Backup, reported: set[Ref]) 
     rule = BACKUP_DESTINATION_MISSING
     young = _is_new(snapshot, backup, rule.grace)
     if backup.no_destination:
-        message = f"it has nowhere to store a copy: {backup.no_destination}"
+        message = f"no backup destination is configured: {backup.no_destination}"
         yield Finding.of(rule, backup.plan, message, latent=True, young=young)
     for need in backup.needs:
         if need.is_absent and need.target not in reported:
@@ -237,7 +237,7 @@ def _absent_destination(snapshot: Snapshot, backup: Backup, reported: set[Ref]) 
 
 
 def _of_runs(snapshot: Snapshot, backup: Backup, reported: set[Ref]) -> Iterator[Finding]:
-    """Yield at most one finding. The general rules report a run that has failed, and that is why it is overdue."""
+    """Report an overdue or stuck backup, unless the general rules already report its failed run."""
     last_run = [run.object for run in backup.runs if run.state != "running"][-1:]
     if reported.isdisjoint((*last_run, backup.plan)):
         yield from [*_overdue(snapshot, backup), *_hanging(snapshot, backup)][:1]
@@ -278,7 +278,7 @@ def _hanging(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
             yield Finding.of(
                 BACKUP_HANGS,
                 run.object,
-                f"a run of {backup.plan} has not ended since {run.started}{comparison}",
+                f"a run of {backup.plan} has been in progress since {run.started}{comparison}",
                 # A first copy may take days.
                 level="problem" if backup.last_success else "warning",
                 because=snapshot.derived(Pods).owned.get(run.object, ()),
@@ -288,7 +288,7 @@ def _hanging(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
 
 
 def _left_behind(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
-    """Yield that a backup still copies a claim which its application has exchanged for one without a backup."""
+    """Report a backup of an old PVC whose application has moved to a PVC without a backup."""
     users = snapshot.derived(Users).workloads
     own_plans = [backup.plan for backup in stored.plans if not backup.is_suspended]
     if stored.ref.kind != CLAIM or not own_plans or users.get(stored.ref, {}).keys() - own_plans:
@@ -302,7 +302,7 @@ def _left_behind(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
                     BACKUP_SOURCE_REPLACED,
                     own_plans[0],
                     f"it backs up {stored.ref}, which nothing mounts; "
-                    f"{workload} now has {successor.ref}, which has no backup",
+                    f"{workload} now uses {successor.ref}, which has no backup",
                     remediation=f"Back up {successor.ref} instead.",
                     related=(stored.ref, successor.ref, workload),
                     latent=True,
@@ -311,7 +311,7 @@ def _left_behind(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
 
 
 def _has_exchanged(snapshot: Snapshot, workload: Ref, old: Ref, new: Ref, plan: Ref) -> bool:
-    """Whether an earlier revision had the old claim instead, or it is named for this workload and the new is newer."""
+    """Whether a workload replaced the old PVC, going by its revisions or else by names, labels and ages."""
     if workload.kind not in {"Deployment", "StatefulSet"}:
         return False
     revisions = map(snapshot.get, snapshot.derived(Pods).owned.get(workload, ()))
@@ -331,8 +331,8 @@ def _no_longer_backed_up(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
         yield Finding.of(
             BACKUP_REMOVED,
             stored.ref,
-            f"{former} was set to back it up on a schedule, and now nothing is",
-            remediation="Restore its backup. If it needs none: "
+            f"its scheduled backup by {former} was removed, and no other schedule covers it",
+            remediation="Recreate the backup schedule. If no backup is needed, run "
             f"`clusterspec backups --forget {data.place(stored.ref)}`",
             latent=True,
         )
@@ -348,30 +348,30 @@ def _against_promise(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
     if snapshot.age(newest) <= limit_seconds:
         return
     if _may_be_kept(snapshot, stored, limit_seconds):
-        # What is wrong with the copy of a CronJob is a warning already.
+        # An uncertain CronJob backup already has its own warning.
         if any(copied.doubt and plan.kind != "CronJob" for plan, copied in stored.copies.items()):
-            message = f"a backup is promised, and may not bring it back: {stored.doubt}"
+            message = f"the required backup may not be restorable: {stored.doubt}"
             yield Finding.of(
                 BACKUP_PROMISE_BROKEN, stored.ref, message, remediation="", level="warning", latent=True
             )
         return
     parts = [copied.part for copied in stored.copies.values() if copied.part]
     if newest:
-        state = f"its last backup is of {newest}"
+        state = f"its last backup is from {newest}"
     elif stored.guess:
         state = "nothing shows that it has a backup"
     else:
-        state = f"its backup has only {parts[0]}" if parts else "it has no backup"
+        state = f"its backup contains only {parts[0]}" if parts else "it has no backup"
     if stored.guess and not newest:
         remediation = sentence(stored.guess)
     elif stored.plans:
-        remediation = f"Find out why it has no such copy: `{stored.plans[0].plan.kubectl('describe')}`"
+        remediation = f"Find out why the backup is missing or outdated: `{stored.plans[0].plan.kubectl('describe')}`"
     else:
         remediation = None
     yield Finding.of(
         BACKUP_PROMISE_BROKEN,
         stored.ref,
-        f"{state}; you have promised one that is at most {limit_seconds / 3600:g} h old",
+        f"{state}; `cluster.promised_backups` requires one that is at most {limit_seconds / 3600:g} h old",
         remediation=remediation,
         because=(ref for backup in stored.plans for ref in backup.objects),
         latent=True,
@@ -380,7 +380,7 @@ def _against_promise(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
 
 
 def _may_be_kept(snapshot: Snapshot, stored: Data, limit_seconds: float) -> bool:
-    """Whether what the snapshot does not show could keep a promise. A guess cannot, nor a run that is too old."""
+    """Whether an unconfirmed backup could meet the age limit. Guessed and outdated backups cannot."""
     unsure = [copied for copied in stored.copies.values() if stored.doubt and copied.doubt == stored.doubt]
     if unsure:
         return any(snapshot.age(copied.ended) <= limit_seconds for copied in unsure)
@@ -388,7 +388,7 @@ def _may_be_kept(snapshot: Snapshot, stored: Data, limit_seconds: float) -> bool
 
 
 def _promises_without_data(snapshot: Snapshot) -> Iterator[Finding]:
-    """A misspelt pattern would otherwise be a promise that always holds."""
+    """Report `promised_backups` patterns that match nothing, since a typo would otherwise always pass."""
     places = [data.place(stored.ref) for stored in data.every(snapshot)]
     for pattern in snapshot.expectations.promised_backups if not snapshot.namespace else ():
         namespace, _, name = pattern.partition("/") if ":" in pattern else pattern.rpartition("/")
@@ -396,7 +396,7 @@ def _promises_without_data(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(
                 BACKUP_PROMISE_BROKEN,
                 Ref(CLAIM, namespace, name),
-                "a backup of it is promised, but no claim or database has such a name",
+                "the inventory requires a backup, but no PVC or database has that name",
                 remediation="Correct the pattern in `cluster.promised_backups`.",
                 latent=True,
             )

@@ -1,4 +1,4 @@
-"""How each drill has gone: a file for each beside the saved runs, so that parallel scenarios write none twice."""
+"""Stores restore test results, one file per scenario so that parallel scenarios do not conflict."""
 
 from __future__ import annotations
 
@@ -18,16 +18,16 @@ FORMAT = Format("result of a drill")
 
 @dataclass(frozen=True, slots=True)
 class Drilled:
-    """One scenario that restores backups. Times are in UTC, as Kubernetes writes them.
+    """The result of a restore test. Times are in UTC, as Kubernetes writes them.
 
     Attributes:
         scenario: its id.
         cluster: the UID of kube-system.
-        data: the claims and databases that it restores, each like "PersistentVolumeClaim wiki/data".
+        data: the PVCs and databases that it restores, each like "PersistentVolumeClaim wiki/data".
         tried: when it last ran.
-        verdict: of that run.
+        verdict: the verdict of the last run.
         passed: when it last passed for this cluster and data; "" if it never has.
-        seconds: how long it took then.
+        seconds: the duration of the last pass.
 
     """
 
@@ -47,12 +47,12 @@ def _file(out: Path, inventory: str, scenario: str) -> Path:
 
 
 def _read(file: Path) -> Drilled | None:
-    """Return None for a missing or damaged file. Raises ``Newer`` for that of a later release."""
+    """Return None for a missing or damaged file. Raise ``Newer`` if a newer release wrote it."""
     return FORMAT.recall(file, lambda document: codec.from_json(Drilled, table(document, "drill")))
 
 
 def every(out: Path, inventory: str = "") -> Iterator[Drilled]:
-    """Yield the drills of an inventory, by the name of its file, or of all. out: the folder of saved runs."""
+    """Yield the restore test results saved under `out`, optionally for one inventory file name."""
     for file in sorted((out / _FOLDER).glob(f"{text.slug(inventory) if inventory else '*'}/*.json")):
         try:
             if drilled := _read(file):
@@ -62,7 +62,7 @@ def every(out: Path, inventory: str = "") -> Iterator[Drilled]:
 
 
 def note(out: Path, inventory: str, now: Drilled) -> None:
-    """Keep a run of a drill; one that has not passed keeps the last pass. Raises OSError."""
+    """Save a restore test result. A run that did not pass keeps the previous pass. Raises OSError."""
     file = _file(out, inventory, now.scenario)
     try:
         before = _read(file)

@@ -1,4 +1,4 @@
-"""Where the copies of a backup are, as far as the objects show it."""
+"""Determines where a backup is stored: on the same node, in the cluster, or outside it."""
 
 from __future__ import annotations
 
@@ -20,24 +20,23 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 DECLARATION = "clusterspec/backs-up-to"
-"""The annotation of a plan with the URL of its store, for one that stands in a Secret."""
+"""The annotation that declares a plan's destination URL when the real setting is in a Secret."""
 # RESTIC_REPOSITORY, BORG_REPO, S3_ENDPOINT; not the address of a heartbeat
 _NAMES_A_STORE = re.compile(r"(?i)repo(?!rt)|destination|(?:s3|aws|minio|store).*(?:endpoint|url|host)")
 
 
 @dataclass(frozen=True, slots=True)
 class Store:
-    """Nothing of it is set if the objects do not show it.
+    """A backup destination. All fields are empty if the destination is unknown.
 
     Attributes:
-        is_snapshot: it is the storage system of the source.
-        is_on_node: it is a folder of the node on which the run takes place.
-        claims: those that the run writes, or that the server of the store mounts.
-        nodes: those whose address it has.
-        services: those at which it answers, or else the pod, Gateway or route. Their pods may be only a gateway
-            to where the data lies.
-        is_elsewhere: its address is none of this cluster.
-        hosts: those that its objects name.
+        is_snapshot: the destination is the source's own storage system.
+        is_on_node: the destination is a directory of the node that runs the backup.
+        claims: the PVCs that the backup writes to, or that the storage server mounts.
+        nodes: the nodes that own the destination address.
+        services: the Services at that address, or else the pod, Gateway or route. They may only be a proxy.
+        is_elsewhere: the address is outside this cluster.
+        hosts: the destination hosts in the backup's configuration.
 
     """
 
@@ -51,12 +50,12 @@ class Store:
 
     @property
     def is_in_cluster(self) -> bool:
-        """Whether it goes with the cluster."""
+        """Whether the destination would be lost together with the cluster."""
         return self.is_snapshot or self.is_on_node or bool(self.claims or self.nodes or self.services)
 
 
 def of(snapshot: Snapshot, backup: Backup, copied: Copied | None = None) -> Store:
-    """Return where a copy is; without one, where the next would go."""
+    """Return the destination of a completed backup, or of the next run if `copied` is None."""
     if copied and copied.store:
         holders = [copied.store, *(need.target for need in needs_of(snapshot, copied.store))]
     elif backup.is_snapshot:
@@ -87,7 +86,7 @@ def of(snapshot: Snapshot, backup: Backup, copied: Copied | None = None) -> Stor
 
 
 def _hosts_in(value: object) -> Sequence[tuple[str, int]]:
-    """Return each with its port, or 0."""
+    """Return the (host, port) pairs in a value. The port is 0 if none is given."""
     return addresses(str(value or ""))
 
 
@@ -102,7 +101,7 @@ def _hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Iterator[tuple[str, 
             for variable in tables(container.get("env")):
                 if _NAMES_A_STORE.search(str(variable.get("name"))):
                     yield from _hosts_in(variable.get("value"))
-        # Any server of the cluster that it calls and does not dump may get the copy.
+        # Any in-cluster server that the CronJob calls but does not dump may be the destination.
         for host in named_hosts(item):
             for service in _in_cluster(snapshot, host, ref.namespace):
                 claims = _claims_behind(snapshot, service)
@@ -111,7 +110,7 @@ def _hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Iterator[tuple[str, 
 
 
 def _serves(snapshot: Snapshot, claims: list[Ref], backup: Backup) -> bool:
-    """Whether these are the claims of a database of an operator that the backup dumps."""
+    """Whether the PVCs belong to an operator-managed database that the backup dumps."""
     return any(owner(snapshot, claim) in backup.data for claim in claims)
 
 
@@ -128,7 +127,7 @@ def _is_in_a_cloud(item: JsonObject) -> bool:
 
 
 def _answering(snapshot: Snapshot, host: str, port: int, namespace: str) -> list[Ref]:
-    """A node passes a node port on to its Service, and several Services may share one address."""
+    """Return the objects behind a host and port, resolving NodePorts and shared Service addresses."""
     targets = _in_cluster(snapshot, host, namespace)
     is_node = any(target.kind == "Node" for target in targets)
     at_port = [
@@ -141,7 +140,7 @@ def _answering(snapshot: Snapshot, host: str, port: int, namespace: str) -> list
 
 
 def _in_cluster(snapshot: Snapshot, host: str, namespace: str) -> list[Ref]:
-    """Return what answers at a host."""
+    """Return the cluster objects that a host points to."""
     if found := _serving(snapshot, host.lower().rstrip(".")):
         return [target for each in found for target in _resolved(snapshot, each)]
     service = service_named(snapshot, host, namespace)
@@ -152,7 +151,7 @@ def _in_cluster(snapshot: Snapshot, host: str, namespace: str) -> list[Ref]:
 
 
 def _resolved(snapshot: Snapshot, ref: Ref) -> list[Ref]:
-    """A Service may be only another name, also for a host outside."""
+    """Follow an ExternalName Service; [] if it points outside the cluster."""
     if name := text_at(snapshot.get(ref), "spec.externalName"):
         target = service_named(snapshot, name, "")
         return [target] if target else []

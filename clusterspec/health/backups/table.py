@@ -39,9 +39,13 @@ _LOST = (CLAIM_LOST, CLAIM_MADE_ANEW, VOLUME_DATA_GONE)
 class Copy:
     """One backup of a row.
 
-    last_success: "" if there is none, None if that is not known. beside: "the same node, worker-1" if the loss of
-    the source takes the copy along; "" if it does not, or if the objects do not say. where: "" if they do not say.
-    part: what it has, if that is not all. tried: what is read of its tool has been held against the running product.
+    Attributes:
+        last_success: "" if there is none, None if unknown.
+        beside: the failure domain shared with the source, such as "the same node, worker-1"; "" if none is known.
+        where: the location of the backup; "" if unknown.
+        part: the content of a partial backup.
+        tried: support for this tool is tested against the running product.
+
     """
 
     tool: str
@@ -56,13 +60,13 @@ class Copy:
 
     @property
     def is_in_cluster(self) -> bool:
-        """Whether it is known to go with the cluster."""
+        """Whether the backup would be lost together with the cluster."""
         return self.where not in {"elsewhere", ""}
 
 
 @dataclass(frozen=True, slots=True)
 class Restore:
-    """A drill that has passed: when, in how many seconds, and the id of its scenario."""
+    """A passed restore test: its time, duration and scenario id."""
 
     at: str
     seconds: float
@@ -71,9 +75,10 @@ class Restore:
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """replicas: None if the objects do not say. findings: each as its object and its reason.
+    """The backup status of one PVC, database or inline volume.
 
-    last_proven_restore: None if no drill is known to have passed.
+    `replicas` is None if unknown. `findings` holds "object: reason" strings. `last_proven_restore` is None if no
+    restore test has passed.
     """
 
     kind: str
@@ -95,7 +100,7 @@ def rows(snapshot: Snapshot) -> list[Row]:
 
 
 def overviews(snapshot: Snapshot, check: Check) -> list[Observation]:
-    """Return what a scenario records beside its findings: that about backups has the rows, for the report."""
+    """Return the table as an observation for the report, if `check` is "backups"."""
     if check != "backups":
         return []
     found = rows(snapshot)
@@ -105,7 +110,7 @@ def overviews(snapshot: Snapshot, check: Check) -> list[Observation]:
 def summary(found: Sequence[Row]) -> str:
     """Return how many rows are in each state: "4 backed up, 1 no backup"."""
     states = Counter(row.state for row in found)
-    return ", ".join(f"{count} {state}" for state, count in states.most_common()) or "no claim or database"
+    return ", ".join(f"{count} {state}" for state, count in states.most_common()) or "no PVC or database"
 
 
 def _row(snapshot: Snapshot, stored: Data) -> Row:
@@ -120,7 +125,7 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
         or not involved.isdisjoint((finding.object, *finding.needed_by))
         or (finding.check == "backups" and not involved.isdisjoint(finding.related))
     ]
-    # A run that has this data whole has failed for other data.
+    # If a failed run backed up this data completely, its failure concerns other data.
     of_others = {
         run.object
         for backup, copied in stored.whole_copies
@@ -132,11 +137,11 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
     users = sorted(usage.writers) if usage else snapshot.derived(Users).workloads.get(stored.ref, {})
     copiers = {*stored.destination_of, *(backup.plan for backup in stored.backups)}
     drills = [drilled for drilled in snapshot.expectations.drills if str(stored.ref) in drilled.data]
-    # A proof for an earlier claim of this name says nothing about this one.
+    # Ignore restore tests of an earlier PVC with the same name.
     passed = [drilled for drilled in drills if drilled.passed and drilled.passed >= created(item)]
     proof = max(passed, key=lambda drilled: drilled.passed, default=None)
     failed = (
-        f"the drill {drilled.scenario} failed at {drilled.tried}"
+        f"restore test {drilled.scenario} failed at {drilled.tried}"
         for drilled in drills
         if drilled.verdict == Verdict.FAIL.value and drilled.tried >= (proof.passed if proof else "")
     )
@@ -168,7 +173,7 @@ def _findings(snapshot: Snapshot) -> list[Finding]:
 
 
 def _worth_showing(stored: Data) -> list[Backup]:
-    """Return the plans, and of each tool's single runs the one with the best copy."""
+    """Return the backup plans, plus the best one-off backup of each tool."""
     single = [
         (backup, stored.copies[backup.plan])
         for backup in stored.backups
@@ -198,7 +203,7 @@ def _copy(snapshot: Snapshot, stored: Data, backup: Backup) -> Copy:
 
 
 def _is_begun_by_hand(snapshot: Snapshot, stored: Data) -> bool:
-    """Whether somebody has made the first copy of a new schedule, and has not waited for the night."""
+    """Whether the first backup of a new schedule was triggered manually."""
     return any(
         plan.tool == single.tool and single.is_one_run and copied.started >= created(snapshot.get(plan.plan))
         for plan in stored.plans
@@ -234,21 +239,21 @@ def _state(stored: Data, copies: Sequence[Copy], problems: Sequence[Finding], *,
 
 def _notes(stored: Data) -> Iterator[str]:
     if stored.destination_of:
-        yield f"it holds the copies of {listed([*map(str, stored.destination_of)])}"
+        yield f"it stores the backups of {listed([*map(str, stored.destination_of)])}"
     if any(backup.schedules for backup, _ in stored.whole_copies):
         return
     yield from filter(None, (stored.guess, stored.doubt))
     if stored.expired and not stored.copies:
-        yield f"its last copy expired at {stored.expired}"
+        yield f"its last backup expired at {stored.expired}"
     for backup in stored.plans:
         if backup.last_success and backup.plan not in stored.copies and not stored.expired:
-            yield f"no run of {backup.plan} has copied it"
+            yield f"no run of {backup.plan} has backed it up"
     if stored.objects_only and not stored.plans:
-        yield f"Velero's {stored.objects_only[0].plan} has its object, but not its files"
+        yield f"Velero's {stored.objects_only[0].plan} contains the PVC object, but not its files"
 
 
 def _only_node(snapshot: Snapshot, claims: Sequence[Ref]) -> str:
-    """Return the one node that has all these claims on its own disks; "" if there is none."""
+    """Return the one node that has all these PVCs on its own disks; "" if there is none."""
     nodes = set[str]()
     for claim in claims:
         volume = volume_of(snapshot, claim)
@@ -260,7 +265,7 @@ def _only_node(snapshot: Snapshot, claims: Sequence[Ref]) -> str:
 
 
 def _where(snapshot: Snapshot, stored: Data, store: stores.Store) -> tuple[Where, str]:
-    """Return also the name of the same node."""
+    """Return the backup's location relative to its source, and the node name for "same node"."""
     if store.is_snapshot:
         return "same storage", ""
     if store.claims and set(store.claims) <= set(stored.claims):

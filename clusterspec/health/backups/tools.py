@@ -1,4 +1,4 @@
-"""The entries of ``tools.toml``, and the values of a tool's objects that a snapshot keeps."""
+"""Loads ``tools.toml``, and preserves backup-related values when a snapshot is scrubbed."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ SHIPPED = Path(__file__).with_name("tools.toml")
 VOLUME_LISTS = ("backup.velero.io/backup-volumes", "backup.velero.io/backup-volumes-excludes")
 """The annotations of a pod that name the volumes whose files Velero copies, and those that it leaves out."""
 DECLARATION = "clusterspec/backs-up"
-"""The annotation by which the owner says what a CronJob backs up."""
+"""The annotation that declares which data a CronJob backs up."""
 # --exclude, -iExcludeFile, --filesFrom, RESTIC_EXCLUDE
 K8UP_FILTER = re.compile(r"(?i)(?:--?|RESTIC_)(?:i?exclude(?!_?caches)|files_?from)[a-z_]{0,20}")
 """The options and variables by which K8up's restic leaves out files: cmd/restic/main.go."""
@@ -77,7 +77,7 @@ def kinds() -> Mapping[GroupKind, Kind]:
 
 
 def is_tried(tool: str, method: str = "") -> bool:
-    """Whether what is read of a tool has been held against the running product."""
+    """Whether support for a tool is tested against the running product."""
     return f"{tool} {method}".strip() in _tried()
 
 
@@ -87,12 +87,12 @@ def _tried() -> Sequence[str]:
 
 
 def group_kind(item: JsonObject) -> GroupKind:
-    """Return both; several tools have a kind called Backup."""
+    """Return an object's API group and kind. Several tools have a kind called Backup."""
     return str(item.get("apiVersion") or "").rpartition("/")[0], str(item.get("kind"))
 
 
 def kept_values(item: JsonObject) -> list[tuple[tuple[str | int, ...], object]]:
-    """Return the places and values that say what an object backs up and where to. Call it before the scrubbing."""
+    """Return the (path, value) pairs that name a backup's sources and destinations. Call before scrubbing."""
     if item.get("kind") == "CronJob":
         declared = table(item, "metadata", "annotations").get(DECLARATION)
         is_plain = isinstance(declared, str) and _PLACES.fullmatch(declared)

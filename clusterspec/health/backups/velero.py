@@ -1,4 +1,4 @@
-"""Which claims the runs of Velero have copied, and why one has not.
+"""Determines which PVCs Velero has backed up, and why others were skipped.
 
 Velero completes a backup that has only the objects, so only an upload shows that it has the files:
 pkg/podvolume/backupper.go and pkg/backup/actions/csi/pvc_action.go, v1.18.3.
@@ -38,7 +38,7 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 _GROUP = "velero.io"
 _BACKUP, _LOCATION = (_GROUP, "Backup"), (_GROUP, "BackupStorageLocation")
 _BY_SNAPSHOTS = "snapshots"
-"""The `Backup.method` of all but the node agent."""
+"""The `Backup.method` of backups that do not use the node agent."""
 _UPLOADS = ("PodVolumeBackup", "DataUpload")
 _SNAPSHOT_COUNTS = (
     "volumeSnapshotsCompleted",
@@ -65,7 +65,7 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
         )
         yield from _by_method(snapshot, backup, spec)
     for (_, schedule), refs in runs.items():
-        # Of a schedule that is gone, hundreds may be left.
+        # A deleted Schedule may leave hundreds of Backups behind.
         succeeded = [run.object for run in runs_of(snapshot, refs) if run.state == "succeeded"]
         for ref in succeeded[-1:] if schedule else refs:
             backup = backup_of(snapshot, ref, (), runs=[ref])
@@ -73,7 +73,7 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
 
 
 def _with_default_location(snapshot: Snapshot, backup: Backup) -> Backup:
-    """An option of the server may name the default too, so only the lack of any location is certain."""
+    """Add the default storage location. A server flag can also set it, so only having none is an error."""
     namespace = backup.plan.namespace
     every = of_kind(snapshot, _LOCATION)
     locations = [ref for ref in every if ref.namespace == namespace]
@@ -85,7 +85,7 @@ def _with_default_location(snapshot: Snapshot, backup: Backup) -> Backup:
 
 
 def _retention_seconds(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> float:
-    """Without a ttl the server's default holds, which only a run shows."""
+    """Return the TTL. If the spec has none, infer the server's default from the last run."""
     if ttl := parse_go(spec.get("ttl")):
         return ttl
     for run in backup.succeeded[-1:]:
@@ -133,7 +133,7 @@ def _by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator
 
 
 def _had_a_volume(snapshot: Snapshot, claim: Ref, run: Run) -> bool:
-    """A claim that waits for its first pod has no data."""
+    """Whether a PVC had a volume when the run started. A pending PVC has no data."""
     item, volume = snapshot.get(claim), snapshot.get(volume_of(snapshot, claim))
     is_provisioned = "pv.kubernetes.io/provisioned-by" in table(volume, "metadata", "annotations")
     since = max(created(item), created(volume) if is_provisioned else "")
@@ -141,7 +141,7 @@ def _had_a_volume(snapshot: Snapshot, claim: Ref, run: Run) -> bool:
 
 
 def _was_to_be_moved(snapshot: Snapshot, settings: JsonObject, run: Run, claim: Ref) -> bool:
-    """Whether both a run and its schedule ask the data mover for a claim, and its uploads were read."""
+    """Whether both the run and its schedule use the data mover for a PVC, and DataUploads were listed."""
     specs = (settings, table(snapshot.get(run.object), "spec"))
     return snapshot.knows("DataUpload", run.object.namespace) and all(
         selection.asks_for_files(snapshot, spec, claim) is False
@@ -151,7 +151,7 @@ def _was_to_be_moved(snapshot: Snapshot, settings: JsonObject, run: Run, claim: 
 
 
 def _method(snapshot: Snapshot, spec: JsonObject, claim: Ref, last: JsonObject) -> Method:
-    """Return how a claim is to be copied. last: the last run that has succeeded, which has no upload of it."""
+    """Return a PVC's backup method. `last` is the last successful run, which did not upload the PVC."""
     took_none = bool(last) and not any(table(last, "status").get(count) for count in _SNAPSHOT_COUNTS)
     # The rules of a policy are in a ConfigMap, of which a snapshot has no values.
     wish = None if spec.get("resourcePolicy") else selection.asks_for_files(snapshot, spec, claim)
@@ -176,7 +176,7 @@ def _copy_by(snapshot: Snapshot, run: Run, claim: Ref) -> Copied:
 
 
 def _uploaded(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
-    """The files come back only into a claim that the run has too, and its pod is copied even without that."""
+    """Yield evidence from a run's uploads. Files are restorable only if the run also has the PVC object."""
     item = snapshot.get(run.object)
     spec, name = table(item, "spec"), text_at(item, "spec.storageLocation")
     location = named(snapshot, _LOCATION, run.object.namespace, name) if name else None
@@ -188,7 +188,7 @@ def _uploaded(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
         doubt = ""
         volume = snapshot.get(volume_of(snapshot, claim))
         if uploaded_bytes(upload) == 0:
-            doubt = f"{run.object} found it empty, and has stored nothing"
+            doubt = f"{run.object} found the volume empty and stored nothing"
         elif (
             claim.kind == CLAIM
             and upload["kind"] == "PodVolumeBackup"
@@ -196,7 +196,7 @@ def _uploaded(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
         ):
             # pvsToProvision in pkg/restore/restore.go
             doubt = (
-                f"{run.object} lacks its PersistentVolume, so a restored claim gets no new one; try a restore"
+                f"{run.object} excludes the PersistentVolume, so a restored PVC gets no new volume; test a restore"
             )
         uid = labels(upload).get("velero.io/pvc-uid", "")
         copy = replace(_copy_by(snapshot, run, claim), uid=uid, store=location)
@@ -220,10 +220,10 @@ def uploaded_bytes(upload: JsonObject) -> int | None:
 
 
 def _despite_errors(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
-    """Yield the copies of a run that has failed in part, if all its errors are of other claims.
+    """Yield evidence from a PartiallyFailed run if all its errors concern other PVCs.
 
-    Velero only counts them: one for each failed upload or hook. Any other may have cost a claim its pod, without
-    which its files do not return: pkg/backup/backup.go.
+    Velero only counts errors: one per failed upload or hook. Any further error may mean that a pod is missing from
+    the backup, in which case its files cannot be restored (pkg/backup/backup.go).
     """
     item = snapshot.get(run.object)
     if text_at(item, "status.phase") != "PartiallyFailed":
@@ -238,7 +238,7 @@ def _despite_errors(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
 
 
 def _run_of(snapshot: Snapshot, upload: Ref) -> tuple[str, str]:
-    """Return its namespace and its name. A label has only the beginning of a long name."""
+    """Return the namespace and name of an upload's Backup. Prefer the owner: labels truncate long names."""
     above = owner(snapshot, upload)
     return upload.namespace, above.name if above else labels(snapshot.get(upload)).get(
         "velero.io/backup-name", ""
@@ -276,7 +276,7 @@ def _running_pods(snapshot: Snapshot, claim: Ref) -> list[JsonObject]:
 
 
 def _unseen(snapshot: Snapshot, run: Run, claim: Ref) -> Iterator[Copied]:
-    """Yield that a run may have a claim of which the snapshot has no upload."""
+    """Yield uncertain evidence for a PVC that a run may contain although no upload is visible."""
     item, namespace = snapshot.get(run.object), run.object.namespace
     spec = table(item, "spec")
     method, doubt = _method(snapshot, spec, claim, item), ""
@@ -285,13 +285,13 @@ def _unseen(snapshot: Snapshot, run: Run, claim: Ref) -> Iterator[Copied]:
     if method == "snapshot":
         # Velero deletes each VolumeSnapshot when the run ends, and keeps only their number.
         details = f"velero --namespace={namespace} backup describe {run.object.name} --details"
-        doubt = f"no object says which claims the snapshots of {run.object} are of; `{details}` does"
+        doubt = f"the API does not show which PVCs {run.object} snapshotted; run `{details}`"
     elif (
         method == "files"
         and not snapshot.knows(kind, namespace)
         and (not by_node_agent or _running_pods(snapshot, claim))
     ):
-        doubt = f"only a {kind} shows whether {run.object} has it, and these were not read"
+        doubt = f"{kind} objects were not read, so it is unknown whether {run.object} includes it"
     if doubt:
         yield replace(_copy_by(snapshot, run, claim), doubt=doubt)
 
@@ -299,12 +299,12 @@ def _unseen(snapshot: Snapshot, run: Run, claim: Ref) -> Iterator[Copied]:
 def _left_out(
     snapshot: Snapshot, run: Run, claim: Ref, in_earlier_runs: Collection[Ref]
 ) -> Iterator[LeftOut]:
-    """No object says when a pod got its annotation, so a run is blamed only where the objects show an obstacle."""
+    """Report a skipped PVC only if the reason is visible, since its pod may have been annotated later."""
     spec = table(snapshot.get(run.object), "spec")
     if spec.get("resourcePolicy") or not selection.asks_for_files(snapshot, spec, claim):
         return
     if volume := _beyond_node_agent(snapshot, claim):
-        remediation = "Move the data to another kind of volume, or back it up by another tool."
+        remediation = "Move the data to another kind of volume, or back it up with another tool."
         yield LeftOut(claim, run.object, f"Velero does not copy the files of a {volume}", remediation)
         return
     users = snapshot.derived(Users).workloads.get(claim, ())
@@ -312,12 +312,12 @@ def _left_out(
     if not (existed and snapshot.knows("PodVolumeBackup", run.object.namespace)):
         return
     pods, only_running = _running_pods(snapshot, claim), "Velero copies only the volumes of running pods"
-    remediation = "Keep a pod running that mounts it, or back it up by a snapshot."
+    remediation = "Keep a pod running that mounts the PVC, or use volume snapshots."
     if not pods:
-        yield LeftOut(claim, run.object, f"no pod that mounts it runs, and {only_running}", remediation)
+        yield LeftOut(claim, run.object, f"no running pod mounts it, and {only_running}", remediation)
     elif not any(_is_mounted(pod, claim) for pod in pods):
         why = "Velero skips a volume that no container of its pod mounts"
-        yield LeftOut(claim, run.object, why, "Mount it in a container that is no init container.")
+        yield LeftOut(claim, run.object, why, "Mount the volume in a regular container, not only in an init container.")
     elif all(created(pod) <= run.started < time_at(pod, "status.startTime") for pod in pods):
         yield LeftOut(claim, run.object, f"its pod was Pending, and {only_running}", "Start another run.")
     elif claim in in_earlier_runs:
@@ -326,11 +326,11 @@ def _left_out(
 
 def _as_earlier_runs(run: Run, claim: Ref) -> LeftOut:
     logs = f"velero --namespace={run.object.namespace} backup logs {run.object.name}"
-    return LeftOut(claim, run.object, "it has no upload of it, as earlier runs have", f"Read why: `{logs}`")
+    return LeftOut(claim, run.object, "earlier runs uploaded the volume, but this run did not", f"Check the backup log: `{logs}`")
 
 
 def _is_mounted(pod: JsonObject, claim: Ref) -> bool:
-    """A file may have pods without any of their mounts."""
+    """Whether a container mounts the PVC. True if the pod has no mounts, which some dumps omit."""
     mounted = texts_at(pod, "spec.containers.volumeMounts.name")
     return not mounted or any(
         text_at(volume, "persistentVolumeClaim.claimName") == claim.name and volume.get("name") in mounted

@@ -1,6 +1,6 @@
-"""What the spec of a Backup of Velero asks for. What a run has made of that is in `velero`.
+"""Evaluates what a Velero Backup spec selects. The `velero` module reads the actual results.
 
-The rules are those of pkg/backup/item_backupper.go and pkg/util/podvolume/pod_volume.go.
+The logic follows pkg/backup/item_backupper.go and pkg/util/podvolume/pod_volume.go.
 """
 
 from __future__ import annotations
@@ -21,24 +21,24 @@ _NAMES_OF_VOLUMES = ("persistentvolumes", "persistentvolume", "pv")
 
 
 def has_claims(spec: JsonObject) -> bool:
-    """Whether the objects of claims are among its resources."""
+    """Whether the spec includes PVC objects."""
     return _has_resource(spec, _NAMES_OF_CLAIMS)
 
 
 def excludes_volumes(spec: JsonObject) -> bool:
-    """Whether it leaves out the PersistentVolumes, which a claim otherwise takes along."""
+    """Whether the spec excludes PersistentVolumes, which are otherwise backed up with their PVCs."""
     patterns = texts_at(spec, "excludedResources", "excludedClusterScopedResources")
     return spec.get("includeClusterResources") is False or _fits(_NAMES_OF_VOLUMES, patterns)
 
 
 def asks_for_files(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool | None:
-    """Whether the node agent is to copy a claim; None if the snapshot does not show it."""
+    """Whether file system backup is enabled for a PVC; None if unknown."""
     wishes = [_wants_files(spec, pod, claim) for pod in _selected_pods(snapshot, spec, claim)]
     return None if None in wishes else any(wishes)
 
 
 def may_have_hooks(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool:
-    """Whether a run may have executed a command in a pod of a claim, such as one that writes a dump."""
+    """Whether a backup hook, such as a database dump, may have run in a pod that mounts the PVC."""
     pods = [*map(snapshot.get, snapshot.derived(Users).pods.get(claim, ()))]
     by_run = any(
         _is_included(hook, "Namespaces", claim.namespace)
@@ -53,7 +53,7 @@ def _fits(names: Sequence[str], patterns: Sequence[str]) -> bool:
 
 
 def _is_included(spec: JsonObject, what: str, *names: str) -> bool:
-    """what: "Namespaces" for ``includedNamespaces`` and ``excludedNamespaces``. names: those of one thing."""
+    """Whether a name or its aliases pass the spec's ``included<suffix>`` and ``excluded<suffix>`` lists."""
     included = [pattern for pattern in texts_at(spec, f"included{what}") if not is_redacted(pattern)]
     return _fits(names, included or ["*"]) and not _fits(names, texts_at(spec, f"excluded{what}"))
 
@@ -73,7 +73,7 @@ def _matches(spec: JsonObject, item: JsonObject) -> bool:
 
 
 def _selected_pods(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> list[JsonObject]:
-    """While an application has no pod, its template says what is wished."""
+    """Return the selected pods that mount a PVC, or the pod templates if there are no pods."""
     users = snapshot.derived(Users)
     pods = [*map(snapshot.get, users.pods.get(claim, ()))] or [
         template(snapshot.get(workload))
@@ -84,7 +84,7 @@ def _selected_pods(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> list[Jso
 
 
 def is_selected(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool:
-    """Whether it has the object of a claim. A pod takes its claims along, whatever their labels."""
+    """Whether the spec selects a PVC object. A selected pod includes its PVCs regardless of their labels."""
     item, namespace = snapshot.get(claim), snapshot.get(Ref("Namespace", "", claim.namespace))
     return (
         _is_included(spec, "Namespaces", claim.namespace)
@@ -95,7 +95,7 @@ def is_selected(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool:
 
 
 def _is_left_over(snapshot: Snapshot, workload: Ref, claim: Ref) -> bool:
-    """Whether a claim is that of a pod which a running StatefulSet has no longer."""
+    """Whether a PVC is left over from scaling down a StatefulSet that still has replicas."""
     _, is_its_own, ordinal = claim.name.rpartition(f"-{workload.name}-")
     if workload.kind != "StatefulSet" or not (is_its_own and ordinal.isdigit()):
         return False
@@ -103,7 +103,7 @@ def _is_left_over(snapshot: Snapshot, workload: Ref, claim: Ref) -> bool:
 
 
 def _wants_files(settings: JsonObject, pod: JsonObject, claim: Ref) -> bool | None:
-    """Whether the node agent is to copy a claim from this pod; None if the snapshot does not show it."""
+    """Whether this pod enables file system backup for a PVC; None if unknown."""
     is_default = bool(settings.get("defaultVolumesToFsBackup") or settings.get("defaultVolumesToRestic"))
     opt_in, opt_out = VOLUME_LISTS
     listed = str(table(pod, "metadata", "annotations").get(opt_out if is_default else opt_in) or "")
@@ -114,6 +114,6 @@ def _wants_files(settings: JsonObject, pod: JsonObject, claim: Ref) -> bool | No
         for volume in tables(table(pod, "spec").get("volumes"))
         if text_at(volume, "persistentVolumeClaim.claimName") == claim.name
     ]
-    # The template of a StatefulSet does not list the volume, after which its claim is named.
+    # A StatefulSet's pod template omits the volume, but the PVC's name starts with the volume's name.
     names = names or [name for name in listed.split(",") if claim.name.startswith(f"{name}-")]
     return any(name in listed.split(",") for name in names) != is_default

@@ -1,1 +1,1 @@
-"""The walk from what failed to the deepest finding on its path."""
+"""Root cause analysis: follows dependencies from a failure to the deepest finding."""

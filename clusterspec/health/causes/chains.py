@@ -1,4 +1,4 @@
-"""From a finding to the findings that explain it, by `Finding.because`."""
+"""Follows `Finding.because` from a finding to the findings that explain it."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _MOST_BRANCHES = 8
 
 
 def findings_at(snapshot: Snapshot, ref: Ref, user: Ref | None) -> list[Finding]:
-    """Return the findings of an object that concern one of its users; None: any."""
+    """Return an object's findings that affect `user`, or all its findings if `user` is None."""
     return [
         finding
         for finding in snapshot.derived(by_object).get(ref, ())
@@ -59,7 +59,7 @@ def chains_from(snapshot: Snapshot, chain: Chain) -> list[Chain]:
 
 
 def _doubt(finding: Finding) -> int:
-    """What is plainly broken goes before what is under way, and that before a suspect."""
+    """Rank a finding: confirmed failures first, then those within their grace period, then suspects."""
     return 2 * finding.suspect + finding.young
 
 
@@ -96,7 +96,7 @@ def _can_explain(finding: Finding, effect: Finding) -> bool:
 
 
 def _blocking_policies(snapshot: Snapshot, finding: Finding) -> Iterator[Finding]:
-    """Yield the policies that forbid a connection of which a log says that it got no answer."""
+    """Yield the NetworkPolicies that block a connection that the log reports as unanswered."""
     log = "\n".join(quote.text for quote in log_quotes(finding))
     if messages.NO_ANSWER.search(log) or messages.NO_NAME.search(log):
         for service in (ref for ref in finding.because if ref.kind == "Service"):

@@ -1,4 +1,4 @@
-"""What each object depends on: from a host through its route and Service to the pods and all that they use."""
+"""The dependency graph: from a host through its route and Service to the pods and what they use."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _HOSTNAME_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """What failed. host, path: "" if the start is an object, or no path is known."""
+    """The failure to trace. `host` and `path` are "" if the start is an object or they are unknown."""
 
     start: Ref
     symptom: Symptom = ""
@@ -37,7 +37,7 @@ class Request:
 
     @classmethod
     def of(cls, start: Ref | str, symptom: Symptom = "") -> Request:
-        """start: an object, or as text also a host, an address or a URL."""
+        """Build a request from an object, a hostname, an IP address or a URL."""
         if not isinstance(start, Ref) and " " in start.strip():
             start = Ref.parse(start)
         if isinstance(start, Ref) and start.kind != "Host":
@@ -50,7 +50,7 @@ class Request:
 
 @dataclass(frozen=True, slots=True)
 class Edge:
-    """firm: the request cannot succeed while the target is broken. port: of a Service."""
+    """A dependency. `firm` means that the request fails if the target fails. `port` is a Service port."""
 
     target: Ref
     firm: bool
@@ -85,7 +85,7 @@ def _of_any_object(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[E
     item, pods, references = snapshot.get(ref), snapshot.derived(Pods), snapshot.derived(References)
     yield from (Edge(maker, request.symptom == "tls") for maker in references.makers.get(ref, ()))
     for reference in _references(snapshot, ref):
-        # A Certificate that is itself in question fails by its issuer, however valid its Secret still is.
+        # When tracing a Certificate itself, its issuer is a hard dependency even if its Secret is still valid.
         supplies_start = ref == request.start and reference.role in SUPPLIERS
         yield Edge(reference.target, reference.need == "now" or supplies_start, reference.port)
     owned = (child for child in pods.owned.get(ref, ()) if child.kind not in {"Pod", "ReplicaSet"})
@@ -108,7 +108,7 @@ def _of_host(snapshot: Snapshot, host: str, request: Request) -> Iterator[Edge]:
         yield Edge(service, firm=True)
         yield from (Edge(resolver, firm=True) for resolver in messages.resolvers(snapshot) if unresolved)
     elif unresolved:
-        # What stands behind a name has no part in its resolution.
+        # A host's backends play no part in DNS resolution.
         yield from (Edge(server, firm=False) for server in _name_servers(snapshot))
     else:
         yield from (Edge(route, firm=True) for route in serving)
@@ -135,7 +135,7 @@ def _services_by_hostname(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
 
 
 def _by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
-    """Return the Services that ask for each address, and the nodes that have it."""
+    """Return the Services that request each address, and the nodes that have it."""
     holders = defaultdict[str, list[Ref]](list)
     for service, item in snapshot.of("Service").items():
         annotations = part(item, "metadata", "annotations")
@@ -213,7 +213,7 @@ def backends(snapshot: Snapshot, host: str) -> tuple[tuple[Ref, str, int], ...]:
 
 
 def endpoints(service: Service, service_port: int | str) -> Iterator[tuple[Ref, str, int]]:
-    """Yield each ready pod of a Service, with its address and the port behind one of the Service's."""
+    """Yield each ready pod of a Service with its IP address and the target port for `service_port`."""
     targets = [
         port.get("targetPort") or port["port"]
         for port in parts(service.spec, "ports")

@@ -1,4 +1,4 @@
-"""What the walk returns."""
+"""The result types of root cause analysis."""
 
 from __future__ import annotations
 
@@ -28,12 +28,12 @@ class Change:
 
 @dataclass(frozen=True, slots=True)
 class Cause:
-    """The result of a walk.
+    """The root cause of a failure.
 
     Attributes:
         start: what failed.
         certainty: "cause": the finding breaks this path. "suspect": it may. "unknown": there is no finding.
-        finding: the deepest one on the path.
+        finding: the deepest finding on the path.
         path: from the start to the finding's object; without a finding, the healthy path to the pods.
         symptoms: the findings on the path above it, which it explains.
         others: further causes that lie behind the same start.

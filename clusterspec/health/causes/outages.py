@@ -1,4 +1,4 @@
-"""Which websites the objects show to be down, and why."""
+"""Infers from cluster objects which websites are down, and why."""
 
 from __future__ import annotations
 

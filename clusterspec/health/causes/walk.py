@@ -1,7 +1,7 @@
-"""From what failed to the deepest finding on its path.
+"""Walks the dependency graph from a failure to its root cause.
 
-The walk passes healthy objects by the graph. From a finding on it goes only where that finding itself points
-(`Finding.because`): that a Secret is out of date does not explain a failed probe.
+The walk follows every dependency of a healthy object. Once it reaches a finding, it follows only `Finding.because`:
+an outdated Secret, for example, does not explain a failed probe.
 """
 
 from __future__ import annotations
@@ -32,13 +32,16 @@ from clusterspec.health.snapshot import Snapshot
 __all__ = ["Chain", "breaking", "explain", "findings", "roots", "trace", "within_grace"]
 Path = tuple[Ref, ...]
 _MOST_LOOSE_EDGES = 3
-"""Between the start and a suspect."""
+"""Maximum number of soft dependencies between the start and a suspect."""
 _MOST_FURTHER_CAUSES = 8
 _DNS_PORT = 53
 
 
 def findings(snapshot: Snapshot, *, scratch: bool = False) -> tuple[Finding, ...]:
-    """Return what is wrong, without what is under way or may be meant. scratch: also with the objects of scenarios."""
+    """Return the findings that are neither transient nor possibly intended.
+
+    With `scratch`, also include findings about the temporary objects of scenarios.
+    """
     return snapshot.derived(_lasting if scratch else _lasting_of_the_owner)
 
 
@@ -68,7 +71,7 @@ def _lasting_of_the_owner(snapshot: Snapshot) -> tuple[Finding, ...]:
 
 
 def _is_passing(snapshot: Snapshot, finding: Finding) -> bool:
-    """A Service has no endpoints while its only pod starts, and a Secret is absent until it is first written."""
+    """Whether a finding is transient, such as a Service without endpoints while its only pod starts."""
     if finding.young or finding.rule not in {NO_READY_ENDPOINTS, NOT_FOUND}:
         return finding.young
     return all(
@@ -77,7 +80,7 @@ def _is_passing(snapshot: Snapshot, finding: Finding) -> bool:
 
 
 def _is_scratch(snapshot: Snapshot, finding: Finding) -> bool:
-    """Whether a scenario has made its object, or all the objects that need a missing one."""
+    """Whether a finding concerns only temporary objects that scenarios created."""
     users = (finding.needed_by or finding.related) if finding.check == "references" else ()
     only_scratch_users = bool(users) and all(is_scratch(snapshot, user) for user in users)
     return only_scratch_users or is_scratch(snapshot, finding.object)
@@ -139,9 +142,9 @@ def trace(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> Cause:
 
 
 def breaking(snapshot: Snapshot, host: str) -> tuple[Cause, ...]:
-    """Return the problems by which a host must fail, although no failure of it was observed.
+    """Return the problems that must break a host, even if no failed request was observed.
 
-    Without any, there is one "unknown" cause with the healthy path to its pods.
+    If there are none, return one "unknown" cause with the healthy path to the host's pods.
     """
     request = Request.of(host)
     found, healthy_path = _search(snapshot, request)
@@ -176,7 +179,7 @@ def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], Path]:
             continue
         for edge in edges(snapshot, ref, request):
             further = loose_edges + (not edge.firm)
-            # A finding of one of these may concern only some of its users.
+            # A finding about one of these kinds may affect only some of its users.
             user = ref if edge.target.kind in {"Secret", "ConfigMap", "Service"} else None
             visit = (edge.target, user, not further)
             if visit in visited or edge.target in path or further > _MOST_LOOSE_EDGES:
@@ -197,7 +200,7 @@ def _causes_at(
     broken = False
     for finding in findings_at(snapshot, path[-1], path[-2] if len(path) > 1 else None):
         breaks = firm_path and _breaks(snapshot, finding, path, request)
-        # What does no harm yet, to an object that works, cannot be why something has failed.
+        # A mere risk on a working object cannot be the cause of a failure.
         only_a_risk = finding.latent and finding.aside
         if breaks or finding.suspect or (finding.check != "other" and not finding.young and not only_a_risk):
             causes += (
@@ -224,7 +227,7 @@ def _breaks(snapshot: Snapshot, finding: Finding, path: Path, request: Request) 
         reference.target == finding.object and reference.role in SUPPLIERS
         for reference in snapshot.derived(References).of.get(request.start, ())
     )
-    # A workload that has pods is not broken by what may be meant.
+    # A possibly intended state does not break a workload that has pods.
     may_be_meant = (
         finding.check == "other" and finding.object in snapshot.derived(Pods).of and previous.kind != "Pod"
     )
@@ -232,7 +235,7 @@ def _breaks(snapshot: Snapshot, finding: Finding, path: Path, request: Request) 
 
 
 def _has_healthy_pod(snapshot: Snapshot, ref: Ref) -> bool:
-    """While another pod of a Service serves, a broken one is only a suspect."""
+    """Whether a Service still has a healthy pod, in which case a broken pod is only a suspect."""
     service = Service(snapshot, ref)
     troubled = {
         pod
@@ -264,14 +267,14 @@ def _blocking_policies(snapshot: Snapshot, client: Ref, edge: Edge) -> Iterator[
 
 
 def _unrouted(snapshot: Snapshot, request: Request) -> Iterator[Cause]:
-    """A host that no route names is a suspect if routes name its neighbours."""
+    """Suspect a missing route if the host has none but other hosts in its domain do."""
     domain = request.host.partition(".")[2]
     answered = request.symptom in {"http", "tls"}
     if not (domain and answered and snapshot.knows("Ingress")) or routes(snapshot, request.host):
         return
     routed = (host for kind in ROUTES for item in snapshot.of(kind).values() for host in hosts(item))
     if any(host.partition(".")[2] == domain for host in routed):
-        finding = Finding.of(HOST_NOT_ROUTED, request.start, "no Ingress and no route names it", suspect=True)
+        finding = Finding.of(HOST_NOT_ROUTED, request.start, "no Ingress or route serves this host", suspect=True)
         yield Cause(request.start, "suspect", finding, (request.start,))
 
 

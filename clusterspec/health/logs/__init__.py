@@ -1,1 +1,1 @@
-"""What programs say in their logs."""
+"""Collects container logs and analyzes the errors in them."""

@@ -1,4 +1,4 @@
-"""What the log of a failing container blames: a Service, a right, a full volume, a Secret or its name servers."""
+"""Finds causes in a failing container's log: a Service, RBAC, a full volume, a Secret or DNS."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 
 INIT_CONTAINER_HANGS = Rule(
     "InitContainerHangs",
-    summary="An init container does not end.",
-    remediation="Provide what it waits for.",
+    summary="An init container does not finish.",
+    remediation="Read the init container's log and fix the dependency that it is waiting for.",
     failing="An init container has waited for a database for five minutes.",
     harmless="It started twenty seconds ago.",
     check="workloads",
@@ -38,20 +38,20 @@ INIT_CONTAINER_HANGS = Rule(
 )
 FORBIDDEN = Rule(
     "Forbidden",
-    summary="The API refuses a ServiceAccount: a problem if no role grants that right, or if the container fails.",
-    remediation="If the program needs this right, bind a role that has it to the account.",
-    failing='A controller keeps logging that its account `cannot list resource "secrets"`.',
-    harmless="It said so once, before its RoleBinding was applied.",
+    summary="The API server denies a ServiceAccount's request. This is a problem if no role grants the permission or the container fails.",
+    remediation="If the workload needs this permission, bind a role that grants it to the ServiceAccount.",
+    failing='A controller keeps logging that its ServiceAccount `cannot list resource "secrets"`.',
+    harmless="The error was logged once, before its RoleBinding was applied.",
     check="references",
     level="warning",
     needs=(LOGS,),
 )
 VOLUME_FULL = Rule(
     "VolumeFull",
-    summary="A container logs that the volume of a claim is full. It is a problem if the container fails.",
-    remediation="Enlarge the claim, or free space on it.",
-    failing="A pod with a claim at /data keeps logging `write /data/wal: no space left on device`.",
-    harmless="The path that is full is not on the claim.",
+    summary="A container logs that a PVC is full. It is a problem if the container fails.",
+    remediation="Expand the PVC, or free up space on it.",
+    failing="A pod with a PVC at /data keeps logging `write /data/wal: no space left on device`.",
+    harmless="The path that is full is not on the PVC.",
     check="references",
     level="warning",
     needs=(LOGS,),
@@ -61,7 +61,7 @@ _QUOTED_LINES = 8
 _LAST_ERRORS = 3
 _REPEATS = 3
 _LOG_IS_GONE = "unable to retrieve container logs"
-"""What the kubelet sends in place of the log of a container that was removed."""
+"""The kubelet's response when the container has been removed."""
 _DIGITS = re.compile(r"\d+")
 # write /tmp/upload: no space left on device
 _A_PATH = re.compile(r"[ '\"]/\w")
@@ -69,7 +69,7 @@ _A_PATH = re.compile(r"[ '\"]/\w")
 
 @dataclass(frozen=True, slots=True)
 class ContainerLog:
-    """The last lines of a container of a workload's pod. is_termination_message: its status has them."""
+    """The tail of a container's log, or its termination message if `is_termination_message` is set."""
 
     snapshot: Snapshot
     workload: Ref
@@ -84,12 +84,12 @@ class ContainerLog:
         return next((spec for spec in specs if spec["name"] == self.container), {"name": self.container})
 
     def last_errors(self) -> str:
-        """Return the line that tells most, and the last errors."""
+        """Return the last error lines together with the most informative line."""
         errors = crashes.error_lines(self.text)[-_LAST_ERRORS:]
         return "\n".join(dict.fromkeys((*errors, crashes.telling_text(self.text)))) if errors else ""
 
     def complaint(self) -> str:
-        """Return its error, or a last line that it keeps repeating; "" if it has neither."""
+        """Return the main error, or a repeated last line; "" if there is neither."""
         telling = crashes.telling_text(self.text)
         repeated = _DIGITS.sub("", self.text).count(_DIGITS.sub("", telling)) >= _REPEATS
         return line(telling) if repeated or crashes.error_lines(self.text) else ""
@@ -101,7 +101,7 @@ class ContainerLog:
         return [*dict.fromkeys(found.target for found in references if found.target.kind == "Service")]
 
     def quoted(self) -> list[Evidence]:
-        """Return its last lines, after the one that tells most if that stands further up."""
+        """Quote the last lines, preceded by the most informative line if that came earlier."""
         lines = [line(text) for text in self.text.splitlines() if text.strip()][-_QUOTED_LINES:]
         telling = crashes.telling_line(self.text)
         chosen = dict.fromkeys(lines if telling in lines or not telling else (telling, *lines))
@@ -111,9 +111,9 @@ class ContainerLog:
         return [quote] if lines else []
 
     def explain(self, found: Finding, *, server_fails: bool = False) -> Iterator[Finding]:
-        """Yield a finding of the container with this log, and then the findings on other objects that the log proves.
+        """Yield the finding with this log as evidence, then the findings it proves about other objects.
 
-        server_fails: it answers its probe with 5xx, as a server does that lacks one of its own servers.
+        `server_fails` means that the probe gets a 5xx response, which suggests an unavailable backend.
         """
         snapshot, errors = self.snapshot, replace(self, text=self.last_errors())
         telling, hangs = crashes.telling_line(self.text), found.rule is INIT_CONTAINER_HANGS
@@ -158,36 +158,36 @@ class ContainerLog:
             policy = "ClusterFirstWithHostNet" if spec.get("hostNetwork") else "ClusterFirst"
             return replace(
                 found,
-                message=f"{found.message}; {existing[0]} exists, but the pod asks {own}",
+                message=f"{found.message}; {existing[0]} exists, but the pod queries {own}",
                 remediation=f"Set its dnsPolicy to {policy}: `{self.workload.kubectl('edit')}`",
             )
-        # Every agent of a node asks the node's resolver, so that is a suspect only when a name has failed.
+        # Node agents normally use the node's resolver, so suspect it only after a failed lookup.
         by_hand = spec.get("dnsPolicy") == "None"
         if messages.NO_NAME.search(self.text) or (by_hand and self._may_lack_a_connection()):
-            return replace(found, message=f"{found.message}; suspect: it asks {own}, not the cluster's DNS")
+            return replace(found, message=f"{found.message}; possible cause: the pod queries {own}, not the cluster's DNS")
         return found
 
     def _may_lack_a_connection(self) -> bool:
-        """The log tells of a failed connection, or names no other mechanism."""
+        """Whether the log reports a connection failure, or no other known kind of failure."""
         telling = crashes.telling_line(self.text)
         return bool(messages.NO_CONNECTION.search(self.text)) or crashes.mechanism_of(telling) is None
 
     def forbidden(self, level: Level) -> Iterator[Finding]:
-        """Yield the account that the API refuses, unless a role grants that right by now."""
+        """Report a ServiceAccount whose request was denied, unless a role now grants the permission."""
         for text in reversed(self.text.splitlines()):
             said = rights.FORBIDDEN.search(text)
             if said and (denial := rights.denial(self.snapshot, text)) != "granted":
                 yield Finding.of(
                     FORBIDDEN,
                     Ref("ServiceAccount", said[1], said[2]),
-                    f"the API refuses {self.workload}: {line(said[0])}",
+                    f"the API server denies a request from {self.workload}: {line(said[0])}",
                     *self.quoted(),
                     level="problem" if denial == "confirmed" else level,
                 )
                 return
 
     def full(self, level: Level) -> Iterator[Finding]:
-        """Yield the claim that is full: the one at the path in the error, or the only one if it names no path."""
+        """Report the full PVC: the one mounted at the error's path, or the only PVC if there is no path."""
         said = next(filter(FULL.search, self.text.splitlines()), "")
         if not said:
             return
@@ -203,17 +203,17 @@ class ContainerLog:
             yield Finding.of(VOLUME_FULL, claim, line(said), *self.quoted(), level=level)
 
     def absent(self, services: Sequence[Ref], called: Sequence[Ref]) -> Iterator[Finding]:
-        """Yield those absent Services that are surely meant: by a setting, or by a qualified or quoted name."""
+        """Report missing Services that the configuration names, or that the log clearly uses as hosts."""
         for service in dict.fromkeys(services):
             name = re.escape(service.name)
             as_host = rf"lookup {name}\b|[\"']{name}[\"':]|{name}\.{re.escape(service.namespace)}"
             if service in called or re.search(as_host, self.text):
-                message = f"it does not exist, and {self.workload} asks for it"
+                message = f"it does not exist, but {self.workload} tries to connect to it"
                 yield Finding.of(NOT_FOUND, service, message, *self.quoted(), check="other")
 
 
 def last_words(snapshot: Snapshot, workload: Ref, pod: Ref, status: JsonObject) -> ContainerLog:
-    """Return the log of a container's run that has ended, or its termination message if that tells more."""
+    """Return a terminated container's log, or its termination message if that is more informative."""
     name, runs, end = status["name"], "running" in part(status, "state"), restarts.last_end(status)
     text = snapshot.log(pod, name, previous=runs) or snapshot.log(pod, name, previous=not runs)
     message = "" if end.get("reason") in restarts.NOT_EXECUTED else str(end.get("message") or "")

@@ -1,4 +1,4 @@
-"""Facts in the objects that confirm or explain the error of a ready container."""
+"""Uses cluster state to confirm or explain an error in a ready container's log."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _RECENT_SECONDS = 120
 
 
 def raised(snapshot: Snapshot, log: Log, finding: Finding) -> Finding:
-    """Return the finding of an error that goes on; as a problem if a Service or a probe confirms it."""
+    """Escalate a recurring error to a problem if a broken Service or failing probe confirms it."""
     for text in filter(origins.cannot_connect, finding.evidence[0].text.splitlines()):
         for service in messages.unreached(snapshot, text, log.pod.namespace, anywhere=False):
             if fact := _why_unreachable(snapshot, service, text):
@@ -54,7 +54,7 @@ def _why_unreachable(snapshot: Snapshot, service: Ref, text: str) -> str:
 
 
 def with_causes(snapshot: Snapshot, log: Log, finding: Finding) -> Iterator[Finding]:
-    """Yield a finding, and those on the Secrets and Services that its log leads to."""
+    """Yield a finding, then findings about the Secrets and Services that its log implicates."""
     causes = [
         *values.blamed(snapshot, log.pod, log.container, finding.evidence[0]),
         *peers.misled(snapshot, finding.object, finding.evidence[0]),
@@ -62,7 +62,7 @@ def with_causes(snapshot: Snapshot, log: Log, finding: Finding) -> Iterator[Find
     servers = own_name_servers(snapshot, snapshot.get(log.pod))
     if servers and messages.NO_NAME.search(finding.evidence[0].text):
         finding = replace(
-            finding, message=f"{finding.message}; suspect: it asks {servers}, not the cluster's DNS"
+            finding, message=f"{finding.message}; possible cause: the pod queries {servers}, not the cluster's DNS"
         )
     yield replace(finding, because=(*(cause.object for cause in causes), *finding.because))
     yield from causes

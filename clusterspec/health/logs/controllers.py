@@ -1,4 +1,4 @@
-"""Controllers of the whole cluster, whose logs tell of other objects."""
+"""Finds errors about other objects in the logs of cluster-wide controllers."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _OBJECT_KEYS = (
 
 
 def is_one(snapshot: Snapshot, pod: Ref) -> bool:
-    """Whether a pod has rights in all namespaces."""
+    """Whether a pod's ServiceAccount has a ClusterRoleBinding."""
     account = table(snapshot.get(pod), "spec").get("serviceAccountName") or "default"
     return (pod.namespace, account) in snapshot.derived(_accounts)
 

@@ -1,4 +1,4 @@
-"""The lines in the log of a failing container that say why it fails."""
+"""Selects the log lines that explain why a container failed."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ _COMPLAINT = re.compile(
     r"undefined|missing|invalid|unknown|can(?:no|')t|could(?: no|n')t|unable to|does(?: no|n')t exist|no such|"
     r"in use|timed? ?out|unavailable|unreachable|sealed|waiting for|no response|must be|required)\b"
 )
-"""In a container that is known to fail, more words count than in one that is ready."""
+"""Failure keywords for a container that is known to fail; broader than those for a ready container."""
 _LEVEL_WORD = re.compile(r"\bERROR\b|(?i:level\W{1,3}error|\[error\])")
 _SAME_FAILURE_LINES = 10
 """Two errors with more other lines between them belong to different failures."""
@@ -52,7 +52,7 @@ def telling_line(log: str) -> str:
 
 
 def telling_text(log: str) -> str:
-    """As `telling_line`, but as it stands in the log."""
+    """Return the line that best explains a failure, exactly as it was logged."""
     texts = _without_frames(log)
     errors = _last_failure(texts)
     for kind in (_CAUSED_BY.match, _PANIC.match):
@@ -68,12 +68,12 @@ def telling_text(log: str) -> str:
 
 
 def _last_line(texts: list[str], log: str) -> str:
-    """If a program has printed nothing but its help, its first line says most."""
+    """Return the last line, or the first line of the usage text if the log has nothing else."""
     return texts[-1] if texts else next(filter(_HELP.match, clean(log).splitlines()), "")
 
 
 def _refused_option(log: str) -> str:
-    """Return the line about an option with which a program begins its help; "" if it has printed none."""
+    """Return the error about a command-line option that precedes a usage text; "" if there is none."""
     texts = clean(log).splitlines()
     before = [*takewhile(lambda text: not _HELP.match(text), texts)]
     last = before[-_SAME_FAILURE_LINES:] if len(before) < len(texts) else []
@@ -81,12 +81,12 @@ def _refused_option(log: str) -> str:
 
 
 def error_lines(log: str) -> list[str]:
-    """Return the lines that tell of a failure, the oldest first: no frame of a stack, and no informational line."""
+    """Return the error lines, oldest first, without stack frames and informational lines."""
     return [text for text in _without_frames(log) if _complains(text)]
 
 
 def mechanism_of(text: str) -> Rule | None:
-    """Return the rule whose mechanism a line names; None if that is not sure."""
+    """Return the rule for the kind of failure in a line; None if it is unclear."""
     rule = lines.rule_of(text)
     return rule if lines.level(text) != "info" and not lines.fails_request(text) else None
 
@@ -108,13 +108,13 @@ def _complains(text: str) -> bool:
         return True
     if level == "info" or not (level == "error" or signatures.failure_in(words) or _COMPLAINT.search(words)):
         return False
-    # A program may well end because it has lost a connection, or was cancelled; but not because of a visitor.
+    # A lost connection or a cancellation can make a program exit, but a client's error does not.
     visitor = origins.is_inbound(words) and not origins.is_own(words)
     return not visitor or levels.is_fatal(words)
 
 
 def _last_failure(texts: list[str]) -> list[str]:
-    """Return the last errors that stand together."""
+    """Return the last group of nearby error lines."""
     places = [place for place, text in enumerate(texts) if _complains(text)]
     first = len(places) - 1
     while first > 0 and places[first] - places[first - 1] <= _SAME_FAILURE_LINES:

@@ -1,4 +1,4 @@
-"""Programs that Kubernetes takes for healthy, and that say themselves that they fail."""
+"""Reports containers that Kubernetes considers healthy but whose logs show failures."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from clusterspec.jsonobjects import table
 JOB_HIDES_ERROR = Rule(
     "JobHidesError",
     summary="The last Job of a CronJob ended with exit code 0, and its log ends with an error.",
-    remediation="If this error matters, let the script end at it: `set -eo pipefail`.",
+    remediation="If this error matters, make the script exit on errors: `set -eo pipefail`.",
     failing="`pg_dump | gzip` succeeds after `pg_dump: error: server version mismatch`.",
     harmless="A script waits for its database, and logs a refused connection before it succeeds.",
     check="jobs",
@@ -45,7 +45,7 @@ _JUST_NOW_SECONDS = 120
 
 
 def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
-    """Yield an error that goes on, and one of a Job that has succeeded, unless a known finding says it better."""
+    """Report recurring errors and errors in successful Jobs, unless a known finding explains them."""
     explained = _explained(known)
     for log in (log for log in snapshot.logs if log.errors):
         workload, pod = snapshot.derived(Pods).top(log.pod), snapshot.get(log.pod)
@@ -57,7 +57,7 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
         grave = [times for times in errors if _is_grave(times[-1].text)]
         if is_ready(pod) and (going_on := [times for times in errors if len(times) > 1]):
             since = min(times[0].at for times in going_on)
-            state = f"is ready, and has kept failing since {since:%H:%M} UTC"
+            state = f"is ready, but has been logging errors since {since:%H:%M} UTC"
             finding = _finding(snapshot, log, going_on, state)
             yield from confirmations.with_causes(snapshot, log, confirmations.raised(snapshot, log, finding))
         elif is_ready(pod) and log.ends_in_error:
@@ -68,9 +68,9 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
 
 
 def last_logged(snapshot: Snapshot, pod: Ref) -> Finding | None:
-    """Return the errors of a ready pod or its twin, for a request that it has just failed; older ones as a suspect.
+    """Return the errors logged by a ready pod or a sibling replica after a request to it failed.
 
-    That request is the second fact, so a recent error is a problem.
+    The failed request confirms a recent error, which is therefore a problem. An older error is only a suspect.
     """
     top = snapshot.derived(Pods).top
     logs = [(log, _errors(snapshot, log)) for log in snapshot.logs if top(log.pod) == top(pod)]
@@ -109,7 +109,7 @@ def _final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) -> Itera
     if workload.kind in {"CronJob", "Job"}:
         if last and final_errors.hangs(snapshot, workload, last[0][-1]):
             yield _finding(
-                snapshot, log, last, "still runs, and blocks the next Job, after the error", JOB_HANGS
+                snapshot, log, last, "is still running and blocks the next Job after this error", JOB_HANGS
             )
     # A controller's retry that succeeds is silent.
     elif not controllers.is_one(snapshot, log.pod):
@@ -123,7 +123,7 @@ def _is_grave(text: str) -> bool:
 
 
 def _is_own(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) -> bool:
-    """A controller also logs the failures of the objects that it serves, and an ingress those of its backends."""
+    """Whether an error concerns the pod itself, not an object it reconciles or a backend it proxies."""
     if SCRATCH.search(text):
         return False
     served = _RECONCILED_OBJECT.search(text)
@@ -132,7 +132,7 @@ def _is_own(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) ->
         and snapshot.knows(served[1], pod.namespace)
         and not any(ref.name == served[2] for ref in snapshot.of(served[1]))
     ):
-        return False  # its retries were minutes apart when it was deleted
+        return False  # the object has been deleted since the last retry
     if not controllers.is_one(snapshot, pod):
         return True
     others = {ref.name for ref in (*snapshot.of("Namespace"), *broken)} - {pod.namespace}
@@ -142,7 +142,7 @@ def _is_own(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) ->
 def _finding(
     snapshot: Snapshot, log: Log, errors: Sequence[Times], state: str, rule: Rule | None = None
 ) -> Finding:
-    """Quote all errors, and lead with one whose mechanism is known. rule: by default that of this mechanism."""
+    """Build a finding that quotes all errors. A recognized error comes first and sets the default rule."""
     times = min(
         errors,
         key=lambda times: (loglines.fails_request(times[-1].text), not loglines.rule_of(times[-1].text)),

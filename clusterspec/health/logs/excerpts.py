@@ -20,26 +20,26 @@ from clusterspec.probes.together import at_once
 from clusterspec.text import clean
 
 TAIL = 40
-"""Lines that are kept of the log of a failing container."""
+"""Number of log lines kept for a failing container."""
 _KEPT_CHARACTERS = 32_000
 _OF_FAILING = {"tailLines": 400, "limitBytes": 400_000}
-"""The cause of a crash may stand above hundreds of frames."""
+"""The cause of a crash may be followed by hundreds of stack frames."""
 _OF_JOB = {"tailLines": 8, "limitBytes": 32_000}
 _SINCE_CHANGE = {"tailLines": 5000, "limitBytes": 2_000_000}
 """The end of the log, since a later reload may have succeeded."""
 _WITHOUT_TIMES = {"tailLines": 100, "limitBytes": 200_000}
 _RECENT_SECONDS = 60
 _RECENT_LINES = 20
-"""In place of these seconds, where lines have no times."""
+"""Replaces `_RECENT_SECONDS` for logs without timestamps."""
 _LAST_ERRORS = 3
 
 
 def gather(
     snapshot: Snapshot, source: LogSource, present: Collection[Run] | None = None
 ) -> tuple[list[Log], list[UnreadLog]]:
-    """Return what is kept of the logs, not yet redacted, and the containers whose logs were not judged.
+    """Return the unredacted log excerpts, and the containers whose logs could not be checked.
 
-    present: the logs that a file has.
+    `present` lists the available logs when the source is a file.
     """
     with_logs = {run.pod for run in present or ()}
     failing = selection.failing(snapshot.objects.values(), with_logs)
@@ -64,7 +64,7 @@ def gather(
     for run, (log, failure) in answers.items():
         if log.text.strip() or log.errors:
             logs.append(log)
-        # Between two crashes, either run tells why.
+        # In a crash loop, either the current or the previous log is enough.
         other = answers.get(run._replace(previous=not run.previous))
         if failure and not (other and other[0].text.strip()):
             unread.setdefault((run.pod, run.container), failure)
@@ -72,7 +72,7 @@ def gather(
 
 
 class _Reader:
-    """Reads each log as the state of its container requires. changed: when its configuration was."""
+    """Reads each log according to the container's state. `changed` has configuration change times."""
 
     def __init__(
         self,
@@ -87,7 +87,7 @@ class _Reader:
         self.runs = [*dict.fromkeys((*failing, *working, *changed))]
 
     def answer(self, run: Run) -> tuple[Log, NotRead | None]:
-        """Return what could be read, and why not all."""
+        """Return the excerpt of a log, and the error if it could not be read completely."""
         read = partial(self._source.read, run)
         tail, proofs, errors, ends_in_error, failure = "", [""], "", False, None
         try:
@@ -117,7 +117,7 @@ class _Reader:
         return complaints(self._snapshot, pod, recent), errors, bool(errors) and loglines.ends_in_error(lines)
 
     def _without_times(self, pod: Ref, read: Callable[..., str]) -> tuple[str, NotRead | None]:
-        """Whether an error goes on cannot be told; only those count that an object explains, by their number."""
+        """Excerpt a log without timestamps. Recurrence is unknown, so keep only errors about other objects."""
         ready = is_ready(self._snapshot.get(pod))
         texts = clean(read(**(_WITHOUT_TIMES if ready else _OF_JOB))).splitlines()
         if ready:
@@ -128,7 +128,7 @@ class _Reader:
 
 
 def _end_of_failure(log: str) -> str:
-    """Return the last lines of a log, after the errors that stand further up."""
+    """Return the tail of a log, preceded by important earlier errors."""
     texts = clean(log).splitlines()
     tail = texts[-TAIL:]
     while len(tail) > 1 and sum(map(len, tail)) > _KEPT_CHARACTERS:
@@ -139,7 +139,7 @@ def _end_of_failure(log: str) -> str:
 
 
 def last_errors(log: str, now: datetime) -> str:
-    """Return the errors at the end of a Job's log. A failed connection that it has outlasted was only an attempt."""
+    """Return the errors at the end of a Job's log, except connection failures that it recovered from."""
     lines = loglines.stamped(log)
     return loglines.excerpt(
         [

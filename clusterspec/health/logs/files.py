@@ -16,23 +16,23 @@ from clusterspec.text import clean
 
 _KUBELET_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)")
 _STREAM = re.compile(r"std(?:out|err) ([FP])(?: |$)")
-"""After the time in a node's own file of a log. P: the line goes on in the next."""
+"""The stream marker in the CRI log format. P marks a partial line."""
 _MOST_LINES = 5000
 _ENTRY_LINES = 20
-"""So many lines without a time may belong to the line above them, as a traceback does."""
+"""Maximum number of lines without a timestamp that can continue an entry, as in a traceback."""
 _COLLECTION_SECONDS = 900
-"""A line without a zone that is later than the objects by more than this has the time of another zone."""
+"""A timestamp without a zone that is this far ahead of the snapshot is assumed to be local time."""
 
 
 class FileLogs:
-    """A `LogSource`. texts: the end of each log, with or without the kubelet's times."""
+    """A `LogSource` backed by `texts`, the log tails with or without kubelet timestamps."""
 
     def __init__(self, snapshot: Snapshot, texts: Mapping[Run, str]) -> None:
         self._snapshot, self._texts = snapshot, texts
         self._parsed: dict[Run, tuple[list[str], list[Line] | None]] = {}
 
     def read_at(self, run: Run) -> datetime | None:
-        """Return the time of the objects, or that of the last line: a log is saved after them."""
+        """Return the later of the snapshot time and the last line's time; None without timestamps."""
         lines = self._lines(run)[1]
         return None if lines is None else max([self._snapshot.taken, *(line.at for line in lines[-1:])])
 
@@ -57,7 +57,7 @@ class FileLogs:
         return [run for run, text in self._texts.items() if run not in self._parsed and text.strip()]
 
     def _lines(self, run: Run) -> tuple[list[str], list[Line] | None]:
-        """Return the lines of a log, and the same with their times if they have any."""
+        """Return a log's plain lines, and its timestamped lines if it has timestamps."""
         if run not in self._texts:
             raise NotRead(Why.NOT_IN_FILE)
         if run not in self._parsed:
@@ -86,7 +86,7 @@ class FileLogs:
         return lines if zoned or not local else None
 
     def _has_own_zone(self, run: Run) -> bool:
-        """Without TZ, the clock of a container is UTC."""
+        """Whether the container sets TZ. Otherwise its clock is UTC."""
         specs = (spec for spec in containers(self._snapshot.get(run.pod)) if spec["name"] == run.container)
         return any(variable.get("name") == "TZ" for spec in specs for variable in tables(spec.get("env")))
 

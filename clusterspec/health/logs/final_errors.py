@@ -1,6 +1,6 @@
-"""An error that came only once, and is the last that its container has said.
+"""Evaluates a single error at the end of a container's log.
 
-Healthy programs log errors too, so even a warning needs a circumstance beside it.
+Healthy programs log errors too, so even a warning requires additional evidence.
 """
 
 from __future__ import annotations
@@ -21,18 +21,18 @@ from clusterspec.kube.conditions import condition
 _AFTER_ROLLOUT_SECONDS = 3600
 _AFTER_JOB_SECONDS = 60
 _START_SECONDS = 60
-"""How long a start is taken to last if no probe tells when it has ended."""
+"""The assumed startup time of a container without probes."""
 
 
 def why_it_counts(snapshot: Snapshot, pod: Ref, error: Line) -> str:
-    """Return the state of a server, for a message; "" if the error may be harmless."""
+    """Return a message fragment that says why the error matters; "" if it may be harmless."""
     age, level = snapshot.age(error.at), lines.level(error.text)
     ready_for = snapshot.age(condition(snapshot.get(pod), "Ready").get("lastTransitionTime"))
-    # Many a start complains of what the program does without.
+    # Many programs log errors about optional features at startup.
     if age > ready_for or level == "warning":
         return ""
     if signatures.INCURABLE.search(error.text):
-        return "is ready, but its log ends with an error that no retry mends"
+        return "is ready, but its log ends with an error that retrying cannot fix"
     if level != "error" or NO_CONNECTION.search(error.text) or origins.may_be_inbound(error.text):
         return ""
     if job := _caller(snapshot, pod, age):
@@ -65,7 +65,7 @@ def _is_rolled_out(snapshot: Snapshot, pod: Ref) -> bool:
 
 
 def _caller(snapshot: Snapshot, pod: Ref, age: float) -> Ref | None:
-    """Return a Job that names this server and ran at that time. It may only have asked for the work."""
+    """Return a Job that calls this pod and ran at the time of the error or just before it."""
     for ref, job in snapshot.of("Job").items():
         status = table(job, "status")
         began, ended = snapshot.age(status.get("startTime")), snapshot.age(status.get("completionTime"))

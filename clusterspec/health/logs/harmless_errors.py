@@ -22,16 +22,16 @@ _EXPORT_VARIABLE = re.compile(r"OTEL_EXPORTER_\w*ENDPOINT")
 
 
 def is_harmless(pod: JsonObject, container: str, times: Sequence[Line]) -> bool:
-    """Whether the container's probes cause an error, or it is telemetry that nobody has asked for.
+    """Whether an error comes from the container's probes or from unconfigured default telemetry.
 
-    times: of one error, as `loglines.repeated` has them.
+    `times` lists the occurrences of the error.
     """
     spec = next((spec for spec in containers(pod) if spec["name"] == container), JsonObject())
     return _is_in_step_with_probe(spec, times) or _is_default_telemetry(pod, spec, times[-1].text)
 
 
 def _is_in_step_with_probe(spec: JsonObject, times: Sequence[Line]) -> bool:
-    """A TCP probe opens a connection and closes it; a command often logs in without a password."""
+    """Whether an error recurs with a probe. TCP probes drop connections; exec probes often fail logins."""
     if len(times) <= 1:
         return False
     text, pause = times[-1].text, (times[-1].at - times[-2].at).total_seconds()
@@ -46,7 +46,7 @@ def _is_in_step_with_probe(spec: JsonObject, times: Sequence[Line]) -> bool:
 
 
 def _is_default_telemetry(pod: JsonObject, spec: JsonObject, text: str) -> bool:
-    """A program that falls back to a database on localhost does fail."""
+    """Whether the error is a telemetry export to a default localhost port that nothing configures."""
     local = _LOOPBACK.search(text)
     if not local or not (int(local[1]) in _TELEMETRY_PORTS or _TELEMETRY.search(text)):
         return False

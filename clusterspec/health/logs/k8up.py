@@ -1,6 +1,6 @@
-"""The files that a backup of K8up could not read. Only the log of its Job tells.
+"""Counts the files that a K8up backup could not read, which only the Job's log reports.
 
-It ignores restic's exit status 3, and counts the errors of each claim: restic/cli/{command,backup}.go and
+K8up ignores restic's exit status 3, and counts the errors of each PVC: restic/cli/{command,backup}.go and
 restic/logging/logging.go, v2.13.1.
 """
 
@@ -15,13 +15,13 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table
 
 TAIL = {"tailLines": 2000, "limitBytes": 2_000_000}
-"""One Job copies all claims of a node, and each error has its stack."""
+"""A long tail, because one Job backs up all PVCs of a node and each error has a stack trace."""
 _START = re.compile(r'starting backup for folder\s+\{"foldername": "([a-z0-9.-]+)"')
 _END = re.compile(r'backup finished\s+\{.{0,200}"errors": (\d{1,12})\b')
 
 
 def last_pods(snapshot: Snapshot) -> set[Ref]:
-    """Return the succeeded pods of the newest Backup that has any, of each Schedule; likewise of those without one."""
+    """Return the succeeded pods of each Schedule's newest Backup that has any, and of one-off Backups."""
     return snapshot.derived(_last_pods)
 
 
@@ -39,12 +39,12 @@ def _last_pods(snapshot: Snapshot) -> set[Ref]:
 
 
 def excerpt(log: str) -> str:
-    """Return the first and the last line about each claim with errors. Other lines name its files."""
+    """Return the start and end lines of each PVC with errors. Other lines would reveal file names."""
     return "\n".join(line for start, end in _with_errors(log) for line in (start, end) if line)
 
 
 def errors(log: str) -> dict[str, int]:
-    """Return their number by the name of the claim; by "" if the log begins after that name."""
+    """Return the error count per PVC name. The name is "" if the start line is missing."""
     return {
         name[1] if (name := _START.search(start)) else "": int(count[1])
         for start, end in _with_errors(log)

@@ -1,4 +1,4 @@
-"""The level that a program has given a line of its log. It is read before any word of the message."""
+"""Parses the level of a log line. The level takes precedence over keywords in the message."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Literal
 from clusterspec.jsonobjects import parsed, table
 
 LogLevel = Literal["error", "warning", "info", ""]
-"""Everything graver counts as "error", everything lighter as "info". "": the line has none."""
+"""More severe levels map to "error" and less severe ones to "info". "" means no level."""
 
 _NAMES: dict[LogLevel, str] = {
     "error": "err erro eror error severe crit critical alert emerg emergency fatal fata ftl panic dpanic",
@@ -80,7 +80,7 @@ def is_fatal(text: str) -> bool:
 
 
 def without_zero_counts(text: str) -> str:
-    """Return a line without the words by which it counts no errors."""
+    """Remove phrases such as "0 errors" from a line."""
     return _ZERO_BEFORE.sub("", _ZERO_AFTER.sub("", text))
 
 

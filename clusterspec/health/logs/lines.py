@@ -1,4 +1,4 @@
-"""Tells the errors in a log from its other lines, and those that go on from those that have passed."""
+"""Identifies error lines in a log, and distinguishes ongoing errors from resolved ones."""
 
 from __future__ import annotations
 
@@ -28,23 +28,23 @@ _FAILED_STATUS = re.compile(
     r"\| 50[024] \||"  # [GIN] 2030/01/02 - 03:04:05 | 500 | 2ms | 10.42.0.1 | POST "/upload"
     r"\bstatus(?:_?[cC]ode)?\"?[=:] ?\"?50[024]\b"  # method=POST path=/upload status=500
 )
-"""In an access log. 503 is also what a standby answers to its probes."""
+"""Failure statuses in an access log. 503 is excluded because standby replicas return it to probes."""
 # upload failed    ValueError: …    sh: mysqldump: not found
 _FAILURE_WORD = re.compile(
     r"(?i)(?<![/_.=-])\b(?:(?:\w{1,40}\.){0,12}\w{0,60}(?:error|exception)|failed|failure|can(?:no|')t|"
     r"could(?: no|n')t|unable to|permission denied)\b(?![/_-]|\.\w)|: (?:command )?not found|no such file"
 )
-"""These count only in a line without a level."""
+"""Failure keywords, used only for lines without a level."""
 _QUERY = re.compile(r"\?[\w.%-]+=[^\s\"\\]*")
-"""Of a request in an access log: it may hold a credential under any name."""
+"""A query string in an access log, which may contain credentials."""
 _NUMBERS = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
 _REPETITIONS = 5
-"""An error goes on if it has come so often, for as long as the grace of its rule, and its next time is not overdue."""
+"""An error is ongoing if it occurred this often, outlasted the grace period, and is still recurring."""
 _LASTING_SECONDS = int(ERROR_LOGGED.grace)
 _OVERDUE_SECONDS = 10
 _BACKOFF_FACTOR = 3
 _ONE_IN_LINES = 5
-"""Since it began, errors are at least one in so many lines: a busy program that works logs errors too."""
+"""At least one in this many lines must be an error, because busy healthy programs log errors too."""
 _LINE_CHARACTERS = 2000
 _KEPT_LASTING = 5
 _KEPT_OTHERS = 3
@@ -54,7 +54,7 @@ _TAIL_SECONDS = 3600
 _FLOOD_LINES = 5000
 _FLOOD_SECONDS = 3 * _LASTING_SECONDS
 _REMEMBERED_LINES = 2 * _FLOOD_LINES
-"""Several passes ask the same of each line, and a verification reads most lines again at its next look."""
+"""Cache size. Several passes classify each line, and `verify` rereads most lines at every poll."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,9 +75,9 @@ def stamped(log: str) -> list[Line]:
 
 
 def latest(read: Callable[..., str], now: datetime) -> list[Line]:
-    """Return the end of a log; more of it if it has errors, and is too brief to tell whether they go on.
+    """Return the tail of a log. Read further back if it has errors and covers too little time.
 
-    read: takes the options of the API's `pods/log`.
+    `read` takes the options of the `pods/log` API.
     """
     log = read(tailLines=_TAIL_LINES, limitBytes=_TAIL_LINES * _LINE_CHARACTERS, sinceSeconds=_TAIL_SECONDS)
     lines = stamped(log)
@@ -92,7 +92,7 @@ def latest(read: Callable[..., str], now: datetime) -> list[Line]:
 
 
 def rule_of(text: str) -> Rule | None:
-    """Return the rule whose mechanism an error names; None if that is not sure."""
+    """Return the rule for the kind of failure in a line; None if it is unclear."""
     failure = signatures.failure_in(levels.without_zero_counts(text[:_LINE_CHARACTERS]))
     if failure and failure.rule is not ERROR_LOGGED:
         return failure.rule
@@ -111,7 +111,7 @@ def level(text: str) -> str:
 
 
 def is_error(text: str) -> bool:
-    """Whether a program says that it has failed at something. An indented line continues another."""
+    """Whether a line reports a failure. Indented continuation lines do not count."""
     if fails_request(text):
         return True
     marked = level(text)
@@ -123,13 +123,13 @@ def is_error(text: str) -> bool:
 
 
 def fails_request(text: str) -> bool:
-    """Whether it is an access log's line of a failed request. A program's own error may quote a status too."""
+    """Whether a line is an access log entry for a failed request, not an error that quotes a status."""
     text = text[:_LINE_CHARACTERS]
     return bool(_FAILED_STATUS.search(text) and _METHOD.search(text)) and level(text) != "error"
 
 
 class _Wording(NamedTuple):
-    """What is equal in the repetitions of a line. A level, a status and a count of zero are numbers too."""
+    """The key that groups repeated lines. Level and status are kept separately, as they can be numeric."""
 
     without_numbers: str
     level: str
@@ -147,7 +147,7 @@ _is_inbound = lru_cache(maxsize=_REMEMBERED_LINES)(origins.is_inbound)
 
 
 def _own(lines: Sequence[Line]) -> list[Line]:
-    """Return what a program says of itself: no requests, and nothing about its visitors."""
+    """Return the lines about the program itself, without access logs and client errors."""
     excused, visits = set[Line](), set[int]()
     # A flood has thousands of lines that differ only in their numbers.
     is_excused: dict[tuple[str, bool], bool] = {}
@@ -161,7 +161,7 @@ def _own(lines: Sequence[Line]) -> list[Line]:
             excused.add(line)
             if inbound:
                 visits.add(int(line.at.timestamp()))
-    # Of the several lines about one visit, often only one names the client.
+    # Of several lines about one connection, often only one names the client.
     return [
         line
         for line in lines
@@ -171,7 +171,7 @@ def _own(lines: Sequence[Line]) -> list[Line]:
 
 
 def _errors(lines: Sequence[Line]) -> list[list[int]]:
-    """Return the places of each error, whatever its numbers; the latest error first."""
+    """Return the line indexes of each distinct error, ignoring numbers; the latest error first."""
     alike = defaultdict[_Wording, list[int]](list)
     for place, line in enumerate(lines):
         alike[_wording(line.text[:_LINE_CHARACTERS])].append(place)
@@ -184,7 +184,7 @@ def _gaps(times: Sequence[Line]) -> list[float]:
 
 
 def _last_outage(times: list[Line]) -> list[Line]:
-    """Two brief outages are not one that has lasted from the first to the second."""
+    """Return the occurrences after the last long gap, so that two short outages do not count as one."""
     gaps = _gaps(times)
     pause = max(_LASTING_SECONDS, _REPETITIONS * statistics.median(gaps or [0]))
     ends = (number for number, gap in enumerate(gaps, 1) if gap > pause and not _backs_off(gaps[:number]))
@@ -192,16 +192,16 @@ def _last_outage(times: list[Line]) -> list[Line]:
 
 
 def _backs_off(gaps: Sequence[float]) -> bool:
-    """Whether the last pauses have grown as those between a client's retries do."""
+    """Whether the last gaps grow like a retry backoff."""
     return len(gaps) >= _REPETITIONS - 1 and all(
         earlier < later <= _BACKOFF_FACTOR * earlier for earlier, later in pairwise(gaps[1 - _REPETITIONS :])
     )
 
 
 def lasting(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> Iterator[tuple[Line, ...]]:
-    """Yield the first time and the last two times of each error that goes on.
+    """Yield the first and the last two occurrences of each ongoing error.
 
-    operator: it also retries at each change of an object, so its growing pauses do not tell when the next is due.
+    An `operator` also retries whenever an object changes, so its backoff does not predict the next error.
     """
     lines = [line for line in lines if not line.text[:1].isspace()]
     yield from _lasting(_own(lines), now, operator=operator)
@@ -215,7 +215,7 @@ def lasting(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> 
 def _lasting(lines: Sequence[Line], now: datetime, *, operator: bool) -> Iterator[tuple[Line, ...]]:
     errors = _errors(lines)
     for places in errors:
-        # A burst is one time.
+        # Count a burst within one second as a single occurrence.
         by_second = {lines[place].at.replace(microsecond=0): lines[place] for place in places}
         times = _last_outage([*by_second.values()])
         gaps = _gaps(times)
@@ -230,11 +230,11 @@ def _lasting(lines: Sequence[Line], now: datetime, *, operator: bool) -> Iterato
 
 
 def excerpt(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> str:
-    """Return a few errors: three times each that goes on, and the latest others once."""
+    """Return three occurrences of each ongoing error, and the latest other errors once each."""
     if not _errors(lines):
         return ""
     going_on = (line for times in [*lasting(lines, now, operator=operator)][:_KEPT_LASTING] for line in times)
-    # That one request has failed says less than its answer, so these are left out.
+    # Omit single failed requests: their responses are more informative than their log lines.
     own = _own(lines)
     others = [own[places[-1]] for places in _errors(own)]
     kept = {*going_on, *others[: _KEPT_OF_OPERATOR if operator else _KEPT_OTHERS]}
@@ -243,7 +243,7 @@ def excerpt(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> 
 
 
 def ends_in_error(lines: Sequence[Line]) -> bool:
-    """Whether an error is within the last second of what a program has said of itself."""
+    """Whether there is an error in the last second of the program's own log lines."""
     own = _own(lines)
     return any(is_error(line.text) for line in own if (own[-1].at - line.at).total_seconds() < 1)
 
@@ -254,6 +254,6 @@ def omissions(lines: Sequence[Line]) -> str:
 
 
 def repeated(errors: str) -> list[list[Line]]:
-    """Return the times of each error in an excerpt; the latest error first."""
+    """Group the lines of an excerpt by error, the latest error first."""
     lines = stamped(errors)
     return [[lines[place] for place in places] for places in _errors(lines)]

@@ -1,6 +1,6 @@
-"""Whose doing an error in a log is. A server also logs what its visitors and its probes do.
+"""Decides whether a logged error is the program's own, or was caused by a client or a probe.
 
-The direction of a connection decides: a failure of one that the program has opened is its own.
+The direction of the connection decides: failures of outbound connections are the program's own.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from clusterspec.health.logs import signatures
 from clusterspec.health.logs.rules import CANNOT_CONNECT
 
 _FIRST_EPHEMERAL_PORT = 32768
-"""Of Linux: the port of the end that has opened a connection."""
+"""The start of Linux's ephemeral port range, which identifies the client side of a connection."""
 _INBOUND = signatures.meaning("inbound")
 _HANG_UP = signatures.meaning("hang-up")
 _ROUTINE = signatures.meaning("routine")
@@ -48,7 +48,7 @@ _ACCESS_LOG = re.compile(r'"[A-Z]{3,8} \S+ HTTP/[\d.]+" \d{3}\b')
 
 
 def is_excused(text: str) -> bool:
-    """Whether a line is about a visitor, a connection that the other end has closed, or cancelled work."""
+    """Whether a line is about a client, a connection that the other end has closed, or cancelled work."""
     if _ACCESS_LOG.search(text) or _ROUTINE.search(text):
         return True
     return (is_inbound(text) or _HANG_UP.search(text) is not None) and not is_own(text)
@@ -67,7 +67,7 @@ def is_inbound(text: str) -> bool:
 
 
 def is_own(text: str) -> bool:
-    """Whether no visitor can be the cause: the program has opened the connection, or lacks something itself."""
+    """Whether no client can be the cause: the program has opened the connection, or lacks something itself."""
     socket, failure = _SOCKET.search(text), signatures.failure_in(text)
     if failure and not failure.visitors:
         return True
@@ -87,6 +87,6 @@ def may_be_of_local_login(text: str) -> bool:
 
 
 def cannot_connect(text: str) -> bool:
-    """Whether the mechanism of a line is a server that is not reached."""
+    """Whether a line reports a failure to reach a server."""
     failure = signatures.failure_in(text)
     return failure is not None and failure.rule is CANNOT_CONNECT

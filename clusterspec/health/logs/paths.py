@@ -1,8 +1,8 @@
-"""Whose log a file is, by the names of a pod and its container anywhere in its path.
+"""Matches a log file to a pod and container by the names in its path.
 
 Each collector has its own layout: POD/CONTAINER.log, logs-POD-CONTAINER-TIME-prev.log, POD/logs/CONTAINER.txt,
 POD/CONTAINER/CONTAINER/logs/current.log, …_logs_POD_-c_CONTAINER, and the kubelet's NAMESPACE_POD_UID/CONTAINER/0.log.
-A name may be a part of another, so all that stands next to it must be explained.
+One name can be a substring of another, so the text around a match must be accounted for.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.objects import ref_of
 
 _FIELD_END = re.compile(r"[/_\s]")
-"""No name has these characters."""
+"""Separators that cannot occur in a Kubernetes name."""
 _FIELD = re.compile(r"[^/_\s]+")
 _WORD = re.compile(r"[A-Za-z0-9]+")
 _LONGEST_NAME = 253
 _NAMED = "\0"
-"""In place of a name that is known."""
+"""The placeholder for a recognized name."""
 _LOG_WORD = re.compile(r"(?i)(?<![a-z])(?:pod|container)?logs?(?![a-z])")
 _FILLER = re.compile(
     r"(?i)(?:pod|container)?logs?|pods?|containers?|c|txt|out|stdout|current|insecure|prev|previous|"
@@ -35,11 +35,11 @@ _NUMBERED_RUN = re.compile(r"/(\d+)\.log$")
 _NO_WHOLE_LOG = re.compile(r"(?i)(?<![a-z])(?:errors?|describe|rotated)(?![a-z])|\.log\.\d\d")
 _STATED_NAMESPACE = re.compile(r"(?:pods/logs/|(?:^|/)(?:namespaces|ns)/|--namespace_|_-n_)([a-z0-9-]+)[/_]")
 _GENERATED = re.compile(r"-[bcdfghjklmnpqrstvwxz2456789]{5}$")
-"""The random end of a pod's name. Such a name is not the end of another."""
+"""A generated pod name suffix. A name that has one is not the tail of another pod's name."""
 
 
 class Match(NamedTuple):
-    """doubt: the lower, the better the path fits."""
+    """A candidate container for a path. A lower `doubt` is a better match."""
 
     doubt: tuple[int, ...]
     run: Run
@@ -89,7 +89,7 @@ class LogPaths:
                 yield from ((first.start(), name) for name in names if name in self._pods)
 
     def _match(self, path: str, start: int, pod: JsonObject, container: str) -> Match | None:
-        """start: of the pod's name. container: "" for the only one of the pod, which the path need not name."""
+        """Score a path for one container; "" means the pod's only one. `start` is the pod name's offset."""
         ref, specs = ref_of(pod), tables(table(pod, "spec").get("containers"))
         before = path[:start]
         known = (ref.name, container, ref.namespace, table(pod, "metadata").get("uid") or "")
@@ -129,7 +129,7 @@ class LogPaths:
 
 
 def _masked(text: str, names: Iterable[str]) -> tuple[str, Counter[str]]:
-    """Return a text without these names where they are whole words, and how often it has each."""
+    """Replace whole-word occurrences of the names with a placeholder, and count them."""
     longest_first = "|".join(map(re.escape, sorted(filter(None, names), key=len, reverse=True))) or "(?!)"
     name = re.compile(rf"(?<![A-Za-z0-9])(?:{longest_first})(?![A-Za-z0-9])")
     return name.sub(_NAMED, text), Counter(name.findall(text))

@@ -17,5 +17,5 @@ def of_log(pod: Ref, container: str, text: str, *, is_termination_message: bool 
 
 
 def log_quotes(finding: Finding) -> list[Evidence]:
-    """Return those of its quotations that are from a log."""
+    """Return a finding's evidence that comes from logs."""
     return [quote for quote in finding.evidence if isinstance(quote, _LogQuote)]

@@ -1,4 +1,4 @@
-"""Containers that have rejected their changed configuration: they serve with the old one, and would not start again."""
+"""Finds containers that rejected a configuration change and would fail at their next restart."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from clusterspec.kube.objects import ref_of
 RELOAD_FAILED = Rule(
     "ReloadFailed",
     summary="A mounted ConfigMap or Secret was changed, and the running container has rejected the change.",
-    remediation="Correct what the log names before the next start of the pod.",
+    remediation="Fix the configuration error shown in the log before the pod restarts.",
     failing="After a change of its ConfigMap, Prometheus logs `Error reloading config`.",
     harmless="A later reload has succeeded.",
     check="references",
@@ -98,7 +98,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(
                 RELOAD_FAILED,
                 source,
-                f"{workload} has rejected its change, and runs with the earlier content: {line(said[-1])}",
+                f"{workload} rejected the change and still uses the previous configuration: {line(said[-1])}",
                 *(of_log(log.pod, log.container, line(text)) for text in said),
                 related=(workload,),
                 needed_by=(workload,),

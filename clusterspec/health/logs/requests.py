@@ -20,7 +20,7 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 from clusterspec.redaction import shapes
 
 _OF_KUBELET = "( pods/log "
-"""Ends a message in which the API server passes on the kubelet's answer."""
+"""Marks an error that the API server relays from the kubelet."""
 # Get "https://192.0.2.10:10250/containerLogs/…": tls: failed to verify certificate: x509: …
 _BAD_CERTIFICATE = re.compile(r"x509: |remote error: tls: ")
 # Get "https://192.0.2.10:10250/containerLogs/…": dial tcp 192.0.2.10:10250: connect: no route to host
@@ -31,7 +31,7 @@ _OF_NODE = (Why.KUBELET_REFUSES, Why.KUBELET_UNREACHABLE)
 
 
 class NoLogs:
-    """The source for a snapshot that is to have no logs."""
+    """A `LogSource` for when log collection is disabled."""
 
     def read(self, run: Run, **options: int | str) -> str:  # noqa: ARG002
         """Raises `NotRead`."""
@@ -43,7 +43,7 @@ class NoLogs:
 
 
 class ApiLogs:
-    """A `LogSource`. A kubelet that has served no log is not asked again after it was not reached, or has refused."""
+    """A `LogSource` for the API. It gives up on a failing kubelet that has not served any log."""
 
     def __init__(self, api: Api, snapshot: Snapshot) -> None:
         self._api, self._snapshot = api, snapshot
@@ -68,7 +68,7 @@ class ApiLogs:
         return data.decode(errors="replace")
 
     def settled(self, unread: Iterable[UnreadLog]) -> list[UnreadLog]:
-        """Return them without blame for a kubelet that has served other logs."""
+        """Reclassify kubelet failures as plain request failures if that kubelet served other logs."""
         return [
             replace(log, why=Why.FAILED.value)
             if log.why in _OF_NODE and self._node(log.pod) in self._serving
@@ -105,7 +105,7 @@ class ApiLogs:
         except CannotObserve as error:
             raise NotRead(Why.FAILED, error.because) from None
         if isinstance(reply, NetworkFailure):
-            # The API server, which has just listed the pods, waits longer for a kubelet than we wait for it.
+            # The API server has just listed the pods, so a timeout means that it is waiting for the kubelet.
             raise NotRead(Why.KUBELET_UNREACHABLE if isinstance(reply, TimedOut) else Why.FAILED, str(reply))
         if reply.status == HTTPStatus.OK:
             return reply.data

@@ -1,4 +1,4 @@
-"""The rules of this subject that several modules apply."""
+"""Rules shared by the log analyzers."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ NO_SPACE_LEFT = Rule(
     summary="A ready container logs that a file system is full.",
     remediation="Free space on that file system, or enlarge it.",
     failing="A pod keeps logging `write /tmp/upload: no space left on device`.",
-    harmless="The same words stand in a line of the level info.",
+    harmless="The same text appears in an info-level line.",
     check="workloads",
     level="warning",
     grace=60,
@@ -18,9 +18,9 @@ NO_SPACE_LEFT = Rule(
 CERTIFICATE_REJECTED = Rule(
     "CertificateRejected",
     summary="A ready container logs that it does not trust the certificate of a server.",
-    remediation="Compare that server's certificate with the name that is asked for and with the trusted authorities.",
+    remediation="Check that the server's certificate matches the hostname and is issued by a CA that the container trusts.",
     failing="A pod keeps logging `x509: certificate signed by unknown authority`.",
-    harmless="A server logs that it has rejected the certificate of a visitor.",
+    harmless="A server logs that it has rejected a client certificate.",
     check="workloads",
     level="warning",
     grace=60,
@@ -28,10 +28,10 @@ CERTIFICATE_REJECTED = Rule(
 )
 PERMISSION_DENIED = Rule(
     "PermissionDenied",
-    summary="A ready container logs that it may not use a file.",
+    summary="A ready container logs that it is denied access to a file.",
     remediation="Compare the owner and the mount of that file with the container's securityContext.",
     failing="A pod keeps logging `can't create /data/state: Read-only file system`.",
-    harmless="A program says so once while it starts, and does without the file.",
+    harmless="A program logs the error once at startup and continues without the file.",
     check="workloads",
     level="warning",
     grace=60,
@@ -50,8 +50,8 @@ DATA_UNUSABLE = Rule(
 )
 REQUESTS_FAIL = Rule(
     "RequestsFail",
-    summary="By its access log, a ready container answers at least one request in five with 500, 502 or 504.",
-    remediation="Repeat this request, and read its answer.",
+    summary="A ready container's access log shows status 500, 502 or 504 for at least one in five requests.",
+    remediation="Repeat the request and inspect the response.",
     failing="For two minutes every second upload has been answered with 500.",
     harmless="A standby answers its probe with 503.",
     check="workloads",
@@ -62,7 +62,7 @@ REQUESTS_FAIL = Rule(
 JOB_HANGS = Rule(
     "JobHangs",
     summary="A Job has been silent since an error, and keeps its CronJob from starting the next one.",
-    remediation="Set activeDeadlineSeconds in the CronJob's jobTemplate, so that a Job that hangs is ended.",
+    remediation="Set activeDeadlineSeconds in the CronJob's jobTemplate, so that a stuck Job is terminated.",
     failing="With `concurrencyPolicy: Forbid`, a Job still runs minutes after its last line, an error.",
     harmless="The Job overruns its schedule, and its last line says that it is copying.",
     check="jobs",
@@ -72,8 +72,8 @@ JOB_HANGS = Rule(
 ERROR_LOGGED = Rule(
     "ErrorLogged",
     summary=(
-        "A ready container keeps logging an error of its own, whose mechanism is not known. "
-        "It must have come five times, still be coming, and errors must be a fifth of the log since it began."
+        "A ready container keeps logging an error that no more specific rule recognizes. "
+        "The error must have occurred five times and be ongoing, and a fifth of the lines since then must be errors."
     ),
     remediation="",
     failing='For two minutes a pod has logged `{"level":50,"msg":"queue is gone"}`, and little else.',
@@ -87,7 +87,7 @@ CREDENTIALS_REFUSED = Rule(
     "CredentialsRefused",
     summary="A ready container logs that a credential is refused.",
     remediation="Compare the credential in its Secret with the one that the other side expects.",
-    failing="A pod keeps logging `password authentication failed` of its database.",
+    failing="A pod keeps logging `password authentication failed` for its database.",
     harmless="A server logs the wrong password of a client, and names the client's address.",
     check="workloads",
     level="warning",
@@ -97,7 +97,7 @@ CREDENTIALS_REFUSED = Rule(
 CANNOT_CONNECT = Rule(
     "CannotConnect",
     summary="A ready container logs that it cannot reach a server, or resolve its name.",
-    remediation="Check that this server runs, and that the container's settings have its name and port.",
+    remediation="Check that the server is running and that the container is configured with the correct hostname and port.",
     failing="A pod keeps logging `dial tcp 192.0.2.1:25: connection refused`.",
     harmless="A program exports traces to localhost by default, and no setting asks for that.",
     check="workloads",
@@ -110,7 +110,7 @@ RESOURCE_EXHAUSTED = Rule(
     summary="A ready container logs that it has reached a limit of memory, files, connections or requests.",
     remediation="Find what uses up that limit, or raise it.",
     failing="A pod keeps logging `accept: too many open files`.",
-    harmless="It said so for a few seconds, and has worked since.",
+    harmless="The error lasted a few seconds, and the container has worked since.",
     check="workloads",
     level="warning",
     grace=60,

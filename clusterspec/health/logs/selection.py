@@ -1,4 +1,4 @@
-"""The containers whose logs are read: one of each workload and name, up to a limit."""
+"""Selects the logs to read: one replica of each workload's containers, up to a limit."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from clusterspec.kube.conditions import condition
 from clusterspec.kube.objects import ref_of
 
 MOST_FAILING = 40
-"""Containers that are not ready or restart; likewise those whose configuration has changed."""
+"""Limit for unready or restarting containers, and separately for reconfigured containers."""
 MOST_WORKING = 150
-"""Containers that are ready or have succeeded."""
+"""Limit for containers that are ready or have succeeded."""
 _MANY_RESTARTS = 3
 
 
@@ -63,9 +63,9 @@ def _has_failed(status: JsonObject) -> bool:
 def working(snapshot: Snapshot, preferred: Collection[Ref] = ()) -> list[Run]:
     """Return the containers of each workload's newest ready pod, and of each CronJob's last pod, the newest first.
 
-    Those of K8up's last backups follow.
+    The containers of K8up's last backups follow.
 
-    preferred: as in `failing`; but an earlier Job does not stand for the last one.
+    preferred: pods to choose over their siblings and to list first. A CronJob always uses its last Job.
     """
     chosen: dict[Ref, Ref] = {}
     for ref, pod in sorted(snapshot.of("Pod").items(), key=lambda pair: created(pair[1]), reverse=True):

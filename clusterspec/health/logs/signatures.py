@@ -1,4 +1,4 @@
-"""The phrases of ``signatures.toml``: what programs write for a mechanism of failure, or for no failure at all."""
+"""Loads ``signatures.toml``: known log phrases that indicate a kind of failure or a harmless event."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _RULES = {rule.reason: rule for rule in vars(rules).values() if isinstance(rule,
 
 @dataclass(frozen=True, slots=True)
 class Signature:
-    """An entry of the file, whose head explains the fields."""
+    """One entry of ``signatures.toml``. The file's header explains the fields."""
 
     means: str
     pattern: str
@@ -29,7 +29,7 @@ class Signature:
 
     @property
     def rule(self) -> Rule | None:
-        """The rule that reports its mechanism; None if it names no failure."""
+        """The rule that reports this phrase; None if the phrase is not a failure."""
         return _RULES.get(self.means)
 
 
@@ -40,7 +40,7 @@ SIGNATURES = tuple(
 
 
 def any_of(signatures: Iterable[Signature]) -> re.Pattern[str]:
-    """Return one pattern that finds each of them."""
+    """Return a pattern that matches any of the signatures."""
     return re.compile("(?i)" + "|".join(signature.pattern for signature in signatures))
 
 

@@ -1,4 +1,4 @@
-"""What the collector asks of the API or of a file, to get a log."""
+"""The interface for reading container logs from the API or from a file."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class Run(NamedTuple):
 
 
 class Why(StrEnum):
-    """Why a log was not judged. Snapshots store these phrases."""
+    """The reason why a log was not checked. Snapshots store these strings."""
 
     SWITCHED_OFF = "logs were not asked for"
     FORBIDDEN = "the user may not get pods/log"
@@ -33,7 +33,7 @@ class Why(StrEnum):
 
 
 class NotRead(Exception):
-    """A log exists, and cannot be had. detail: the API's own words."""
+    """A log exists but cannot be read. `detail` is the API's error message."""
 
     def __init__(self, why: Why, detail: str = "") -> None:
         super().__init__(why.value)
@@ -51,5 +51,5 @@ class LogSource(Protocol):
         ...
 
     def read_at(self, run: Run) -> datetime | None:
-        """Return when a log was read; None if its lines cannot be had with times. Raises `NotRead`."""
+        """Return when a log was read; None if it has no timestamps. Raises `NotRead`."""
         ...

@@ -1,4 +1,4 @@
-"""The time that a line of a log states itself. Bundles and dumps have their logs without the kubelet's times."""
+"""Parses application timestamps, because logs in support bundles and dumps lack the kubelet's."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _EPOCH = re.compile(r"\[?(\d{10})(?:\.\d+|\d{3}|\d{6}|\d{9})?(?!\d)")
 _FIELD = re.compile(r'(?:"(?:@?timestamp|time|ts|@?t|\$date|asctime)": ?|(?<!\S)(?:time|ts|t)=)"?(?=\d)')
 _HEADER_CHARACTERS = 70
 _AHEAD = timedelta(days=31)
-"""A line may be so much later than `near`: the time of a dump is only that of its newest object."""
+"""How far a line may be ahead of `near`, since a dump's time is estimated from its newest object."""
 
 
 def own_time(text: str, near: datetime) -> tuple[datetime, bool] | None:

@@ -1,1 +1,1 @@
-"""What objects of any kind say of themselves, and what their controllers leave undone."""
+"""Checks the status of arbitrary resources, and whether their controllers reconcile them."""

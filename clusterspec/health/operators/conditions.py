@@ -1,4 +1,4 @@
-"""Objects of any kind that say themselves that they do not work, or on which their controller does not act."""
+"""Finds objects of any kind whose status reports a failure, or that are not being reconciled."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def _of_node(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
 
 def _is_of_an_absent_node(snapshot: Snapshot, ref: Ref) -> bool:
-    """Storage and network plugins keep objects for each node, and these fail while a laptop is away."""
+    """Whether this is a storage or CNI plugin's per-node object for an optional node that is offline."""
     if not snapshot.expectations.optional_nodes:
         return False
     spec = table(snapshot.get(ref), "spec")
@@ -63,12 +63,12 @@ def _is_of_an_absent_node(snapshot: Snapshot, ref: Ref) -> bool:
 
 
 def _possibly_suspended(ref: Ref) -> Finding:
-    """No scenario reports this, since it may be meant; it is a suspect when something waits for the object."""
+    """Build a suspect for root cause analysis. No scenario reports it, as suspension may be intended."""
     return Finding.of(
         SUSPENDED,
         ref,
-        "it is not reconciled",
-        remediation="Resume it, if that is not meant.",
+        "reconciliation is suspended",
+        remediation="Resume reconciliation unless the suspension is intended.",
         check="other",
         suspect=True,
     )
@@ -93,13 +93,13 @@ def _of_object(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
 
 def _own_failure(snapshot: Snapshot, ref: Ref, *, at_rest: bool) -> Finding | None:
-    """Return the gravest of all that the status says; of equals, a condition, which has a time and a reason."""
+    """Return the most severe failure in the status. Conditions win ties: they have a time and a reason."""
     status = Status(snapshot, snapshot.get(ref))
     candidates = [
         status_conditions.failure(snapshot, ref, status, at_rest=at_rest),
         status_fields.known_failure(snapshot, ref),
     ]
-    # The phase of a claim is judged with its volume, and the results in a scanner's report are about other objects.
+    # A PVC's phase is checked with its volume, and a scanner's report describes other objects.
     if ref.kind != "PersistentVolumeClaim" and not ref.kind.endswith("Report"):
         candidates += status_fields.failures(snapshot, ref, status, at_rest=at_rest)
     return min(

@@ -14,7 +14,7 @@ from clusterspec.health.snapshot import Snapshot
 CONVERSION_FAILS = Rule(
     "ConversionFails",
     summary="The objects of a custom kind cannot be listed, because its conversion webhook fails.",
-    remediation="Mend its conversion webhook.",
+    remediation="Fix the CRD's conversion webhook.",
     failing="The Service of the webhook has no endpoints.",
     harmless="The user may not list the kind.",
     check="conditions",
@@ -22,7 +22,7 @@ CONVERSION_FAILS = Rule(
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the definition of each such kind."""
+    """Yield a finding for each CRD whose conversion webhook fails."""
     for kind, why in snapshot.unread.items():
         if "conversion webhook" not in why:
             continue

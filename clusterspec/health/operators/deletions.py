@@ -1,4 +1,4 @@
-"""Deletions that do not end."""
+"""Finds objects that are stuck in Terminating."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from clusterspec.text import listed
 
 STUCK_TERMINATING = Rule(
     "StuckTerminating",
-    summary="The deletion of an object does not end.",
-    remediation="Mend what it waits for.",
+    summary="An object is stuck in Terminating.",
+    remediation="Fix the finalizer or dependent object that blocks the deletion.",
     failing="An object has waited for a finalizer for ten minutes.",
     harmless="It was deleted ten seconds ago.",
     check="terminating",
@@ -29,7 +29,7 @@ STUCK_TERMINATING = Rule(
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield what is Terminating, unless it waits for a node that may be away, or is the volume of such a claim."""
+    """Report Terminating objects, except PVs of Terminating PVCs and waits for offline optional nodes."""
     for ref in snapshot.derived(_terminating):
         follows_its_claim = ref.kind == "PersistentVolume" and _bound_claim(
             snapshot, ref
@@ -52,7 +52,7 @@ def _bound_claim(snapshot: Snapshot, ref: Ref) -> Ref | None:
 
 
 def _awaited(snapshot: Snapshot, ref: Ref) -> list[Ref]:
-    """Return the Terminating objects that must go before a namespace or a claim can."""
+    """Return the Terminating objects that must go before a namespace or a PVC can."""
     others = snapshot.derived(_terminating)
     if ref.kind == "Namespace":
         return [other for other in others if other.namespace == ref.name]
@@ -76,7 +76,7 @@ def _waits_for_away_node(snapshot: Snapshot, ref: Ref) -> bool:
 
 
 def _users(snapshot: Snapshot, ref: Ref) -> list[Ref]:
-    """Return what keeps a deleted claim or volume by using it."""
+    """Return the objects that still use a deleted PVC or PV."""
     if ref.kind == "PersistentVolume" and (claim := _bound_claim(snapshot, ref)):
         return [claim]
     uses = snapshot.derived(References).to.get(ref, ()) if ref.kind == "PersistentVolumeClaim" else ()
@@ -109,11 +109,11 @@ def _stuck(snapshot: Snapshot, ref: Ref) -> Finding:
         notes.append(f"it waits for the finalizer {listed(finalizers)}")
     if users:
         notes.append(f"{users[0]} still uses it")
-        remediation = "Save its data now: it goes when it is no longer used."
+        remediation = "Back up the data now: the deletion completes as soon as the volume is no longer in use."
     elif finalizers and not because:
         remediation = f"Check that the controller behind {finalizers[0]} runs, and read its log."
     else:
-        remediation = f"Find out what it waits for: `{ref.kubectl('describe')}`"
+        remediation = f"Find out what blocks the deletion: `{ref.kubectl('describe')}`"
     notes += (quoted.text for quoted in evidence[-1:])
     workload = snapshot.derived(Pods).top(ref)
     has_failed = any(str(said.get("type")).endswith("Failure") for said in holding)
