@@ -33,18 +33,18 @@ _KOPIUR = "kopiur.home-operations.com"
 
 def backups(snapshot: Snapshot) -> Sequence[Backup]:
     """Return the backups of all tools."""
-    return snapshot.derived(_backups)
+    return snapshot.derived(_collect_backups)
 
 
-def _backups(snapshot: Snapshot) -> list[Backup]:
+def _collect_backups(snapshot: Snapshot) -> list[Backup]:
     readers = (
-        _volsync,
-        _kopiur,
+        _read_volsync,
+        _read_kopiur,
         velero.backups,
         k8up.backups,
         postgres.backups,
         longhorn.backups,
-        _volume_snapshots,
+        _read_volume_snapshots,
         cron_jobs.backups,
     )
     return [backup for reader in readers for backup in reader(snapshot)]
@@ -52,14 +52,14 @@ def _backups(snapshot: Snapshot) -> list[Backup]:
 
 def declares_a_backup(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether an object is the plan of a backup."""
-    return ref in snapshot.derived(_plans)
+    return ref in snapshot.derived(_collect_plans)
 
 
-def _plans(snapshot: Snapshot) -> set[Ref]:
+def _collect_plans(snapshot: Snapshot) -> set[Ref]:
     return {backup.plan for backup in backups(snapshot)}
 
 
-def _volsync(snapshot: Snapshot) -> Iterator[Backup]:
+def _read_volsync(snapshot: Snapshot) -> Iterator[Backup]:
     for ref, item in of_kind(snapshot, ("volsync.backube", "ReplicationSource")).items():
         # Syncthing is not a backup: it propagates deletions immediately and never completes.
         if "syncthing" in table(item, "spec"):
@@ -69,7 +69,7 @@ def _volsync(snapshot: Snapshot) -> Iterator[Backup]:
         backup = replace(backup_of(snapshot, ref, data, runs=[ref]), is_named=True)
         # Without any trigger, one sync follows the other.
         schedules = backup.schedules if texts_at(item, "spec.trigger.*") else (CONTINUOUSLY,)
-        copied = tuple(_stated(snapshot, backup, "spec.sourcePVC"))
+        copied = tuple(_read_status_evidence(snapshot, backup, "spec.sourcePVC"))
         if OMITTED.search(text_at(item, "status.latestMoverStatus.logs")):
             doubt = f"the status of {ref} reports that the last run skipped data"
             copied = tuple(replace(copy, doubt=doubt) for copy in copied)
@@ -81,7 +81,7 @@ def _volsync(snapshot: Snapshot) -> Iterator[Backup]:
         )
 
 
-def _stated(snapshot: Snapshot, backup: Backup, field: str) -> Iterator[Copied]:
+def _read_status_evidence(snapshot: Snapshot, backup: Backup, field: str) -> Iterator[Copied]:
     """Yield evidence from a plan's status. It is certain only if the plan names exactly one PVC."""
     for claim in backup.data if backup.last_success else ():
         copied = by_own_word(snapshot, backup.plan, claim, backup.last_success or "", field)
@@ -91,7 +91,7 @@ def _stated(snapshot: Snapshot, backup: Backup, field: str) -> Iterator[Copied]:
         yield copied
 
 
-def _kopiur(snapshot: Snapshot) -> Iterator[Backup]:
+def _read_kopiur(snapshot: Snapshot) -> Iterator[Backup]:
     runs = defaultdict[tuple[str, str], list[Ref]](list)
     for ref, item in of_kind(snapshot, (_KOPIUR, "Snapshot")).items():
         runs[_policy_named_by(ref, item)].append(ref)
@@ -101,30 +101,34 @@ def _kopiur(snapshot: Snapshot) -> Iterator[Backup]:
         data = [claim for source in sources for claim in _kopiur_claims(snapshot, ref, source)]
         backup = backup_of(snapshot, ref, data, (_KOPIUR, "Snapshot"), runs[ref.namespace, ref.name])
         backup = replace(backup, is_named=not any("pvcSelector" in source for source in sources))
-        own = {other: item for other, item in schedules.items() if _starts(other, item, ref, policy)}
-        active = [item for item in own.values() if not table(item, "spec", "schedule").get("suspend")]
-        timing = [table(item, "spec", "schedule") for item in active or own.values()]
+        policy_schedules = {
+            other: item for other, item in schedules.items() if _triggers_policy(other, item, ref, policy)
+        }
+        active = [
+            item for item in policy_schedules.values() if not table(item, "spec", "schedule").get("suspend")
+        ]
+        timing = [table(item, "spec", "schedule") for item in active or policy_schedules.values()]
         kind, name = (
             text_at(policy, "spec.repository.kind") or "Repository",
             text_at(policy, "spec.repository.name"),
         )
-        place = (
+        repository_namespace = (
             ""
             if kind == "ClusterRepository"
             else text_at(policy, "spec.repository.namespace") or ref.namespace
         )
         yield replace(
             backup,
-            copied=tuple(_stated(snapshot, backup, "spec.sources")),
+            copied=tuple(_read_status_evidence(snapshot, backup, "spec.sources")),
             schedules=tuple(cron for schedule in timing for cron in texts_at(schedule, "cron")),
-            is_suspended=backup.is_suspended or bool(own and not active),
+            is_suspended=backup.is_suspended or bool(policy_schedules and not active),
             jitter_seconds=max(
                 (duration(schedule.get("jitter")).total_seconds() for schedule in timing), default=0
             ),
-            needs=tuple(needing(snapshot, ref, named(snapshot, (_KOPIUR, kind), place, name)))
+            needs=tuple(needing(snapshot, ref, named(snapshot, (_KOPIUR, kind), repository_namespace, name)))
             if name
             else (),
-            helpers=tuple(own),
+            helpers=tuple(policy_schedules),
         )
 
 
@@ -132,7 +136,7 @@ def _policy_named_by(ref: Ref, item: JsonObject) -> tuple[str, str]:
     return text_at(item, "spec.policyRef.namespace") or ref.namespace, text_at(item, "spec.policyRef.name")
 
 
-def _starts(schedule: Ref, item: JsonObject, policy: Ref, policy_item: JsonObject) -> bool:
+def _triggers_policy(schedule: Ref, item: JsonObject, policy: Ref, policy_item: JsonObject) -> bool:
     if isinstance(table(item, "spec").get("policySelector"), dict):
         selector = table(item, "spec", "policySelector")
         return schedule.namespace == policy.namespace and selects(selector, labels(policy_item))
@@ -151,7 +155,7 @@ def _kopiur_claims(snapshot: Snapshot, policy: Ref, source: JsonObject) -> list[
     ]
 
 
-def _volume_snapshots(snapshot: Snapshot) -> Iterator[Backup]:
+def _read_volume_snapshots(snapshot: Snapshot) -> Iterator[Backup]:
     for ref, item in of_kind(snapshot, ("snapshot.storage.k8s.io", "VolumeSnapshot")).items():
         name = text_at(item, "spec.source.persistentVolumeClaimName")
         is_part_of_another = is_made_by_a_tool(snapshot, ref) or "velero.io/backup-name" in labels(item)

@@ -52,39 +52,43 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
         cluster, method = _cluster_and_method(snapshot, ref, item)
         scheduled.add((cluster, method))
         backup = backup_of(snapshot, ref, [cluster] if cluster.name else [], _BACKUP, runs[cluster, method])
-        said = _own_word(snapshot, cluster, method)
+        reported_success = _read_reported_success(snapshot, cluster, method)
         yield replace(
             backup,
             is_named=True,
-            last_success=max(backup.last_success or "", said) or backup.last_success,
+            last_success=max(backup.last_success or "", reported_success) or backup.last_success,
             method=method,
-            copied=tuple(_copied(snapshot, backup, cluster, method, said)),
+            copied=tuple(_collect_evidence(snapshot, backup, cluster, method, reported_success)),
             needs=() if method == "volumeSnapshot" else tuple(needs_of(snapshot, cluster)),
-            no_destination=_lacks_destination(snapshot, cluster, method),
+            no_destination=_explain_missing_destination(snapshot, cluster, method),
             is_snapshot=method == "volumeSnapshot",
             is_idle=idle.is_at_rest(snapshot, cluster),
-            helpers=(cluster,) if _archives_nothing(snapshot, cluster) else (),
+            helpers=(cluster,) if _is_archiving_broken(snapshot, cluster) else (),
         )
     for (cluster, method), refs in runs.items():
         for ref in refs if (cluster, method) not in scheduled else ():
             backup = backup_of(snapshot, ref, [cluster], runs=[ref])
-            copied = tuple(_copied(snapshot, backup, cluster, method))
+            copied = tuple(_collect_evidence(snapshot, backup, cluster, method))
             yield replace(backup, method=method, is_snapshot=method == "volumeSnapshot", copied=copied)
 
 
-def _copied(
-    snapshot: Snapshot, backup: Backup, cluster: Ref, method: str, said: str = ""
+def _collect_evidence(
+    snapshot: Snapshot, backup: Backup, cluster: Ref, method: str, reported_success: str = ""
 ) -> Iterator[Copied]:
     """Yield a database's backup evidence. `reported_success` comes from its status and outlives Backups."""
-    copies = [*_of_runs(snapshot, backup, cluster, method)]
+    copies = [*_read_run_evidence(snapshot, backup, cluster, method)]
     # Prefer Backup objects. A store's timestamp may belong to an earlier database with the same name.
-    if said > last_success(backup.runs):
-        copies.append(Copied(cluster, cluster, said, said))
+    if reported_success > last_success(backup.runs):
+        copies.append(Copied(cluster, cluster, reported_success, reported_success))
     for copy in copies:
-        yield copy if method == "volumeSnapshot" else replace(copy, doubt=_lacks_wal(snapshot, cluster, copy))
+        yield (
+            copy
+            if method == "volumeSnapshot"
+            else replace(copy, doubt=_explain_missing_wal(snapshot, cluster, copy))
+        )
 
 
-def _of_runs(snapshot: Snapshot, backup: Backup, cluster: Ref, method: str) -> Iterator[Copied]:
+def _read_run_evidence(snapshot: Snapshot, backup: Backup, cluster: Ref, method: str) -> Iterator[Copied]:
     """Yield evidence from Backups whose data still exists.
 
     A Backup stays completed after its snapshots are deleted, and for a while after its store is emptied.
@@ -104,16 +108,16 @@ def _of_runs(snapshot: Snapshot, backup: Backup, cluster: Ref, method: str) -> I
             )
 
 
-def _lacks_wal(snapshot: Snapshot, cluster: Ref, copy: Copied) -> str:
+def _explain_missing_wal(snapshot: Snapshot, cluster: Ref, copy: Copied) -> str:
     """Explain why a base backup may be missing the WAL written while it ran; "" if it is not."""
     item = snapshot.get(cluster)
     if table(item, "metadata", "annotations").get(_SKIPS_WAL) == "enabled":
-        return f"{cluster} has the annotation {_SKIPS_WAL}, and a base backup cannot be restored without its WAL"
-    since = time_at(condition(item, "ContinuousArchiving"), "lastTransitionTime")
-    if _archives_nothing(snapshot, cluster) and since and since < copy.ended:
         return (
-            f"{cluster} has archived no WAL since {since}, and a later base backup cannot be restored without it"
+            f"{cluster} has the annotation {_SKIPS_WAL}, and a base backup cannot be restored without its WAL"
         )
+    since = time_at(condition(item, "ContinuousArchiving"), "lastTransitionTime")
+    if _is_archiving_broken(snapshot, cluster) and since and since < copy.ended:
+        return f"{cluster} has archived no WAL since {since}, and a later base backup cannot be restored without it"
     return ""
 
 
@@ -137,12 +141,12 @@ def _cluster_and_method(snapshot: Snapshot, ref: Ref, item: JsonObject) -> tuple
     return cluster, text_at(item, "spec.method") or _DEFAULT_METHOD
 
 
-def _archives_nothing(snapshot: Snapshot, cluster: Ref) -> bool:
+def _is_archiving_broken(snapshot: Snapshot, cluster: Ref) -> bool:
     """Whether WAL archiving fails, which leaves recent writes without a backup."""
     return condition(snapshot.get(cluster), "ContinuousArchiving").get("status") == "False"
 
 
-def _own_word(snapshot: Snapshot, cluster: Ref, method: str) -> str:
+def _read_reported_success(snapshot: Snapshot, cluster: Ref, method: str) -> str:
     """Return the last successful backup time that the database or its ObjectStore reports."""
     item = of_kind(snapshot, CLUSTER).get(cluster)
     if item is None:
@@ -155,12 +159,12 @@ def _own_word(snapshot: Snapshot, cluster: Ref, method: str) -> str:
     return time_at(item, entry_of(item).last_success)
 
 
-def _lacks_destination(snapshot: Snapshot, cluster: Ref, method: str) -> str:
+def _explain_missing_destination(snapshot: Snapshot, cluster: Ref, method: str) -> str:
     """Name the missing backup setting, or return "". A reported success implies that the setting exists."""
     spec = table(of_kind(snapshot, CLUSTER).get(cluster), "spec")
     if not spec or is_redacted(method):
         return ""
     if method == "plugin":
         return "" if tables(spec.get("plugins")) else f"{cluster} has no spec.plugins"
-    is_set_up = method in table(spec, "backup") or _own_word(snapshot, cluster, method)
+    is_set_up = method in table(spec, "backup") or _read_reported_success(snapshot, cluster, method)
     return "" if is_set_up else f"{cluster} has no spec.backup.{method}"

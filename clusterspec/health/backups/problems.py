@@ -103,7 +103,7 @@ BACKUP_PROMISE_BROKEN = Rule(
 
 _HANGS_FACTOR = 10
 """A run is stuck if it takes this many times longer than the longest earlier run."""
-_UNCOMPARED_SECONDS = 86400
+_DEFAULT_LIMIT_SECONDS = 86400
 """The time limit for a run when no earlier duration is known."""
 _APPLICATION_LABELS = ("app.kubernetes.io/instance", "app.kubernetes.io/name", "app")
 
@@ -115,20 +115,23 @@ def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[F
     for backup in plans.backups(snapshot):
         # The general rules check the Jobs and the references of a CronJob.
         if not (backup.is_suspended or backup.is_one_run or backup.plan.kind == "CronJob"):
-            lacking = [*_absent_source(snapshot, backup), *_absent_destination(snapshot, backup, reported)]
-            yield from lacking or _of_runs(snapshot, backup, reported)
-            yield from () if lacking else _expiring(snapshot, backup)
+            missing_findings = [
+                *_check_source(snapshot, backup),
+                *_check_destination(snapshot, backup, reported),
+            ]
+            yield from missing_findings or _check_runs(snapshot, backup, reported)
+            yield from () if missing_findings else _check_retention(snapshot, backup)
         elif backup.plan.kind == "CronJob" and not backup.guess:
-            yield from _misdeclared(snapshot, backup)
+            yield from _check_annotation(snapshot, backup)
     left_out = defaultdict[Ref, list[tuple[Backup, LeftOut]]](list)
     for backup in plans.backups(snapshot):
-        for each in backup.left_out if backup.schedules and not backup.is_suspended else ():
-            left_out[each.data].append((backup, each))
+        for omission in backup.left_out if backup.schedules and not backup.is_suspended else ():
+            left_out[omission.data].append((backup, omission))
     for stored in data.every(snapshot):
-        yield from (_left_out(stored, *pair) for pair in left_out.get(stored.ref, ()))
-        yield from _left_behind(snapshot, stored)
-        yield from [*_no_longer_backed_up(snapshot, stored)] or _against_promise(snapshot, stored)
-    yield from _promises_without_data(snapshot)
+        yield from (_report_skipped_pvc(stored, *pair) for pair in left_out.get(stored.ref, ()))
+        yield from _check_replaced_source(snapshot, stored)
+        yield from [*_check_removed_backup(snapshot, stored)] or _check_required_age(snapshot, stored)
+    yield from _check_unmatched_patterns(snapshot)
     yield from k8up.incomplete(snapshot, plans.backups(snapshot))
 
 
@@ -136,11 +139,11 @@ def concerns_a_backup(snapshot: Snapshot, finding: Finding) -> bool:
     """Whether a finding concerns a backup object, one of its dependencies, or lost data."""
     if finding.rule is CLAIM_LOST:
         return True
-    involved = snapshot.derived(_involved)
+    involved = snapshot.derived(_collect_backup_objects)
     return finding.check != "other" and not involved.isdisjoint((finding.object, *finding.needed_by))
 
 
-def _involved(snapshot: Snapshot) -> set[Ref]:
+def _collect_backup_objects(snapshot: Snapshot) -> set[Ref]:
     return {ref for backup in plans.backups(snapshot) if not backup.is_one_run for ref in backup.objects}
 
 
@@ -149,7 +152,7 @@ def _is_new(snapshot: Snapshot, backup: Backup, seconds: float) -> bool:
     return not backup.last_success and snapshot.age(created(snapshot.get(backup.plan))) < seconds
 
 
-def _absent_source(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
+def _check_source(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     # Longhorn keeps backing up a volume after its PVC is deleted.
     if backup.subject or not backup.is_named:
         return
@@ -166,7 +169,7 @@ def _absent_source(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
         )
 
 
-def _misdeclared(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
+def _check_annotation(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     """Report unknown names in a CronJob's annotation. This is a warning: no data is wrongly marked safe."""
     mounted = claims_of(backup.plan.namespace, table(template(snapshot.get(backup.plan)), "spec"))
     if absent := [
@@ -184,11 +187,15 @@ def _misdeclared(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
         )
 
 
-def _expiring(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
-    kept = backup.retention_seconds
-    gap = max((longest_gap_seconds(snapshot, each) for each in backup.schedules), default=0) if kept else 0
-    if kept < gap:
-        message = f"backups expire after {duration(kept)}, but runs are up to {duration(gap)} apart"
+def _check_retention(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
+    retention = backup.retention_seconds
+    gap = (
+        max((longest_gap_seconds(snapshot, schedule) for schedule in backup.schedules), default=0)
+        if retention
+        else 0
+    )
+    if retention < gap:
+        message = f"backups expire after {duration(retention)}, but runs are up to {duration(gap)} apart"
         yield Finding.of(BACKUP_EXPIRES, backup.plan, message, latent=True, permanent=True)
     elif backup.last_start and not backup.runs and backup.last_success is not None:
         yield Finding.of(
@@ -201,7 +208,7 @@ def _expiring(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
         )
 
 
-def _left_out(stored: Data, backup: Backup, left_out: LeftOut) -> Finding:
+def _report_skipped_pvc(stored: Data, backup: Backup, left_out: LeftOut) -> Finding:
     has_another = any(
         other.plan != backup.plan and other.schedules and not other.is_suspended
         for other, _ in stored.whole_copies
@@ -216,7 +223,7 @@ def _left_out(stored: Data, backup: Backup, left_out: LeftOut) -> Finding:
     )
 
 
-def _absent_destination(snapshot: Snapshot, backup: Backup, reported: set[Ref]) -> Iterator[Finding]:
+def _check_destination(snapshot: Snapshot, backup: Backup, reported: set[Ref]) -> Iterator[Finding]:
     rule = BACKUP_DESTINATION_MISSING
     young = _is_new(snapshot, backup, rule.grace)
     if backup.no_destination:
@@ -236,14 +243,14 @@ def _absent_destination(snapshot: Snapshot, backup: Backup, reported: set[Ref]) 
             )
 
 
-def _of_runs(snapshot: Snapshot, backup: Backup, reported: set[Ref]) -> Iterator[Finding]:
+def _check_runs(snapshot: Snapshot, backup: Backup, reported: set[Ref]) -> Iterator[Finding]:
     """Report an overdue or stuck backup, unless the general rules already report its failed run."""
     last_run = [run.object for run in backup.runs if run.state != "running"][-1:]
     if reported.isdisjoint((*last_run, backup.plan)):
-        yield from [*_overdue(snapshot, backup), *_hanging(snapshot, backup)][:1]
+        yield from [*_check_overdue(snapshot, backup), *_check_stuck_runs(snapshot, backup)][:1]
 
 
-def _overdue(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
+def _check_overdue(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     if backup.last_success is None or backup.is_idle:
         return
     plans_and_schedules = filter(None, map(snapshot.get, (backup.plan, *backup.helpers)))
@@ -254,23 +261,23 @@ def _overdue(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
         not_before=max(max(created(item), reconciliation.last_edit(item)) for item in plans_and_schedules),
         late_seconds=2 * backup.usual_seconds + backup.jitter_seconds,
     )
-    if found := overdue.of_timetable(snapshot, backup.subject or backup.plan, timetable):
+    if finding := overdue.of_timetable(snapshot, backup.subject or backup.plan, timetable):
         needed = (need.target for need in backup.needs)
-        found = replace(found, because=(*found.because, *backup.helpers, *needed))
+        finding = replace(finding, because=(*finding.because, *backup.helpers, *needed))
         if backup.subject:
-            message = f"the backup of {backup.data[0]} by {backup.plan}: {found.message}"
-            found = replace(found, message=message, related=backup.data, check="backups")
-        yield found
+            message = f"the backup of {backup.data[0]} by {backup.plan}: {finding.message}"
+            finding = replace(finding, message=message, related=backup.data, check="backups")
+        yield finding
 
 
 def hangs(snapshot: Snapshot, backup: Backup, run: Run) -> bool:
     """Whether a run that is under way takes far too long."""
     usual = backup.usual_seconds
-    limit_seconds = max(BACKUP_HANGS.grace, _HANGS_FACTOR * usual) if usual else _UNCOMPARED_SECONDS
+    limit_seconds = max(BACKUP_HANGS.grace, _HANGS_FACTOR * usual) if usual else _DEFAULT_LIMIT_SECONDS
     return snapshot.age(run.started) > limit_seconds
 
 
-def _hanging(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
+def _check_stuck_runs(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     usual = backup.usual_seconds
     for run in backup.under_way:
         if hangs(snapshot, backup, run):
@@ -287,7 +294,7 @@ def _hanging(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
             )
 
 
-def _left_behind(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
+def _check_replaced_source(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
     """Report a backup of an old PVC whose application has moved to a PVC without a backup."""
     users = snapshot.derived(Users).workloads
     own_plans = [backup.plan for backup in stored.plans if not backup.is_suspended]
@@ -297,7 +304,7 @@ def _left_behind(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
         if successor.ref.namespace != stored.ref.namespace or successor.plans or successor.doubt:
             continue
         for workload in users.get(successor.ref, ()):
-            if _has_exchanged(snapshot, workload, stored.ref, successor.ref, own_plans[0]):
+            if _has_replaced_pvc(snapshot, workload, stored.ref, successor.ref, own_plans[0]):
                 yield Finding.of(
                     BACKUP_SOURCE_REPLACED,
                     own_plans[0],
@@ -310,7 +317,7 @@ def _left_behind(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
                 )
 
 
-def _has_exchanged(snapshot: Snapshot, workload: Ref, old: Ref, new: Ref, plan: Ref) -> bool:
+def _has_replaced_pvc(snapshot: Snapshot, workload: Ref, old: Ref, new: Ref, plan: Ref) -> bool:
     """Whether a workload replaced the old PVC, going by its revisions or else by names, labels and ages."""
     if workload.kind not in {"Deployment", "StatefulSet"}:
         return False
@@ -318,14 +325,14 @@ def _has_exchanged(snapshot: Snapshot, workload: Ref, old: Ref, new: Ref, plan: 
     earlier = [claims_of(workload.namespace, table(template(revision), "spec")) for revision in revisions]
     if with_old := [claims for claims in earlier if old in claims]:
         return not any(new in claims for claims in with_old)
-    own, of_claim = labels(snapshot.get(workload)), labels(snapshot.get(old))
+    workload_labels, pvc_labels = labels(snapshot.get(workload)), labels(snapshot.get(old))
     is_its_own = workload.name in {old.name, plan.name} or any(
-        key in own and own[key] == of_claim.get(key) for key in _APPLICATION_LABELS
+        key in workload_labels and workload_labels[key] == pvc_labels.get(key) for key in _APPLICATION_LABELS
     )
     return is_its_own and created(snapshot.get(new)) > created(snapshot.get(old))
 
 
-def _no_longer_backed_up(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
+def _check_removed_backup(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
     former = snapshot.expectations.former_backups.get(str(stored.ref))
     if former and not stored.plans and not stored.doubt:
         yield Finding.of(
@@ -338,7 +345,7 @@ def _no_longer_backed_up(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
         )
 
 
-def _against_promise(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
+def _check_required_age(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
     promises = snapshot.expectations.promised_backups
     ages = [seconds for pattern, seconds in promises.items() if fnmatchcase(data.place(stored.ref), pattern)]
     if not ages or (stored.destination_of and not stored.backups):
@@ -347,7 +354,7 @@ def _against_promise(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
     newest = max((copied.ended for _, copied in stored.whole_copies), default="")
     if snapshot.age(newest) <= limit_seconds:
         return
-    if _may_be_kept(snapshot, stored, limit_seconds):
+    if _may_meet_age_limit(snapshot, stored, limit_seconds):
         # An uncertain CronJob backup already has its own warning.
         if any(copied.doubt and plan.kind != "CronJob" for plan, copied in stored.copies.items()):
             message = f"the required backup may not be restorable: {stored.doubt}"
@@ -365,7 +372,9 @@ def _against_promise(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
     if stored.guess and not newest:
         remediation = sentence(stored.guess)
     elif stored.plans:
-        remediation = f"Find out why the backup is missing or outdated: `{stored.plans[0].plan.kubectl('describe')}`"
+        remediation = (
+            f"Find out why the backup is missing or outdated: `{stored.plans[0].plan.kubectl('describe')}`"
+        )
     else:
         remediation = None
     yield Finding.of(
@@ -379,7 +388,7 @@ def _against_promise(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
     )
 
 
-def _may_be_kept(snapshot: Snapshot, stored: Data, limit_seconds: float) -> bool:
+def _may_meet_age_limit(snapshot: Snapshot, stored: Data, limit_seconds: float) -> bool:
     """Whether an unconfirmed backup could meet the age limit. Guessed and outdated backups cannot."""
     unsure = [copied for copied in stored.copies.values() if stored.doubt and copied.doubt == stored.doubt]
     if unsure:
@@ -387,12 +396,14 @@ def _may_be_kept(snapshot: Snapshot, stored: Data, limit_seconds: float) -> bool
     return bool(stored.doubt)
 
 
-def _promises_without_data(snapshot: Snapshot) -> Iterator[Finding]:
+def _check_unmatched_patterns(snapshot: Snapshot) -> Iterator[Finding]:
     """Report `promised_backups` patterns that match nothing, since a typo would otherwise always pass."""
-    places = [data.place(stored.ref) for stored in data.every(snapshot)]
+    data_names = [data.place(stored.ref) for stored in data.every(snapshot)]
     for pattern in snapshot.expectations.promised_backups if not snapshot.namespace else ():
         namespace, _, name = pattern.partition("/") if ":" in pattern else pattern.rpartition("/")
-        if snapshot.knows(CLAIM, namespace) and not any(fnmatchcase(place, pattern) for place in places):
+        if snapshot.knows(CLAIM, namespace) and not any(
+            fnmatchcase(data_name, pattern) for data_name in data_names
+        ):
             yield Finding.of(
                 BACKUP_PROMISE_BROKEN,
                 Ref(CLAIM, namespace, name),

@@ -40,7 +40,7 @@ class Drilled:
     seconds: float = 0.0
 
 
-def _file(out: Path, inventory: str, scenario: str) -> Path:
+def _build_path(out: Path, inventory: str, scenario: str) -> Path:
     # Rows of an outline may differ only in what a slug leaves out.
     digest = hashlib.sha256(scenario.encode()).hexdigest()[:8]
     return out / _FOLDER / text.slug(inventory) / f"{text.slug(scenario)[:80]}-{digest}.json"
@@ -55,21 +55,21 @@ def every(out: Path, inventory: str = "") -> Iterator[Drilled]:
     """Yield the restore test results saved under `out`, optionally for one inventory file name."""
     for file in sorted((out / _FOLDER).glob(f"{text.slug(inventory) if inventory else '*'}/*.json")):
         try:
-            if drilled := _read(file):
-                yield drilled
+            if restore_test := _read(file):
+                yield restore_test
         except Newer:
             continue
 
 
 def note(out: Path, inventory: str, now: Drilled) -> None:
     """Save a restore test result. A run that did not pass keeps the previous pass. Raises OSError."""
-    file = _file(out, inventory, now.scenario)
+    file = _build_path(out, inventory, now.scenario)
     try:
         before = _read(file)
     except Newer:
         return
-    kept = codec.to_json(now)
+    document = codec.to_json(now)
     is_the_same = before and now.cluster in {"", before.cluster} and set(now.data) <= set(before.data)
     if before and is_the_same and not now.passed:
-        kept = {**codec.to_json(before), "tried": now.tried, "verdict": now.verdict}
-    FORMAT.write(file, {"drill": kept})
+        document = {**codec.to_json(before), "tried": now.tried, "verdict": now.verdict}
+    FORMAT.write(file, {"drill": document})

@@ -65,22 +65,24 @@ def of(snapshot: Snapshot, backup: Backup, copied: Copied | None = None) -> Stor
         needs = (*backup.needs, *(need for ref in databases for need in needs_of(snapshot, ref)))
         holders = [backup.plan, *databases, *(need.target for need in needs)]
     declared = _hosts_in(table(snapshot.get(backup.plan), "metadata", "annotations").get(DECLARATION))
-    hosts = [(*host, ref.namespace) for ref in holders for host in _hosts(snapshot, ref, backup)]
+    hosts = [
+        (*host, ref.namespace) for ref in holders for host in _list_destination_hosts(snapshot, ref, backup)
+    ]
     hosts += ((*host, backup.plan.namespace) for host in declared)
-    targets = [*dict.fromkeys(target for host in hosts for target in _answering(snapshot, *host))]
+    targets = [*dict.fromkeys(target for host in hosts for target in _resolve_endpoint(snapshot, *host))]
     services = [target for target in targets if target.kind != "Node"]
     claims = (
         *(ref for ref in holders if ref.kind == CLAIM),
         *(claim for service in services for claim in _claims_behind(snapshot, service)),
     )
-    is_abroad = any("." in host and not host.startswith("127.") for host, _, _ in hosts)
+    is_external = any("." in host and not host.startswith("127.") for host, _, _ in hosts)
     return Store(
         is_on_node=backup.writes_to_node and not claims,
         claims=tuple(dict.fromkeys(claims)),
         nodes=tuple(target for target in targets if target.kind == "Node"),
         services=tuple(services),
         is_elsewhere=not (targets or claims or backup.writes_to_node)
-        and (is_abroad or any(_is_in_a_cloud(snapshot.get(ref)) for ref in holders)),
+        and (is_external or any(_is_in_a_cloud(snapshot.get(ref)) for ref in holders)),
         hosts=tuple(dict.fromkeys(host for host, _, _ in hosts)),
     )
 
@@ -90,7 +92,7 @@ def _hosts_in(value: object) -> Sequence[tuple[str, int]]:
     return addresses(str(value or ""))
 
 
-def _hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Iterator[tuple[str, int]]:
+def _list_destination_hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Iterator[tuple[str, int]]:
     item = snapshot.get(ref)
     if entry := tools.kinds().get(tools.group_kind(item)):
         for text in texts_at(item, *entry.address):
@@ -103,13 +105,17 @@ def _hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Iterator[tuple[str, 
                     yield from _hosts_in(variable.get("value"))
         # Any in-cluster server that the CronJob calls but does not dump may be the destination.
         for host in named_hosts(item):
-            for service in _in_cluster(snapshot, host, ref.namespace):
+            for service in _resolve_host(snapshot, host, ref.namespace):
                 claims = _claims_behind(snapshot, service)
-                if claims and set(claims).isdisjoint(backup.data) and not _serves(snapshot, claims, backup):
+                if (
+                    claims
+                    and set(claims).isdisjoint(backup.data)
+                    and not _belongs_to_source(snapshot, claims, backup)
+                ):
                     yield host, 0
 
 
-def _serves(snapshot: Snapshot, claims: list[Ref], backup: Backup) -> bool:
+def _belongs_to_source(snapshot: Snapshot, claims: list[Ref], backup: Backup) -> bool:
     """Whether the PVCs belong to an operator-managed database that the backup dumps."""
     return any(owner(snapshot, claim) in backup.data for claim in claims)
 
@@ -126,9 +132,9 @@ def _is_in_a_cloud(item: JsonObject) -> bool:
     )
 
 
-def _answering(snapshot: Snapshot, host: str, port: int, namespace: str) -> list[Ref]:
+def _resolve_endpoint(snapshot: Snapshot, host: str, port: int, namespace: str) -> list[Ref]:
     """Return the objects behind a host and port, resolving NodePorts and shared Service addresses."""
-    targets = _in_cluster(snapshot, host, namespace)
+    targets = _resolve_host(snapshot, host, namespace)
     is_node = any(target.kind == "Node" for target in targets)
     at_port = [
         service
@@ -139,10 +145,10 @@ def _answering(snapshot: Snapshot, host: str, port: int, namespace: str) -> list
     return at_port or ([target for target in targets if target.kind == "Node"] if is_node else targets)
 
 
-def _in_cluster(snapshot: Snapshot, host: str, namespace: str) -> list[Ref]:
+def _resolve_host(snapshot: Snapshot, host: str, namespace: str) -> list[Ref]:
     """Return the cluster objects that a host points to."""
-    if found := _serving(snapshot, host.lower().rstrip(".")):
-        return [target for each in found for target in _resolved(snapshot, each)]
+    if owners := _find_host_owners(snapshot, host.lower().rstrip(".")):
+        return [target for host_owner in owners for target in _resolved(snapshot, host_owner)]
     service = service_named(snapshot, host, namespace)
     # One word may as well be the name of a bucket.
     if service is None or ("." not in host and service not in snapshot.objects):
@@ -158,12 +164,16 @@ def _resolved(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     return [ref]
 
 
-def _serving(snapshot: Snapshot, host: str) -> list[Ref]:
+def _find_host_owners(snapshot: Snapshot, host: str) -> list[Ref]:
     """Return the nodes and Services of an address, and the Services of a route's name; else any object that has it."""
     owners = own_addresses.owners(snapshot).get(host, ())
-    named = [ref for ref in owners if ref.kind in ROUTES and host in own_addresses.names(snapshot.get(ref))]
+    matching_routes = [
+        ref for ref in owners if ref.kind in ROUTES and host in own_addresses.names(snapshot.get(ref))
+    ]
     targets = (
-        reference.target for ref in named for reference in snapshot.derived(References).of.get(ref, ())
+        reference.target
+        for ref in matching_routes
+        for reference in snapshot.derived(References).of.get(ref, ())
     )
     return [
         *(ref for ref in owners if ref.kind in {"Node", "Service"}),
@@ -172,10 +182,10 @@ def _serving(snapshot: Snapshot, host: str) -> list[Ref]:
 
 
 def _claims_behind(snapshot: Snapshot, service: Ref) -> list[Ref]:
-    above = owner(snapshot, service)
+    parent = owner(snapshot, service)
     # The server of a ReplicationDestination runs only during a sync.
-    of_its_owner = (need.target for need in needs_of(snapshot, above)) if above else ()
+    owner_dependencies = (need.target for need in needs_of(snapshot, parent)) if parent else ()
     mounted = (
         claim for server in behind(snapshot, service) for claim in snapshot.derived(Users).claims(server)
     )
-    return [*(ref for ref in of_its_owner if ref.kind == CLAIM), *mounted]
+    return [*(ref for ref in owner_dependencies if ref.kind == CLAIM), *mounted]

@@ -96,15 +96,17 @@ class Row:
 
 def rows(snapshot: Snapshot) -> list[Row]:
     """Return the rows, by namespace and name."""
-    return [_row(snapshot, stored) for stored in data.every(snapshot)]
+    return [_build_row(snapshot, stored) for stored in data.every(snapshot)]
 
 
 def overviews(snapshot: Snapshot, check: Check) -> list[Observation]:
     """Return the table as an observation for the report, if `check` is "backups"."""
     if check != "backups":
         return []
-    found = rows(snapshot)
-    return [Observation(OBSERVATION, summary(found), fact=json.loads(json.dumps([*map(asdict, found)])))]
+    table_rows = rows(snapshot)
+    return [
+        Observation(OBSERVATION, summary(table_rows), fact=json.loads(json.dumps([*map(asdict, table_rows)])))
+    ]
 
 
 def summary(found: Sequence[Row]) -> str:
@@ -113,11 +115,13 @@ def summary(found: Sequence[Row]) -> str:
     return ", ".join(f"{count} {state}" for state, count in states.most_common()) or "no PVC or database"
 
 
-def _row(snapshot: Snapshot, stored: Data) -> Row:
+def _build_row(snapshot: Snapshot, stored: Data) -> Row:
     item = snapshot.get(stored.ref)
-    copies = tuple(_copy(snapshot, stored, backup) for backup in _worth_showing(stored))
+    copies = tuple(
+        _summarize_backup(snapshot, stored, backup) for backup in _select_displayed_backups(stored)
+    )
     involved = {ref for backup in stored.backups if not backup.is_one_run for ref in backup.objects}
-    own = [
+    own_findings = [
         finding
         for finding in snapshot.derived(_findings)
         if (finding.check == "backups" and stored.ref in {finding.object, *finding.related})
@@ -126,24 +130,35 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
         or (finding.check == "backups" and not involved.isdisjoint(finding.related))
     ]
     # If a failed run backed up this data completely, its failure concerns other data.
-    of_others = {
+    unrelated_failures = {
         run.object
         for backup, copied in stored.whole_copies
         for run in backup.runs
         if run.state == "failed" and run.object == copied.run
     }
-    problems = [finding for finding in own if finding.level == "problem" and finding.object not in of_others]
+    problems = [
+        finding
+        for finding in own_findings
+        if finding.level == "problem" and finding.object not in unrelated_failures
+    ]
     usage = inline_volumes.find_all(snapshot).get(stored.ref)
     users = sorted(usage.writers) if usage else snapshot.derived(Users).workloads.get(stored.ref, {})
     copiers = {*stored.destination_of, *(backup.plan for backup in stored.backups)}
-    drills = [drilled for drilled in snapshot.expectations.drills if str(stored.ref) in drilled.data]
+    restore_tests = [
+        restore_test for restore_test in snapshot.expectations.drills if str(stored.ref) in restore_test.data
+    ]
     # Ignore restore tests of an earlier PVC with the same name.
-    passed = [drilled for drilled in drills if drilled.passed and drilled.passed >= created(item)]
-    proof = max(passed, key=lambda drilled: drilled.passed, default=None)
+    passed = [
+        restore_test
+        for restore_test in restore_tests
+        if restore_test.passed and restore_test.passed >= created(item)
+    ]
+    last_pass = max(passed, key=lambda restore_test: restore_test.passed, default=None)
     failed = (
-        f"restore test {drilled.scenario} failed at {drilled.tried}"
-        for drilled in drills
-        if drilled.verdict == Verdict.FAIL.value and drilled.tried >= (proof.passed if proof else "")
+        f"restore test {restore_test.scenario} failed at {restore_test.tried}"
+        for restore_test in restore_tests
+        if restore_test.verdict == Verdict.FAIL.value
+        and restore_test.tried >= (last_pass.passed if last_pass else "")
     )
     return Row(
         stored.ref.kind,
@@ -151,12 +166,12 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
         stored.ref.name,
         tuple(f"{user.kind} {user.name}" for user in users if user not in copiers),
         text_at(item, "status.capacity.storage", "spec.resources.requests.storage", "spec.storage.size"),
-        _replicas(snapshot, stored),
-        _state(stored, copies, problems, is_begun=_is_begun_by_hand(snapshot, stored)),
+        _count_replicas(snapshot, stored),
+        _derive_state(stored, copies, problems, is_begun=_has_manual_first_run(snapshot, stored)),
         copies,
-        tuple(f"{finding.object}: {finding.reason}" for finding in own),
-        (*([_describe_inline_volume(stored.ref, usage)] if usage else []), *_notes(stored), *failed),
-        Restore(proof.passed, proof.seconds, proof.scenario) if proof else None,
+        tuple(f"{finding.object}: {finding.reason}" for finding in own_findings),
+        (*([_describe_inline_volume(stored.ref, usage)] if usage else []), *_list_notes(stored), *failed),
+        Restore(last_pass.passed, last_pass.seconds, last_pass.scenario) if last_pass else None,
     )
 
 
@@ -172,7 +187,7 @@ def _findings(snapshot: Snapshot) -> list[Finding]:
     return of_scenario(snapshot, "backups")
 
 
-def _worth_showing(stored: Data) -> list[Backup]:
+def _select_displayed_backups(stored: Data) -> list[Backup]:
     """Return the backup plans, plus the best one-off backup of each tool."""
     single = [
         (backup, stored.copies[backup.plan])
@@ -186,7 +201,7 @@ def _worth_showing(stored: Data) -> list[Backup]:
     return [*(backup for backup in stored.backups if not backup.is_one_run), *best.values()]
 
 
-def _copy(snapshot: Snapshot, stored: Data, backup: Backup) -> Copy:
+def _summarize_backup(snapshot: Snapshot, stored: Data, backup: Backup) -> Copy:
     copied = stored.copies.get(backup.plan)
     where, node = _where(snapshot, stored, stores.of(snapshot, backup, copied))
     return Copy(
@@ -202,7 +217,7 @@ def _copy(snapshot: Snapshot, stored: Data, backup: Backup) -> Copy:
     )
 
 
-def _is_begun_by_hand(snapshot: Snapshot, stored: Data) -> bool:
+def _has_manual_first_run(snapshot: Snapshot, stored: Data) -> bool:
     """Whether the first backup of a new schedule was triggered manually."""
     return any(
         plan.tool == single.tool and single.is_one_run and copied.started >= created(snapshot.get(plan.plan))
@@ -212,7 +227,9 @@ def _is_begun_by_hand(snapshot: Snapshot, stored: Data) -> bool:
     )
 
 
-def _state(stored: Data, copies: Sequence[Copy], problems: Sequence[Finding], *, is_begun: bool) -> State:
+def _derive_state(
+    stored: Data, copies: Sequence[Copy], problems: Sequence[Finding], *, is_begun: bool
+) -> State:
     # A database has its data on each of its instances.
     if stored.claims and {finding.object for finding in problems if finding.rule in _LOST}.issuperset(
         stored.claims
@@ -237,7 +254,7 @@ def _state(stored: Data, copies: Sequence[Copy], problems: Sequence[Finding], *,
     return first or ("in part" if any(copy.part for copy in copies) else "no backup")
 
 
-def _notes(stored: Data) -> Iterator[str]:
+def _list_notes(stored: Data) -> Iterator[str]:
     if stored.destination_of:
         yield f"it stores the backups of {listed([*map(str, stored.destination_of)])}"
     if any(backup.schedules for backup, _ in stored.whole_copies):
@@ -273,13 +290,14 @@ def _where(snapshot: Snapshot, stored: Data, store: stores.Store) -> tuple[Where
     usage = inline_volumes.find_all(snapshot).get(stored.ref)
     node = min(usage.nodes) if usage and len(usage.nodes) == 1 else _only_node(snapshot, stored.claims)
     if node and (
-        store.is_on_node or node in {_only_node(snapshot, store.claims), *(each.name for each in store.nodes)}
+        store.is_on_node
+        or node in {_only_node(snapshot, store.claims), *(store_node.name for store_node in store.nodes)}
     ):
         return "same node", node
     return "this cluster" if store.is_in_cluster else "elsewhere" if store.is_elsewhere else "", ""
 
 
-def _replicas(snapshot: Snapshot, stored: Data) -> int | None:
+def _count_replicas(snapshot: Snapshot, stored: Data) -> int | None:
     if stored.ref.kind != CLAIM:
         counts = values_at(snapshot.get(stored.ref), "spec.instances")
     elif volume := longhorn.volumes(snapshot).get(stored.ref):

@@ -29,7 +29,7 @@ _NAME_OR_WORD = re.compile(
     r"(?:/data/)?[a-z0-9*][a-z0-9.*-]{0,252}|[A-Za-z]{1,40}|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
 )
 # photos, shop/orders, data-vault-*, hostPath:/srv/Photos
-_PLACES = re.compile(rf"(?:(?:{'|'.join(INLINE_SOURCE_FIELDS)}):[\w*?./:-]++|[a-z0-9*?./,\s-])*")
+_DATA_NAMES = re.compile(rf"(?:(?:{'|'.join(INLINE_SOURCE_FIELDS)}):[\w*?./:-]++|[a-z0-9*?./,\s-])*")
 
 GroupKind = tuple[str, str]
 
@@ -78,11 +78,11 @@ def kinds() -> Mapping[GroupKind, Kind]:
 
 def is_tried(tool: str, method: str = "") -> bool:
     """Whether support for a tool is tested against the running product."""
-    return f"{tool} {method}".strip() in _tried()
+    return f"{tool} {method}".strip() in _load_tested_tools()
 
 
 @cache
-def _tried() -> Sequence[str]:
+def _load_tested_tools() -> Sequence[str]:
     return cast("list[str]", userfiles.toml(SHIPPED)["tried"])
 
 
@@ -95,7 +95,7 @@ def kept_values(item: JsonObject) -> list[tuple[tuple[str | int, ...], object]]:
     """Return the (path, value) pairs that name a backup's sources and destinations. Call before scrubbing."""
     if item.get("kind") == "CronJob":
         declared = table(item, "metadata", "annotations").get(DECLARATION)
-        is_plain = isinstance(declared, str) and _PLACES.fullmatch(declared)
+        is_plain = isinstance(declared, str) and _DATA_NAMES.fullmatch(declared)
         return [(("metadata", "annotations", DECLARATION), declared)] if is_plain else []
     if item.get("kind") == "Job" and "k8upjob" in table(item, "metadata", "labels"):
         return [
@@ -106,28 +106,28 @@ def kept_values(item: JsonObject) -> list[tuple[tuple[str | int, ...], object]]:
         ]
     entry = kinds().get(group_kind(item))
     paths = (*entry.kept, *(need.path for need in entry.needs)) if entry else ()
-    return [found for path in paths for found in _names_at(item, path.split("."), ())]
+    return [path_and_value for path in paths for path_and_value in _names_at(item, path.split("."), ())]
 
 
 def _names_at(
-    node: object, keys: Sequence[str], place: tuple[str | int, ...]
+    node: object, keys: Sequence[str], location: tuple[str | int, ...]
 ) -> list[tuple[tuple[str | int, ...], object]]:
     members = cast("list[Any]", node) if isinstance(node, list) else None
     if not keys:
         texts = [cast("object", node)] if members is None else members
         only_names = all(isinstance(text, str) and _NAME_OR_WORD.fullmatch(text) for text in texts)
-        return [(place, copy.copy(cast("object", node)))] if only_names else []
+        return [(location, copy.copy(cast("object", node)))] if only_names else []
     if members is not None:
         return [
-            found
+            path_and_value
             for index, member in enumerate(members)
-            for found in _names_at(member, keys, (*place, index))
+            for path_and_value in _names_at(member, keys, (*location, index))
         ]
     return [
-        found
+        path_and_value
         for key, value in table(cast("object", node)).items()
         if fnmatchcase(key, keys[0])
-        for found in _names_at(value, keys[1:], (*place, key))
+        for path_and_value in _names_at(value, keys[1:], (*location, key))
     ]
 
 

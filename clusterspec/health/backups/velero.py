@@ -45,7 +45,7 @@ _SNAPSHOT_COUNTS = (
     "csiVolumeSnapshotsCompleted",
     "backupItemOperationsCompleted",
 )
-_OF_SERVER = ("defaultVolumesToFsBackup", "defaultVolumesToRestic", "snapshotMoveData")
+_SERVER_DEFAULT_FIELDS = ("defaultVolumesToFsBackup", "defaultVolumesToRestic", "snapshotMoveData")
 
 Method = Literal["files", "snapshot", "objects", "unknown"]
 
@@ -63,23 +63,23 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
             retention_seconds=_retention_seconds(snapshot, backup, spec),
             last_start=time_at(item, "status.lastBackup"),
         )
-        yield from _by_method(snapshot, backup, spec)
+        yield from _split_by_method(snapshot, backup, spec)
     for (_, schedule), refs in runs.items():
         # A deleted Schedule may leave hundreds of Backups behind.
         succeeded = [run.object for run in runs_of(snapshot, refs) if run.state == "succeeded"]
         for ref in succeeded[-1:] if schedule else refs:
             backup = backup_of(snapshot, ref, (), runs=[ref])
-            yield from _by_method(snapshot, backup, table(snapshot.get(ref), "spec"))
+            yield from _split_by_method(snapshot, backup, table(snapshot.get(ref), "spec"))
 
 
 def _with_default_location(snapshot: Snapshot, backup: Backup) -> Backup:
     """Add the default storage location. A server flag can also set it, so only having none is an error."""
     namespace = backup.plan.namespace
-    every = of_kind(snapshot, _LOCATION)
-    locations = [ref for ref in every if ref.namespace == namespace]
+    all_locations = of_kind(snapshot, _LOCATION)
+    locations = [ref for ref in all_locations if ref.namespace == namespace]
     if not locations and snapshot.knows("BackupStorageLocation", namespace):
         return replace(backup, no_destination=f"there is no BackupStorageLocation in {namespace}")
-    marked = [ref for ref in locations if table(every[ref], "spec").get("default")]
+    marked = [ref for ref in locations if table(all_locations[ref], "spec").get("default")]
     default = marked or [ref for ref in locations if ref.name == "default"]
     return replace(backup, needs=tuple(needing(snapshot, backup.plan, default[0])) if default else ())
 
@@ -95,29 +95,37 @@ def _retention_seconds(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> 
     return 0
 
 
-def _by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator[Backup]:
+def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator[Backup]:
     last = next(reversed(backup.succeeded), None)
-    copied = [copy for run in backup.succeeded for copy in _uploaded(snapshot, run)]
-    copied += (copy for run in backup.runs for copy in _despite_errors(snapshot, run))
+    copied = [copy for run in backup.succeeded for copy in _read_upload_evidence(snapshot, run)]
+    copied += (copy for run in backup.runs for copy in _read_partial_run_evidence(snapshot, run))
     in_last = {copy.data for copy in copied if last is None or copy.started >= last.started}
-    ever = {copy.data for copy in copied}
-    of_last = snapshot.get(last.object) if last else {}
+    ever_uploaded = {copy.data for copy in copied}
+    last_backup = snapshot.get(last.object) if last else {}
     # The server has written its own defaults into the spec of the run.
-    settings = {key: value for key, value in table(of_last, "spec").items() if key in _OF_SERVER} | spec
+    settings = {
+        key: value for key, value in table(last_backup, "spec").items() if key in _SERVER_DEFAULT_FIELDS
+    } | spec
     claims = defaultdict[Method, list[Ref]](list)
     left_out: list[LeftOut] = []
     for claim in snapshot.of(CLAIM):
         is_selected = selection.is_selected(snapshot, spec, claim)
         if is_selected:
-            claims["files" if claim in in_last else _method(snapshot, settings, claim, of_last)].append(claim)
+            claims[
+                "files" if claim in in_last else _determine_method(snapshot, settings, claim, last_backup)
+            ].append(claim)
         if last is None or claim in in_last or not _had_a_volume(snapshot, claim, last):
             continue
-        if selection.is_selected(snapshot, table(of_last, "spec"), claim):
-            copied += _unseen(snapshot, last, claim)
+        if selection.is_selected(snapshot, table(last_backup, "spec"), claim):
+            copied += _infer_uncertain_evidence(snapshot, last, claim)
             if is_selected and selection.asks_for_files(snapshot, settings, claim):
-                left_out += _left_out(snapshot, last, claim, ever)
-            elif is_selected and claim in ever and _was_to_be_moved(snapshot, settings, last, claim):
-                left_out.append(_as_earlier_runs(last, claim))
+                left_out += _explain_skipped_pvc(snapshot, last, claim, ever_uploaded)
+            elif (
+                is_selected
+                and claim in ever_uploaded
+                and _expects_data_mover(snapshot, settings, last, claim)
+            ):
+                left_out.append(_report_missing_upload(last, claim))
     claims["files"] += sorted(ref for ref in in_last if ref.kind == INLINE_VOLUME)
     backup = replace(backup, method=_BY_SNAPSHOTS if settings.get("snapshotMoveData") else "")
     yield replace(backup, data=tuple(claims.pop("files", ())), copied=tuple(copied), left_out=tuple(left_out))
@@ -140,49 +148,49 @@ def _had_a_volume(snapshot: Snapshot, claim: Ref, run: Run) -> bool:
     return text_at(item, "status.phase") != "Pending" and since <= run.started
 
 
-def _was_to_be_moved(snapshot: Snapshot, settings: JsonObject, run: Run, claim: Ref) -> bool:
+def _expects_data_mover(snapshot: Snapshot, settings: JsonObject, run: Run, claim: Ref) -> bool:
     """Whether both the run and its schedule use the data mover for a PVC, and DataUploads were listed."""
     specs = (settings, table(snapshot.get(run.object), "spec"))
     return snapshot.knows("DataUpload", run.object.namespace) and all(
         selection.asks_for_files(snapshot, spec, claim) is False
-        and _method(snapshot, spec, claim, {}) == "files"
+        and _determine_method(snapshot, spec, claim, {}) == "files"
         for spec in specs
     )
 
 
-def _method(snapshot: Snapshot, spec: JsonObject, claim: Ref, last: JsonObject) -> Method:
+def _determine_method(snapshot: Snapshot, spec: JsonObject, claim: Ref, last: JsonObject) -> Method:
     """Return a PVC's backup method. `last` is the last successful run, which did not upload the PVC."""
     took_none = bool(last) and not any(table(last, "status").get(count) for count in _SNAPSHOT_COUNTS)
     # The rules of a policy are in a ConfigMap, of which a snapshot has no values.
-    wish = None if spec.get("resourcePolicy") else selection.asks_for_files(snapshot, spec, claim)
-    if wish is None:
+    wants_files = None if spec.get("resourcePolicy") else selection.asks_for_files(snapshot, spec, claim)
+    if wants_files is None:
         return "unknown"
-    if wish:
-        return "objects" if _beyond_node_agent(snapshot, claim) else "files"
+    if wants_files:
+        return "objects" if _name_unsupported_volume(snapshot, claim) else "files"
     volume = table(snapshot.get(volume_of(snapshot, claim)), "spec")
     if spec.get("snapshotVolumes") is False or took_none or volume.keys() & {"hostPath", "local", "nfs"}:
         return "objects"
     return "files" if spec.get("snapshotMoveData") else "snapshot"
 
 
-def _beyond_node_agent(snapshot: Snapshot, claim: Ref) -> str:
+def _name_unsupported_volume(snapshot: Snapshot, claim: Ref) -> str:
     if "hostPath" in table(snapshot.get(volume_of(snapshot, claim)), "spec"):
         return "hostPath volume"
     return "block volume" if table(snapshot.get(claim), "spec").get("volumeMode") == "Block" else ""
 
 
-def _copy_by(snapshot: Snapshot, run: Run, claim: Ref) -> Copied:
+def _build_evidence(snapshot: Snapshot, run: Run, claim: Ref) -> Copied:
     return replace(run.copy_of(claim), expires=time_at(snapshot.get(run.object), "status.expiration"))
 
 
-def _uploaded(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
+def _read_upload_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     """Yield evidence from a run's uploads. Files are restorable only if the run also has the PVC object."""
     item = snapshot.get(run.object)
     spec, name = table(item, "spec"), text_at(item, "spec.storageLocation")
     location = named(snapshot, _LOCATION, run.object.namespace, name) if name else None
     if not selection.has_claims(spec) or (location and snapshot.lacks(location)):
         return
-    for claim, upload in snapshot.derived(_uploads).get((run.object.namespace, run.object.name), ()):
+    for claim, upload in snapshot.derived(_index_uploads).get((run.object.namespace, run.object.name), ()):
         if selection.is_excluded(snapshot.get(claim)):
             continue
         doubt = ""
@@ -195,11 +203,9 @@ def _uploaded(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
             and (selection.excludes_volumes(spec) or selection.is_excluded(volume))
         ):
             # pvsToProvision in pkg/restore/restore.go
-            doubt = (
-                f"{run.object} excludes the PersistentVolume, so a restored PVC gets no new volume; test a restore"
-            )
+            doubt = f"{run.object} excludes the PersistentVolume, so a restored PVC gets no new volume; test a restore"
         uid = labels(upload).get("velero.io/pvc-uid", "")
-        copy = replace(_copy_by(snapshot, run, claim), uid=uid, store=location)
+        copy = replace(_build_evidence(snapshot, run, claim), uid=uid, store=location)
         password = Ref("Secret", run.object.namespace, "velero-repo-credentials")
         yield replace(copy, doubt=doubt or other_password(snapshot, password, "repository-password", copy))
 
@@ -219,7 +225,7 @@ def uploaded_bytes(upload: JsonObject) -> int | None:
     return total if isinstance(total, int) and total else None
 
 
-def _despite_errors(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
+def _read_partial_run_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     """Yield evidence from a PartiallyFailed run if all its errors concern other PVCs.
 
     Velero only counts errors: one per failed upload or hook. Any further error may mean that a pod is missing from
@@ -232,15 +238,15 @@ def _despite_errors(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     uploads = snapshot.derived(_failed_uploads)[run.object.namespace, run.object.name]
     if not 0 < table(item, "status").get("errors", 0) <= uploads + hooks:
         return
-    for copy in _uploaded(snapshot, run):
+    for copy in _read_upload_evidence(snapshot, run):
         if not (hooks and selection.may_have_hooks(snapshot, table(item, "spec"), copy.data)):
             yield copy
 
 
 def _run_of(snapshot: Snapshot, upload: Ref) -> tuple[str, str]:
     """Return the namespace and name of an upload's Backup. Prefer the owner: labels truncate long names."""
-    above = owner(snapshot, upload)
-    return upload.namespace, above.name if above else labels(snapshot.get(upload)).get(
+    parent = owner(snapshot, upload)
+    return upload.namespace, parent.name if parent else labels(snapshot.get(upload)).get(
         "velero.io/backup-name", ""
     )
 
@@ -254,20 +260,20 @@ def _failed_uploads(snapshot: Snapshot) -> Counter[tuple[str, str]]:
     )
 
 
-def _uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, JsonObject]]]:
+def _index_uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, JsonObject]]]:
     """Return the completed uploads of existing volumes, by the namespace and the name of their run."""
     by_uid = {uid_of(claim): ref for ref, claim in snapshot.of(CLAIM).items() if uid_of(claim)}
-    found = defaultdict[tuple[str, str], list[tuple[Ref, JsonObject]]](list)
+    uploads_by_run = defaultdict[tuple[str, str], list[tuple[Ref, JsonObject]]](list)
     for kind in _UPLOADS:
         for run in runs_of(snapshot, of_kind(snapshot, (_GROUP, kind))):
             item = snapshot.get(run.object)
-            moved = Ref(CLAIM, text_at(item, "spec.sourceNamespace"), text_at(item, "spec.sourcePVC"))
+            source_pvc = Ref(CLAIM, text_at(item, "spec.sourceNamespace"), text_at(item, "spec.sourcePVC"))
             uid = labels(item).get("velero.io/pvc-uid")
-            if claim := by_uid.get(uid) if uid else moved:
-                found[_run_of(snapshot, run.object)].append((claim, item))
+            if claim := by_uid.get(uid) if uid else source_pvc:
+                uploads_by_run[_run_of(snapshot, run.object)].append((claim, item))
             for volume in () if uid else inline_copies.find_uploaded(snapshot, item):
-                found[_run_of(snapshot, run.object)].append((volume, item))
-    return found
+                uploads_by_run[_run_of(snapshot, run.object)].append((volume, item))
+    return uploads_by_run
 
 
 def _running_pods(snapshot: Snapshot, claim: Ref) -> list[JsonObject]:
@@ -275,11 +281,11 @@ def _running_pods(snapshot: Snapshot, claim: Ref) -> list[JsonObject]:
     return [pod for pod in pods if text_at(pod, "status.phase") == "Running"]
 
 
-def _unseen(snapshot: Snapshot, run: Run, claim: Ref) -> Iterator[Copied]:
+def _infer_uncertain_evidence(snapshot: Snapshot, run: Run, claim: Ref) -> Iterator[Copied]:
     """Yield uncertain evidence for a PVC that a run may contain although no upload is visible."""
     item, namespace = snapshot.get(run.object), run.object.namespace
     spec = table(item, "spec")
-    method, doubt = _method(snapshot, spec, claim, item), ""
+    method, doubt = _determine_method(snapshot, spec, claim, item), ""
     by_node_agent = selection.asks_for_files(snapshot, spec, claim)
     kind = "PodVolumeBackup" if by_node_agent else "DataUpload"
     if method == "snapshot":
@@ -293,17 +299,17 @@ def _unseen(snapshot: Snapshot, run: Run, claim: Ref) -> Iterator[Copied]:
     ):
         doubt = f"{kind} objects were not read, so it is unknown whether {run.object} includes it"
     if doubt:
-        yield replace(_copy_by(snapshot, run, claim), doubt=doubt)
+        yield replace(_build_evidence(snapshot, run, claim), doubt=doubt)
 
 
-def _left_out(
+def _explain_skipped_pvc(
     snapshot: Snapshot, run: Run, claim: Ref, in_earlier_runs: Collection[Ref]
 ) -> Iterator[LeftOut]:
     """Report a skipped PVC only if the reason is visible, since its pod may have been annotated later."""
     spec = table(snapshot.get(run.object), "spec")
     if spec.get("resourcePolicy") or not selection.asks_for_files(snapshot, spec, claim):
         return
-    if volume := _beyond_node_agent(snapshot, claim):
+    if volume := _name_unsupported_volume(snapshot, claim):
         remediation = "Move the data to another kind of volume, or back it up with another tool."
         yield LeftOut(claim, run.object, f"Velero does not copy the files of a {volume}", remediation)
         return
@@ -316,17 +322,27 @@ def _left_out(
     if not pods:
         yield LeftOut(claim, run.object, f"no running pod mounts it, and {only_running}", remediation)
     elif not any(_is_mounted(pod, claim) for pod in pods):
-        why = "Velero skips a volume that no container of its pod mounts"
-        yield LeftOut(claim, run.object, why, "Mount the volume in a regular container, not only in an init container.")
+        reason = "Velero skips a volume that no container of its pod mounts"
+        yield LeftOut(
+            claim,
+            run.object,
+            reason,
+            "Mount the volume in a regular container, not only in an init container.",
+        )
     elif all(created(pod) <= run.started < time_at(pod, "status.startTime") for pod in pods):
         yield LeftOut(claim, run.object, f"its pod was Pending, and {only_running}", "Start another run.")
     elif claim in in_earlier_runs:
-        yield _as_earlier_runs(run, claim)
+        yield _report_missing_upload(run, claim)
 
 
-def _as_earlier_runs(run: Run, claim: Ref) -> LeftOut:
+def _report_missing_upload(run: Run, claim: Ref) -> LeftOut:
     logs = f"velero --namespace={run.object.namespace} backup logs {run.object.name}"
-    return LeftOut(claim, run.object, "earlier runs uploaded the volume, but this run did not", f"Check the backup log: `{logs}`")
+    return LeftOut(
+        claim,
+        run.object,
+        "earlier runs uploaded the volume, but this run did not",
+        f"Check the backup log: `{logs}`",
+    )
 
 
 def _is_mounted(pod: JsonObject, claim: Ref) -> bool:

@@ -28,13 +28,13 @@ def has_claims(spec: JsonObject) -> bool:
 def excludes_volumes(spec: JsonObject) -> bool:
     """Whether the spec excludes PersistentVolumes, which are otherwise backed up with their PVCs."""
     patterns = texts_at(spec, "excludedResources", "excludedClusterScopedResources")
-    return spec.get("includeClusterResources") is False or _fits(_NAMES_OF_VOLUMES, patterns)
+    return spec.get("includeClusterResources") is False or _matches_any(_NAMES_OF_VOLUMES, patterns)
 
 
 def asks_for_files(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool | None:
     """Whether file system backup is enabled for a PVC; None if unknown."""
-    wishes = [_wants_files(spec, pod, claim) for pod in _selected_pods(snapshot, spec, claim)]
-    return None if None in wishes else any(wishes)
+    pod_settings = [_wants_files(spec, pod, claim) for pod in _selected_pods(snapshot, spec, claim)]
+    return None if None in pod_settings else any(pod_settings)
 
 
 def may_have_hooks(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool:
@@ -48,14 +48,16 @@ def may_have_hooks(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool:
     return by_run or not pods or any("hook.backup.velero.io/" in key for key in keys)
 
 
-def _fits(names: Sequence[str], patterns: Sequence[str]) -> bool:
+def _matches_any(names: Sequence[str], patterns: Sequence[str]) -> bool:
     return any(fnmatchcase(name, pattern.lower()) for name in names for pattern in patterns)
 
 
-def _is_included(spec: JsonObject, what: str, *names: str) -> bool:
+def _is_included(spec: JsonObject, suffix: str, *names: str) -> bool:
     """Whether a name or its aliases pass the spec's ``included<suffix>`` and ``excluded<suffix>`` lists."""
-    included = [pattern for pattern in texts_at(spec, f"included{what}") if not is_redacted(pattern)]
-    return _fits(names, included or ["*"]) and not _fits(names, texts_at(spec, f"excluded{what}"))
+    included = [pattern for pattern in texts_at(spec, f"included{suffix}") if not is_redacted(pattern)]
+    return _matches_any(names, included or ["*"]) and not _matches_any(
+        names, texts_at(spec, f"excluded{suffix}")
+    )
 
 
 def _has_resource(spec: JsonObject, names: Sequence[str]) -> bool:
@@ -106,8 +108,8 @@ def _wants_files(settings: JsonObject, pod: JsonObject, claim: Ref) -> bool | No
     """Whether this pod enables file system backup for a PVC; None if unknown."""
     is_default = bool(settings.get("defaultVolumesToFsBackup") or settings.get("defaultVolumesToRestic"))
     opt_in, opt_out = VOLUME_LISTS
-    listed = str(table(pod, "metadata", "annotations").get(opt_out if is_default else opt_in) or "")
-    if is_redacted(listed):
+    annotation = str(table(pod, "metadata", "annotations").get(opt_out if is_default else opt_in) or "")
+    if is_redacted(annotation):
         return None
     names = [
         volume.get("name")
@@ -115,5 +117,5 @@ def _wants_files(settings: JsonObject, pod: JsonObject, claim: Ref) -> bool | No
         if text_at(volume, "persistentVolumeClaim.claimName") == claim.name
     ]
     # A StatefulSet's pod template omits the volume, but the PVC's name starts with the volume's name.
-    names = names or [name for name in listed.split(",") if claim.name.startswith(f"{name}-")]
-    return any(name in listed.split(",") for name in names) != is_default
+    names = names or [name for name in annotation.split(",") if claim.name.startswith(f"{name}-")]
+    return any(name in annotation.split(",") for name in names) != is_default

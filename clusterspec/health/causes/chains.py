@@ -24,7 +24,7 @@ from clusterspec.health.snapshot import Snapshot
 Chain = tuple[Finding, ...]
 """A finding, then the one that explains it, and so on."""
 _LONGEST_CHAIN = 16
-_MOST_BRANCHES = 8
+_MAX_BRANCHES = 8
 
 
 def findings_at(snapshot: Snapshot, ref: Ref, user: Ref | None) -> list[Finding]:
@@ -42,38 +42,40 @@ def chains_from(snapshot: Snapshot, chain: Chain) -> list[Chain]:
     candidates = [
         finding
         for ref in (last.because if len(chain) < _LONGEST_CHAIN else ())
-        for finding in _explaining(snapshot, last, ref)
+        for finding in _find_explanations(snapshot, last, ref)
         if finding not in chain
     ]
-    least_doubt = min(map(_doubt, candidates), default=0)
-    chosen = [finding for finding in dict.fromkeys(candidates) if _doubt(finding) == least_doubt]
-    chosen = chosen[:_MOST_BRANCHES] or [*_blocking_policies(snapshot, last)][:1]
+    least_doubt = min(map(_rank_uncertainty, candidates), default=0)
+    chosen = [finding for finding in dict.fromkeys(candidates) if _rank_uncertainty(finding) == least_doubt]
+    chosen = chosen[:_MAX_BRANCHES] or [*_blocking_policies(snapshot, last)][:1]
     by_root = {
         longer[-1]: longer for finding in chosen for longer in chains_from(snapshot, (*chain, finding))
     }
     if by_root:
-        return list(by_root.values())[:_MOST_BRANCHES]
+        return list(by_root.values())[:_MAX_BRANCHES]
     # A Service without endpoints explains nothing if it only leads back to where the chain has been.
     leads_back = any(finding.object in last.because for finding in chain[:-1])
     return [] if last.rule is NO_READY_ENDPOINTS and leads_back else [chain]
 
 
-def _doubt(finding: Finding) -> int:
+def _rank_uncertainty(finding: Finding) -> int:
     """Rank a finding: confirmed failures first, then those within their grace period, then suspects."""
     return 2 * finding.suspect + finding.young
 
 
-def _explaining(snapshot: Snapshot, effect: Finding, ref: Ref) -> Iterator[Finding]:
+def _find_explanations(snapshot: Snapshot, effect: Finding, ref: Ref) -> Iterator[Finding]:
     """Yield the findings of an object, or behind a host, that can explain another finding."""
     if ref.kind == "Host":
         for route in routes(snapshot, ref.name):
             for edge in edges(snapshot, route, Request.of(ref, "http")):
                 if edge.firm:
-                    yield from _explaining(snapshot, replace(effect, object=route), edge.target)
+                    yield from _find_explanations(snapshot, replace(effect, object=route), edge.target)
         return
     if effect.rule is QUOTA_NEARLY_FULL:
         yield from (
-            told for told in findings_at(snapshot, ref, None) if told.rule in {QUOTA_EXCEEDED, NOT_FOUND}
+            candidate
+            for candidate in findings_at(snapshot, ref, None)
+            if candidate.rule in {QUOTA_EXCEEDED, NOT_FOUND}
         )
         return
     same_object = ref == effect.object

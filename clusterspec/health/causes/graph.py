@@ -60,9 +60,9 @@ class Edge:
 def edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
     """Yield what an object depends on, the nearest first."""
     if ref.kind == "Host":
-        yield from _of_host(snapshot, ref.name, request)
+        yield from _list_host_edges(snapshot, ref.name, request)
     elif ref.kind in {*ROUTES, "Gateway"}:
-        yield from _of_route(snapshot, ref, request)
+        yield from _list_route_edges(snapshot, ref, request)
     elif ref.kind == "Service":
         yield from (Edge(workload, firm=True) for workload in Service(snapshot, ref).workloads())
         yield from (Edge(reference.target, firm=True) for reference in _references(snapshot, ref))
@@ -72,16 +72,16 @@ def edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
         yield from (Edge(member, firm=False) for member in snapshot.objects if member.namespace == ref.name)
     elif ref.kind == "Node":
         if part(snapshot.get(ref), "spec").get("unschedulable"):
-            yield from (Edge(budget, firm=False) for budget in snapshot.of("PodDisruptionBudget"))
+            yield from (Edge(pdb, firm=False) for pdb in snapshot.of("PodDisruptionBudget"))
     else:
-        yield from _of_any_object(snapshot, ref, request)
+        yield from _list_object_edges(snapshot, ref, request)
 
 
 def _references(snapshot: Snapshot, ref: Ref) -> tuple[Reference, ...]:
     return snapshot.derived(References).of.get(ref, ())
 
 
-def _of_any_object(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
+def _list_object_edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
     item, pods, references = snapshot.get(ref), snapshot.derived(Pods), snapshot.derived(References)
     yield from (Edge(maker, request.symptom == "tls") for maker in references.makers.get(ref, ()))
     for reference in _references(snapshot, ref):
@@ -96,24 +96,26 @@ def _of_any_object(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[E
         Edge(other, firm=False) for other in (*applied(snapshot, ref, item), *owned, *nodes, *autoscalers)
     )
     if ref == request.start and template(item):
-        for budget, declared in snapshot.of("PodDisruptionBudget", ref.namespace).items():
+        for pdb, declared in snapshot.of("PodDisruptionBudget", ref.namespace).items():
             if selects(part(declared, "spec", "selector"), labels(template(item))):
-                yield Edge(budget, firm=False)
+                yield Edge(pdb, firm=False)
 
 
-def _of_host(snapshot: Snapshot, host: str, request: Request) -> Iterator[Edge]:
+def _list_host_edges(snapshot: Snapshot, host: str, request: Request) -> Iterator[Edge]:
     unresolved = request.symptom == "dns"
-    serving = routes(snapshot, host)
-    if not serving and (service := service_named(snapshot, host, "")):
+    host_routes = routes(snapshot, host)
+    if not host_routes and (service := service_named(snapshot, host, "")):
         yield Edge(service, firm=True)
         yield from (Edge(resolver, firm=True) for resolver in messages.resolvers(snapshot) if unresolved)
     elif unresolved:
         # A host's backends play no part in DNS resolution.
         yield from (Edge(server, firm=False) for server in _name_servers(snapshot))
     else:
-        yield from (Edge(route, firm=True) for route in serving)
+        yield from (Edge(route, firm=True) for route in host_routes)
     named = () if unresolved else snapshot.derived(_services_by_hostname).get(host, ())
-    yield from (Edge(holder, firm=True) for holder in (*named, *snapshot.derived(_by_address).get(host, ())))
+    yield from (
+        Edge(holder, firm=True) for holder in (*named, *snapshot.derived(_index_by_address).get(host, ()))
+    )
 
 
 def _name_servers(snapshot: Snapshot) -> Iterator[Ref]:
@@ -134,13 +136,15 @@ def _services_by_hostname(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     return by_name
 
 
-def _by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
+def _index_by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     """Return the Services that request each address, and the nodes that have it."""
     holders = defaultdict[str, list[Ref]](list)
     for service, item in snapshot.of("Service").items():
         annotations = part(item, "metadata", "annotations")
-        asked = (value for key, value in annotations.items() if key.endswith("/loadBalancerIPs"))
-        for address in filter(None, {part(item, "spec").get("loadBalancerIP"), *asked}):
+        requested_addresses = (
+            value for key, value in annotations.items() if key.endswith("/loadBalancerIPs")
+        )
+        for address in filter(None, {part(item, "spec").get("loadBalancerIP"), *requested_addresses}):
             holders[address].append(service)
     for node, item in snapshot.of("Node").items():
         for address in {entry.get("address", "") for entry in parts(item, "status", "addresses")} | {
@@ -150,7 +154,7 @@ def _by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     return holders
 
 
-def _of_route(snapshot: Snapshot, route: Ref, request: Request) -> Iterator[Edge]:
+def _list_route_edges(snapshot: Snapshot, route: Ref, request: Request) -> Iterator[Edge]:
     for_host = [
         reference
         for reference in _references(snapshot, route)
@@ -205,7 +209,7 @@ def backends(snapshot: Snapshot, host: str) -> tuple[tuple[Ref, str, int], ...]:
         dict.fromkeys(
             endpoint
             for route in routes(snapshot, request.host)
-            for edge in _of_route(snapshot, route, request)
+            for edge in _list_route_edges(snapshot, route, request)
             if edge.port and edge.firm
             for endpoint in endpoints(Service(snapshot, edge.target), edge.port)
         )

@@ -31,9 +31,9 @@ from clusterspec.health.snapshot import Snapshot
 
 __all__ = ["Chain", "breaking", "explain", "findings", "roots", "trace", "within_grace"]
 Path = tuple[Ref, ...]
-_MOST_LOOSE_EDGES = 3
+_MAX_LOOSE_EDGES = 3
 """Maximum number of soft dependencies between the start and a suspect."""
-_MOST_FURTHER_CAUSES = 8
+_MAX_OTHER_CAUSES = 8
 _DNS_PORT = 53
 
 
@@ -42,16 +42,16 @@ def findings(snapshot: Snapshot, *, scratch: bool = False) -> tuple[Finding, ...
 
     With `scratch`, also include findings about the temporary objects of scenarios.
     """
-    return snapshot.derived(_lasting if scratch else _lasting_of_the_owner)
+    return snapshot.derived(_list_persistent if scratch else _list_persistent_without_scratch)
 
 
 def within_grace(snapshot: Snapshot) -> tuple[Finding, ...]:
     """Return the findings that do not count yet, because they may be a start or a rollout."""
-    findings = snapshot.derived(_of_scenarios)
+    findings = snapshot.derived(_list_reportable)
     return tuple(finding for finding in findings if finding.young and not _is_scratch(snapshot, finding))
 
 
-def _of_scenarios(snapshot: Snapshot) -> list[Finding]:
+def _list_reportable(snapshot: Snapshot) -> list[Finding]:
     """Return the findings that some scenario reports, in the namespace of the snapshot."""
     return [
         finding
@@ -62,15 +62,19 @@ def _of_scenarios(snapshot: Snapshot) -> list[Finding]:
     ]
 
 
-def _lasting(snapshot: Snapshot) -> tuple[Finding, ...]:
-    return tuple(finding for finding in snapshot.derived(_of_scenarios) if not _is_passing(snapshot, finding))
+def _list_persistent(snapshot: Snapshot) -> tuple[Finding, ...]:
+    return tuple(
+        finding for finding in snapshot.derived(_list_reportable) if not _is_transient(snapshot, finding)
+    )
 
 
-def _lasting_of_the_owner(snapshot: Snapshot) -> tuple[Finding, ...]:
-    return tuple(finding for finding in snapshot.derived(_lasting) if not _is_scratch(snapshot, finding))
+def _list_persistent_without_scratch(snapshot: Snapshot) -> tuple[Finding, ...]:
+    return tuple(
+        finding for finding in snapshot.derived(_list_persistent) if not _is_scratch(snapshot, finding)
+    )
 
 
-def _is_passing(snapshot: Snapshot, finding: Finding) -> bool:
+def _is_transient(snapshot: Snapshot, finding: Finding) -> bool:
     """Whether a finding is transient, such as a Service without endpoints while its only pod starts."""
     if finding.young or finding.rule not in {NO_READY_ENDPOINTS, NOT_FOUND}:
         return finding.young
@@ -89,7 +93,7 @@ def _is_scratch(snapshot: Snapshot, finding: Finding) -> bool:
 def explain(snapshot: Snapshot, finding: Finding) -> Cause:
     """Return the cause of a finding, which may be the finding itself; `Cause.apart` is empty."""
     chains = chains_from(snapshot, (finding,))
-    first, *others = (_cause(snapshot, (finding.object,), chain, firm=True) for chain in chains)
+    first, *others = (_build_cause(snapshot, (finding.object,), chain, firm=True) for chain in chains)
     return replace(first, others=tuple(others))
 
 
@@ -103,10 +107,10 @@ def roots(snapshot: Snapshot) -> tuple[Cause, ...]:
             symptoms = tuple(dict.fromkeys((*earlier.symptoms, *cause.symptoms)))
             with_longer_path = cause if len(cause.path) > len(earlier.path) else earlier
             by_root[cause.finding] = replace(with_longer_path, symptoms=symptoms, others=())
-    return tuple(sorted(by_root.values(), key=_gravest_first))
+    return tuple(sorted(by_root.values(), key=_rank_by_severity))
 
 
-def _gravest_first(cause: Cause) -> tuple[bool, int]:
+def _rank_by_severity(cause: Cause) -> tuple[bool, int]:
     return bool(cause.finding and cause.finding.latent), -len(cause.symptoms)
 
 
@@ -123,9 +127,9 @@ def trace(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> Cause:
 
     """
     request = Request.of(start, symptom)
-    found, healthy_path = _search(snapshot, request)
+    candidates, healthy_path = _search(snapshot, request)
     nearest: dict[Finding | None, Cause] = {}
-    for cause in found:
+    for cause in candidates:
         nearest.setdefault(cause.finding, cause)
     confirmed = [cause for cause in nearest.values() if cause.certainty == "cause"]
     first, *others = confirmed or [*nearest.values()] or [Cause(request.start, "unknown", path=healthy_path)]
@@ -133,7 +137,7 @@ def trace(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> Cause:
     unexplained = (finding for finding in findings(snapshot) if finding not in explained)
     return replace(
         first,
-        others=tuple(others[:_MOST_FURTHER_CAUSES]),
+        others=tuple(others[:_MAX_OTHER_CAUSES]),
         apart=tuple(
             finding for finding in unexplained if explain(snapshot, finding).finding not in explained
         ),
@@ -147,12 +151,12 @@ def breaking(snapshot: Snapshot, host: str) -> tuple[Cause, ...]:
     If there are none, return one "unknown" cause with the healthy path to the host's pods.
     """
     request = Request.of(host)
-    found, healthy_path = _search(snapshot, request)
-    counting = snapshot.derived(_problems)
+    candidates, healthy_path = _search(snapshot, request)
+    problems = snapshot.derived(_problems)
     broken = (
         cause
-        for cause in found
-        if cause.certainty == "cause" and (*cause.symptoms, cause.finding)[0] in counting
+        for cause in candidates
+        if cause.certainty == "cause" and (*cause.symptoms, cause.finding)[0] in problems
     )
     return tuple(broken) or (Cause(request.start, "unknown", path=healthy_path),)
 
@@ -163,7 +167,7 @@ def _problems(snapshot: Snapshot) -> set[Finding]:
 
 def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], Path]:
     """Return the causes and suspects behind a start, the nearest first, and the first firm path to a workload."""
-    found: list[Cause] = []
+    candidates: list[Cause] = []
     healthy_path: Path = ()
     queue = deque[tuple[Path, int]]([((request.start,), 0)])
     visited = set[tuple[Ref, Ref | None, bool]]()
@@ -171,25 +175,25 @@ def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], Path]:
         path, loose_edges = queue.popleft()
         ref = path[-1]
         causes, broken = _causes_at(snapshot, path, request, firm_path=not loose_edges)
-        found += causes
+        candidates += causes
         if not healthy_path and not loose_edges and ref in snapshot.derived(Pods).of:
             healthy_path = path
         # A route has several backends, and a finding may be about only one of them.
         if broken and ref.kind not in ROUTES:
             continue
         for edge in edges(snapshot, ref, request):
-            further = loose_edges + (not edge.firm)
+            loose_count = loose_edges + (not edge.firm)
             # A finding about one of these kinds may affect only some of its users.
             user = ref if edge.target.kind in {"Secret", "ConfigMap", "Service"} else None
-            visit = (edge.target, user, not further)
-            if visit in visited or edge.target in path or further > _MOST_LOOSE_EDGES:
+            visit = (edge.target, user, not loose_count)
+            if visit in visited or edge.target in path or loose_count > _MAX_LOOSE_EDGES:
                 continue
             visited.add(visit)
-            queue.append(((*path, edge.target), further))
+            queue.append(((*path, edge.target), loose_count))
             if not loose_edges and request.symptom != "tls":
                 blocking = _blocking_policies(snapshot, ref, edge)
-                found += (_cause(snapshot, path, (policy,), firm=False) for policy in blocking)
-    return found or [*_unrouted(snapshot, request)], healthy_path or (request.start,)
+                candidates += (_build_cause(snapshot, path, (policy,), firm=False) for policy in blocking)
+    return candidates or [*_suspect_missing_route(snapshot, request)], healthy_path or (request.start,)
 
 
 def _causes_at(
@@ -204,7 +208,8 @@ def _causes_at(
         only_a_risk = finding.latent and finding.aside
         if breaks or finding.suspect or (finding.check != "other" and not finding.young and not only_a_risk):
             causes += (
-                _cause(snapshot, path, chain, firm=breaks) for chain in chains_from(snapshot, (finding,))
+                _build_cause(snapshot, path, chain, firm=breaks)
+                for chain in chains_from(snapshot, (finding,))
             )
         broken |= breaks
     return causes, broken
@@ -228,22 +233,22 @@ def _breaks(snapshot: Snapshot, finding: Finding, path: Path, request: Request) 
         for reference in snapshot.derived(References).of.get(request.start, ())
     )
     # A possibly intended state does not break a workload that has pods.
-    may_be_meant = (
+    may_be_intended = (
         finding.check == "other" and finding.object in snapshot.derived(Pods).of and previous.kind != "Pod"
     )
-    return blocks_renewal or supplies_start or not (finding.latent or may_be_meant)
+    return blocks_renewal or supplies_start or not (finding.latent or may_be_intended)
 
 
 def _has_healthy_pod(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether a Service still has a healthy pod, in which case a broken pod is only a suspect."""
     service = Service(snapshot, ref)
-    troubled = {
+    unhealthy_pods = {
         pod
         for workload in service.workloads()
         for finding in findings_at(snapshot, workload, None)
         for pod in finding.related
     }
-    return any(is_ready(item) and pod not in troubled for pod, item in service.pods().items())
+    return any(is_ready(item) and pod not in unhealthy_pods for pod, item in service.pods().items())
 
 
 def _blocking_policies(snapshot: Snapshot, client: Ref, edge: Edge) -> Iterator[Finding]:
@@ -266,7 +271,7 @@ def _blocking_policies(snapshot: Snapshot, client: Ref, edge: Edge) -> Iterator[
             yield from policies.between(snapshot, client, resolver, _DNS_PORT)
 
 
-def _unrouted(snapshot: Snapshot, request: Request) -> Iterator[Cause]:
+def _suspect_missing_route(snapshot: Snapshot, request: Request) -> Iterator[Cause]:
     """Suspect a missing route if the host has none but other hosts in its domain do."""
     domain = request.host.partition(".")[2]
     answered = request.symptom in {"http", "tls"}
@@ -274,11 +279,13 @@ def _unrouted(snapshot: Snapshot, request: Request) -> Iterator[Cause]:
         return
     routed = (host for kind in ROUTES for item in snapshot.of(kind).values() for host in hosts(item))
     if any(host.partition(".")[2] == domain for host in routed):
-        finding = Finding.of(HOST_NOT_ROUTED, request.start, "no Ingress or route serves this host", suspect=True)
+        finding = Finding.of(
+            HOST_NOT_ROUTED, request.start, "no Ingress or route serves this host", suspect=True
+        )
         yield Cause(request.start, "suspect", finding, (request.start,))
 
 
-def _cause(snapshot: Snapshot, path: Path, chain: Chain, *, firm: bool) -> Cause:
+def _build_cause(snapshot: Snapshot, path: Path, chain: Chain, *, firm: bool) -> Cause:
     root = chain[-1]
     references = snapshot.derived(References).of.get(root.object, ())
     settings = (

@@ -38,7 +38,8 @@ INIT_CONTAINER_HANGS = Rule(
 )
 FORBIDDEN = Rule(
     "Forbidden",
-    summary="The API server denies a ServiceAccount's request. This is a problem if no role grants the permission or the container fails.",
+    summary="The API server denies a ServiceAccount's request. This is a problem if no role grants the "
+    "permission or the container fails.",
     remediation="If the workload needs this permission, bind a role that grants it to the ServiceAccount.",
     failing='A controller keeps logging that its ServiceAccount `cannot list resource "secrets"`.',
     harmless="The error was logged once, before its RoleBinding was applied.",
@@ -90,21 +91,23 @@ class ContainerLog:
 
     def complaint(self) -> str:
         """Return the main error, or a repeated last line; "" if there is neither."""
-        telling = crashes.telling_text(self.text)
-        repeated = _DIGITS.sub("", self.text).count(_DIGITS.sub("", telling)) >= _REPEATS
-        return line(telling) if repeated or crashes.error_lines(self.text) else ""
+        key_line = crashes.telling_text(self.text)
+        repeated = _DIGITS.sub("", self.text).count(_DIGITS.sub("", key_line)) >= _REPEATS
+        return line(key_line) if repeated or crashes.error_lines(self.text) else ""
 
     def called(self) -> list[Ref]:
         """Return the Services that the container's settings name."""
         spec = {**part(self.snapshot.get(self.pod), "spec"), "containers": [self._spec], "initContainers": []}
         references = of_pod(self.snapshot, self.pod.namespace, {"spec": spec})
-        return [*dict.fromkeys(found.target for found in references if found.target.kind == "Service")]
+        return [
+            *dict.fromkeys(reference.target for reference in references if reference.target.kind == "Service")
+        ]
 
     def quoted(self) -> list[Evidence]:
         """Quote the last lines, preceded by the most informative line if that came earlier."""
         lines = [line(text) for text in self.text.splitlines() if text.strip()][-_QUOTED_LINES:]
-        telling = crashes.telling_line(self.text)
-        chosen = dict.fromkeys(lines if telling in lines or not telling else (telling, *lines))
+        key_line = crashes.telling_line(self.text)
+        chosen = dict.fromkeys(lines if key_line in lines or not key_line else (key_line, *lines))
         quote = of_log(
             self.pod, self.container, "\n".join(chosen), is_termination_message=self.is_termination_message
         )
@@ -116,30 +119,32 @@ class ContainerLog:
         `server_fails` means that the probe gets a 5xx response, which suggests an unavailable backend.
         """
         snapshot, errors = self.snapshot, replace(self, text=self.last_errors())
-        telling, hangs = crashes.telling_line(self.text), found.rule is INIT_CONTAINER_HANGS
+        key_line, hangs = crashes.telling_line(self.text), found.rule is INIT_CONTAINER_HANGS
         because, called = list(messages.unreached(snapshot, errors.text, self.pod.namespace)), self.called()
-        lacks_a_server = server_fails or messages.NO_CONNECTION.search(telling)
-        if hangs or (not because and lacks_a_server and not self._names_a_stranger(telling)):
+        lacks_a_server = server_fails or messages.NO_CONNECTION.search(key_line)
+        if hangs or (not because and lacks_a_server and not self._names_external_host(key_line)):
             because += (service for service in called if hangs or service in snapshot.objects)
         level: Level = "warning" if found.young else found.level
-        proved = [*errors.forbidden(level), *errors.full(level)]
-        for quote in replace(self, text=errors.text or telling).quoted():
-            proved += values.blamed(snapshot, self.pod, self.container, quote)
+        proven_findings = [*errors.forbidden(level), *errors.full(level)]
+        for quote in replace(self, text=errors.text or key_line).quoted():
+            proven_findings += values.blamed(snapshot, self.pod, self.container, quote)
         unresolved = bool(messages.NO_NAME.search(errors.text))
         if unresolved or hangs:
-            proved += errors.absent([service for service in because if snapshot.lacks(service)], called)
-        if own := own_name_servers(snapshot, snapshot.get(self.pod)):
-            found = self._with_name_servers(found, own, because if unresolved else ())
+            proven_findings += errors.absent(
+                [service for service in because if snapshot.lacks(service)], called
+            )
+        if name_servers := own_name_servers(snapshot, snapshot.get(self.pod)):
+            found = self._with_name_servers(found, name_servers, because if unresolved else ())
         elif unresolved:
             because += messages.resolvers(snapshot)
         yield replace(
             found,
             evidence=(*found.evidence, *self.quoted()),
-            because=tuple(dict.fromkeys((*(finding.object for finding in proved), *because))),
+            because=tuple(dict.fromkeys((*(finding.object for finding in proven_findings), *because))),
         )
-        yield from map(self.of_workload, proved)
+        yield from map(self.of_workload, proven_findings)
 
-    def _names_a_stranger(self, error: str) -> bool:
+    def _names_external_host(self, error: str) -> bool:
         """Whether a failed connection went to a host outside the cluster, and so to no Service."""
         hosts = [host for host, _ in addresses(error) if "." in host and host[-1].isalpha()]
         inside = (
@@ -152,35 +157,38 @@ class ContainerLog:
         """Return a finding on another object as one that concerns only this workload."""
         return replace(finding, related=(self.workload,), needed_by=(self.workload,))
 
-    def _with_name_servers(self, found: Finding, own: str, unresolved: Sequence[Ref]) -> Finding:
+    def _with_name_servers(self, finding: Finding, name_servers: str, unresolved: Sequence[Ref]) -> Finding:
         spec = part(self.snapshot.get(self.pod), "spec")
         if existing := [service for service in unresolved if service in self.snapshot.objects]:
             policy = "ClusterFirstWithHostNet" if spec.get("hostNetwork") else "ClusterFirst"
             return replace(
-                found,
-                message=f"{found.message}; {existing[0]} exists, but the pod queries {own}",
+                finding,
+                message=f"{finding.message}; {existing[0]} exists, but the pod queries {name_servers}",
                 remediation=f"Set its dnsPolicy to {policy}: `{self.workload.kubectl('edit')}`",
             )
         # Node agents normally use the node's resolver, so suspect it only after a failed lookup.
-        by_hand = spec.get("dnsPolicy") == "None"
-        if messages.NO_NAME.search(self.text) or (by_hand and self._may_lack_a_connection()):
-            return replace(found, message=f"{found.message}; possible cause: the pod queries {own}, not the cluster's DNS")
-        return found
+        has_custom_dns = spec.get("dnsPolicy") == "None"
+        if messages.NO_NAME.search(self.text) or (has_custom_dns and self._may_lack_a_connection()):
+            return replace(
+                finding,
+                message=f"{finding.message}; possible cause: the pod queries {name_servers}, not the cluster's DNS",
+            )
+        return finding
 
     def _may_lack_a_connection(self) -> bool:
         """Whether the log reports a connection failure, or no other known kind of failure."""
-        telling = crashes.telling_line(self.text)
-        return bool(messages.NO_CONNECTION.search(self.text)) or crashes.mechanism_of(telling) is None
+        key_line = crashes.telling_line(self.text)
+        return bool(messages.NO_CONNECTION.search(self.text)) or crashes.mechanism_of(key_line) is None
 
     def forbidden(self, level: Level) -> Iterator[Finding]:
         """Report a ServiceAccount whose request was denied, unless a role now grants the permission."""
         for text in reversed(self.text.splitlines()):
-            said = rights.FORBIDDEN.search(text)
-            if said and (denial := rights.denial(self.snapshot, text)) != "granted":
+            match = rights.FORBIDDEN.search(text)
+            if match and (denial := rights.denial(self.snapshot, text)) != "granted":
                 yield Finding.of(
                     FORBIDDEN,
-                    Ref("ServiceAccount", said[1], said[2]),
-                    f"the API server denies a request from {self.workload}: {line(said[0])}",
+                    Ref("ServiceAccount", match[1], match[2]),
+                    f"the API server denies a request from {self.workload}: {line(match[0])}",
                     *self.quoted(),
                     level="problem" if denial == "confirmed" else level,
                 )
@@ -188,19 +196,19 @@ class ContainerLog:
 
     def full(self, level: Level) -> Iterator[Finding]:
         """Report the full PVC: the one mounted at the error's path, or the only PVC if there is no path."""
-        said = next(filter(FULL.search, self.text.splitlines()), "")
-        if not said:
+        error_line = next(filter(FULL.search, self.text.splitlines()), "")
+        if not error_line:
             return
         volumes = parts(self.snapshot.get(self.pod), "spec", "volumes")
         claims = {
             volume["name"]: part(volume, "persistentVolumeClaim").get("claimName") for volume in volumes
         }
         mounts = [mount for mount in parts(self._spec, "volumeMounts") if claims.get(mount["name"])]
-        if len(mounts) > 1 or _A_PATH.search(said):
-            mounts = [mount for mount in mounts if mount["mountPath"] in said]
+        if len(mounts) > 1 or _A_PATH.search(error_line):
+            mounts = [mount for mount in mounts if mount["mountPath"] in error_line]
         for mount in mounts:
             claim = Ref("PersistentVolumeClaim", self.pod.namespace, str(claims[mount["name"]]))
-            yield Finding.of(VOLUME_FULL, claim, line(said), *self.quoted(), level=level)
+            yield Finding.of(VOLUME_FULL, claim, line(error_line), *self.quoted(), level=level)
 
     def absent(self, services: Sequence[Ref], called: Sequence[Ref]) -> Iterator[Finding]:
         """Report missing Services that the configuration names, or that the log clearly uses as hosts."""
@@ -214,8 +222,8 @@ class ContainerLog:
 
 def last_words(snapshot: Snapshot, workload: Ref, pod: Ref, status: JsonObject) -> ContainerLog:
     """Return a terminated container's log, or its termination message if that is more informative."""
-    name, runs, end = status["name"], "running" in part(status, "state"), restarts.last_end(status)
-    text = snapshot.log(pod, name, previous=runs) or snapshot.log(pod, name, previous=not runs)
+    name, is_running, end = status["name"], "running" in part(status, "state"), restarts.last_end(status)
+    text = snapshot.log(pod, name, previous=is_running) or snapshot.log(pod, name, previous=not is_running)
     message = "" if end.get("reason") in restarts.NOT_EXECUTED else str(end.get("message") or "")
     is_lost = not text.strip() or text.startswith(_LOG_IS_GONE)
     tells_more = crashes.error_lines(message) and not crashes.error_lines(text)

@@ -26,22 +26,22 @@ def raised(snapshot: Snapshot, log: Log, finding: Finding) -> Finding:
     """Escalate a recurring error to a problem if a broken Service or failing probe confirms it."""
     for text in filter(origins.cannot_connect, finding.evidence[0].text.splitlines()):
         for service in messages.unreached(snapshot, text, log.pod.namespace, anywhere=False):
-            if fact := _why_unreachable(snapshot, service, text):
+            if fact := _explain_unreachable(snapshot, service, text):
                 return replace(finding, level="problem", message=f"{finding.message}; {service} {fact}")
     ready_for = snapshot.age(condition(snapshot.get(log.pod), "Ready").get("lastTransitionTime"))
     for event in snapshot.events(log.pod, "Unhealthy"):
-        own = table(event, "involvedObject").get("fieldPath", "") in {
+        is_same_container = table(event, "involvedObject").get("fieldPath", "") in {
             "",
             f"spec.containers{{{log.container}}}",
         }
         # Probes also fail while a container starts.
         recent = snapshot.age(last_seen(event)) < min(ready_for, _RECENT_SECONDS)
-        if own and recent and (event.get("count") or 1) >= _FAILED_PROBES:
+        if is_same_container and recent and (event.get("count") or 1) >= _FAILED_PROBES:
             return replace(finding, level="problem", evidence=(*finding.evidence, of_event(log.pod, event)))
     return finding
 
 
-def _why_unreachable(snapshot: Snapshot, service: Ref, text: str) -> str:
+def _explain_unreachable(snapshot: Snapshot, service: Ref, text: str) -> str:
     if snapshot.lacks(service):
         # A bare name may also be that of a machine outside the cluster.
         qualified = f"{service.name}.{service.namespace}" in text
@@ -62,7 +62,8 @@ def with_causes(snapshot: Snapshot, log: Log, finding: Finding) -> Iterator[Find
     servers = own_name_servers(snapshot, snapshot.get(log.pod))
     if servers and messages.NO_NAME.search(finding.evidence[0].text):
         finding = replace(
-            finding, message=f"{finding.message}; possible cause: the pod queries {servers}, not the cluster's DNS"
+            finding,
+            message=f"{finding.message}; possible cause: the pod queries {servers}, not the cluster's DNS",
         )
     yield replace(finding, because=(*(cause.object for cause in causes), *finding.because))
     yield from causes

@@ -23,10 +23,10 @@ _OBJECT_KEYS = (
 def is_one(snapshot: Snapshot, pod: Ref) -> bool:
     """Whether a pod's ServiceAccount has a ClusterRoleBinding."""
     account = table(snapshot.get(pod), "spec").get("serviceAccountName") or "default"
-    return (pod.namespace, account) in snapshot.derived(_accounts)
+    return (pod.namespace, account) in snapshot.derived(_list_cluster_service_accounts)
 
 
-def _accounts(snapshot: Snapshot) -> set[tuple[str, str]]:
+def _list_cluster_service_accounts(snapshot: Snapshot) -> set[tuple[str, str]]:
     return {
         (subject.get("namespace", ""), subject["name"])
         for binding in snapshot.of("ClusterRoleBinding").values()
@@ -36,11 +36,11 @@ def _accounts(snapshot: Snapshot) -> set[tuple[str, str]]:
 
 def said_of(snapshot: Snapshot, ref: Ref) -> tuple[Evidence, ...]:
     """Return the last error of a controller that names an object and its kind."""
-    errors = snapshot.derived(_errors).get((ref.namespace, ref.name), ())
+    errors = snapshot.derived(_index_errors).get((ref.namespace, ref.name), ())
     return tuple(error for error in errors if ref.kind.lower() in error.text.lower())[-1:]
 
 
-def _errors(snapshot: Snapshot) -> dict[tuple[str, str], list[Evidence]]:
+def _index_errors(snapshot: Snapshot) -> dict[tuple[str, str], list[Evidence]]:
     by_object = defaultdict[tuple[str, str], list[Evidence]](list)
     for log in (log for log in snapshot.logs if log.errors and is_one(snapshot, log.pod)):
         source = f"error of {snapshot.derived(Pods).top(log.pod)}"

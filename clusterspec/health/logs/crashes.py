@@ -56,15 +56,15 @@ def telling_text(log: str) -> str:
     texts = _without_frames(log)
     errors = _last_failure(texts)
     for kind in (_CAUSED_BY.match, _PANIC.match):
-        if found := [text for text in errors if kind(text)]:
-            return found[-1]
+        if matches := [text for text in errors if kind(text)]:
+            return matches[-1]
     if fatal := [text for text in errors if levels.is_fatal(text[:_LINE_CHARACTERS])]:
         return fatal[-1]
     exceptions = [text for text in errors if _EXCEPTION.match(text)]
-    grave = [text for text in errors if lines.level(text) != "warning"]
+    severe_errors = [text for text in errors if lines.level(text) != "warning"]
     # The last error is often only advice, or an exception that wraps the one with the cause.
-    latest_first = (exceptions or grave or errors)[-_LAST_ERRORS:][::-1]
-    return min(latest_first, key=_vagueness, default=_refused_option(log) or _last_line(texts, log))
+    latest_first = (exceptions or severe_errors or errors)[-_LAST_ERRORS:][::-1]
+    return min(latest_first, key=_rank_vagueness, default=_refused_option(log) or _last_line(texts, log))
 
 
 def _last_line(texts: list[str], log: str) -> str:
@@ -82,7 +82,7 @@ def _refused_option(log: str) -> str:
 
 def error_lines(log: str) -> list[str]:
     """Return the error lines, oldest first, without stack frames and informational lines."""
-    return [text for text in _without_frames(log) if _complains(text)]
+    return [text for text in _without_frames(log) if _is_error_line(text)]
 
 
 def mechanism_of(text: str) -> Rule | None:
@@ -102,26 +102,26 @@ def _without_frames(log: str) -> list[str]:
     return texts
 
 
-def _complains(text: str) -> bool:
+def _is_error_line(text: str) -> bool:
     level, words = lines.level(text), levels.without_zero_counts(text[:_LINE_CHARACTERS])
     if _CAUSED_BY.match(text) or _PANIC.match(text) or _EXCEPTION.match(text):
         return True
     if level == "info" or not (level == "error" or signatures.failure_in(words) or _COMPLAINT.search(words)):
         return False
     # A lost connection or a cancellation can make a program exit, but a client's error does not.
-    visitor = origins.is_inbound(words) and not origins.is_own(words)
-    return not visitor or levels.is_fatal(words)
+    is_client_error = origins.is_inbound(words) and not origins.is_own(words)
+    return not is_client_error or levels.is_fatal(words)
 
 
 def _last_failure(texts: list[str]) -> list[str]:
     """Return the last group of nearby error lines."""
-    places = [place for place, text in enumerate(texts) if _complains(text)]
-    first = len(places) - 1
-    while first > 0 and places[first] - places[first - 1] <= _SAME_FAILURE_LINES:
+    indexes = [index for index, text in enumerate(texts) if _is_error_line(text)]
+    first = len(indexes) - 1
+    while first > 0 and indexes[first] - indexes[first - 1] <= _SAME_FAILURE_LINES:
         first -= 1
-    return [texts[place] for place in places[max(first, 0) :]]
+    return [texts[index] for index in indexes[max(first, 0) :]]
 
 
-def _vagueness(text: str) -> tuple[bool, bool]:
+def _rank_vagueness(text: str) -> tuple[bool, bool]:
     message = _LEVEL_WORD.sub("", text[:_LINE_CHARACTERS])
     return not signatures.failure_in(message), not _COMPLAINT.search(message)

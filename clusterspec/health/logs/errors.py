@@ -46,24 +46,30 @@ _JUST_NOW_SECONDS = 120
 
 def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
     """Report recurring errors and errors in successful Jobs, unless a known finding explains them."""
-    explained = _explained(known)
+    explained = _collect_explained_objects(known)
     for log in (log for log in snapshot.logs if log.errors):
         workload, pod = snapshot.derived(Pods).top(log.pod), snapshot.get(log.pod)
         if workload in explained:
             continue
         errors = [
-            times for times in _errors(snapshot, log) if _is_own(snapshot, log.pod, times[-1].text, explained)
+            occurrences
+            for occurrences in _list_errors(snapshot, log)
+            if _is_own(snapshot, log.pod, occurrences[-1].text, explained)
         ]
-        grave = [times for times in errors if _is_grave(times[-1].text)]
-        if is_ready(pod) and (going_on := [times for times in errors if len(times) > 1]):
-            since = min(times[0].at for times in going_on)
+        severe_errors = [occurrences for occurrences in errors if _is_severe(occurrences[-1].text)]
+        if is_ready(pod) and (
+            recurring_errors := [occurrences for occurrences in errors if len(occurrences) > 1]
+        ):
+            since = min(occurrences[0].at for occurrences in recurring_errors)
             state = f"is ready, but has been logging errors since {since:%H:%M} UTC"
-            finding = _finding(snapshot, log, going_on, state)
+            finding = _build_finding(snapshot, log, recurring_errors, state)
             yield from confirmations.with_causes(snapshot, log, confirmations.raised(snapshot, log, finding))
         elif is_ready(pod) and log.ends_in_error:
-            yield from _final_error(snapshot, log, grave)
-        elif table(pod, "status").get("phase") == "Succeeded" and grave:
-            finding = _finding(snapshot, log, grave, "ended with exit code 0 after an error", JOB_HIDES_ERROR)
+            yield from _check_final_error(snapshot, log, severe_errors)
+        elif table(pod, "status").get("phase") == "Succeeded" and severe_errors:
+            finding = _build_finding(
+                snapshot, log, severe_errors, "ended with exit code 0 after an error", JOB_HIDES_ERROR
+            )
             yield replace(finding, because=())
 
 
@@ -73,17 +79,17 @@ def last_logged(snapshot: Snapshot, pod: Ref) -> Finding | None:
     The failed request confirms a recent error, which is therefore a problem. An older error is only a suspect.
     """
     top = snapshot.derived(Pods).top
-    logs = [(log, _errors(snapshot, log)) for log in snapshot.logs if top(log.pod) == top(pod)]
+    logs = [(log, _list_errors(snapshot, log)) for log in snapshot.logs if top(log.pod) == top(pod)]
     logs = [(log, errors) for log, errors in logs if errors]
     if not logs:
         return None
     log, errors = max(logs, key=lambda pair: pair[1][0][-1].at)
-    recent = [times for times in errors if snapshot.age(times[-1].at) < _JUST_NOW_SECONDS]
-    finding = _finding(snapshot, log, recent or errors, "logs")
+    recent = [occurrences for occurrences in errors if snapshot.age(occurrences[-1].at) < _JUST_NOW_SECONDS]
+    finding = _build_finding(snapshot, log, recent or errors, "logs")
     return replace(finding, suspect=not recent, level="problem" if recent else "warning")
 
 
-def _explained(known: Collection[Finding]) -> set[Ref]:
+def _collect_explained_objects(known: Collection[Finding]) -> set[Ref]:
     """Return the objects that are known to fail, and the workloads whose logs another finding quotes."""
     explained = set[Ref]()
     for finding in (
@@ -97,28 +103,32 @@ def _explained(known: Collection[Finding]) -> set[Ref]:
     return explained
 
 
-def _errors(snapshot: Snapshot, log: Log) -> list[list[Line]]:
+def _list_errors(snapshot: Snapshot, log: Log) -> list[list[Line]]:
     pod = snapshot.get(log.pod)
     errors = loglines.repeated(log.errors)
-    return [times for times in errors if not harmless_errors.is_harmless(pod, log.container, times)]
+    return [
+        occurrences
+        for occurrences in errors
+        if not harmless_errors.is_harmless(pod, log.container, occurrences)
+    ]
 
 
-def _final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) -> Iterator[Finding]:
+def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) -> Iterator[Finding]:
     workload, lines = snapshot.derived(Pods).top(log.pod), loglines.stamped(log.errors)
-    last = [times for times in errors if (lines[-1].at - times[-1].at).total_seconds() <= 1]
+    last = [occurrences for occurrences in errors if (lines[-1].at - occurrences[-1].at).total_seconds() <= 1]
     if workload.kind in {"CronJob", "Job"}:
         if last and final_errors.hangs(snapshot, workload, last[0][-1]):
-            yield _finding(
+            yield _build_finding(
                 snapshot, log, last, "is still running and blocks the next Job after this error", JOB_HANGS
             )
     # A controller's retry that succeeds is silent.
     elif not controllers.is_one(snapshot, log.pod):
-        states = (final_errors.why_it_counts(snapshot, log.pod, times[-1]) for times in last)
+        states = (final_errors.why_it_counts(snapshot, log.pod, occurrences[-1]) for occurrences in last)
         if state := next(filter(None, states), ""):
-            yield from confirmations.with_causes(snapshot, log, _finding(snapshot, log, last, state))
+            yield from confirmations.with_causes(snapshot, log, _build_finding(snapshot, log, last, state))
 
 
-def _is_grave(text: str) -> bool:
+def _is_severe(text: str) -> bool:
     return loglines.level(text) != "warning" and not _EXPECTED_BY_SCRIPT.search(text)
 
 
@@ -126,11 +136,11 @@ def _is_own(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) ->
     """Whether an error concerns the pod itself, not an object it reconciles or a backend it proxies."""
     if SCRATCH.search(text):
         return False
-    served = _RECONCILED_OBJECT.search(text)
+    reconciled = _RECONCILED_OBJECT.search(text)
     if (
-        served
-        and snapshot.knows(served[1], pod.namespace)
-        and not any(ref.name == served[2] for ref in snapshot.of(served[1]))
+        reconciled
+        and snapshot.knows(reconciled[1], pod.namespace)
+        and not any(ref.name == reconciled[2] for ref in snapshot.of(reconciled[1]))
     ):
         return False  # the object has been deleted since the last retry
     if not controllers.is_one(snapshot, pod):
@@ -139,21 +149,24 @@ def _is_own(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) ->
     return others.isdisjoint(_WORD.findall(text)) and not loglines.fails_request(text)
 
 
-def _finding(
+def _build_finding(
     snapshot: Snapshot, log: Log, errors: Sequence[Times], state: str, rule: Rule | None = None
 ) -> Finding:
     """Build a finding that quotes all errors. A recognized error comes first and sets the default rule."""
-    times = min(
+    occurrences = min(
         errors,
-        key=lambda times: (loglines.fails_request(times[-1].text), not loglines.rule_of(times[-1].text)),
+        key=lambda occurrences: (
+            loglines.fails_request(occurrences[-1].text),
+            not loglines.rule_of(occurrences[-1].text),
+        ),
     )
-    quoted = "\n".join(line(times[-1].text) for times in reversed(errors))
+    quoted = "\n".join(line(occurrences[-1].text) for occurrences in reversed(errors))
     return Finding.of(
-        rule or loglines.rule_of(times[-1].text) or ERROR_LOGGED,
+        rule or loglines.rule_of(occurrences[-1].text) or ERROR_LOGGED,
         snapshot.derived(Pods).top(log.pod),
-        f"container {log.container} {state}: {line(times[-1].text)}",
+        f"container {log.container} {state}: {line(occurrences[-1].text)}",
         of_log(log.pod, log.container, quoted),
         because=dict.fromkeys(messages.unreached(snapshot, quoted, log.pod.namespace)),
-        since=f"{times[0].at:%Y-%m-%dT%H:%M:%SZ}",
+        since=f"{occurrences[0].at:%Y-%m-%dT%H:%M:%SZ}",
         aside=True,
     )

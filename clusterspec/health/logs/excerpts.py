@@ -22,9 +22,9 @@ from clusterspec.text import clean
 TAIL = 40
 """Number of log lines kept for a failing container."""
 _KEPT_CHARACTERS = 32_000
-_OF_FAILING = {"tailLines": 400, "limitBytes": 400_000}
+_FAILING_LOG_OPTIONS = {"tailLines": 400, "limitBytes": 400_000}
 """The cause of a crash may be followed by hundreds of stack frames."""
-_OF_JOB = {"tailLines": 8, "limitBytes": 32_000}
+_JOB_LOG_OPTIONS = {"tailLines": 8, "limitBytes": 32_000}
 _SINCE_CHANGE = {"tailLines": 5000, "limitBytes": 2_000_000}
 """The end of the log, since a later reload may have succeeded."""
 _WITHOUT_TIMES = {"tailLines": 100, "limitBytes": 200_000}
@@ -52,20 +52,20 @@ def gather(
         working=working[: selection.MOST_WORKING],
         changed=dict([*changed.items()][: selection.MOST_FAILING]),
     )
-    answers = at_once(reader.answer, reader.runs, most=AT_ONCE)
+    excerpts = at_once(reader.answer, reader.runs, most=AT_ONCE)
     unread = {
         (run.pod, run.container): NotRead(
             Why.BEYOND_LIMIT if present is None or run in present else Why.NOT_IN_FILE
         )
         for run in (*(runs[0] for runs in failing), *working, *changed)
-        if run not in answers
+        if run not in excerpts
     }
     logs: list[Log] = []
-    for run, (log, failure) in answers.items():
+    for run, (log, failure) in excerpts.items():
         if log.text.strip() or log.errors:
             logs.append(log)
         # In a crash loop, either the current or the previous log is enough.
-        other = answers.get(run._replace(previous=not run.previous))
+        other = excerpts.get(run._replace(previous=not run.previous))
         if failure and not (other and other[0].text.strip()):
             unread.setdefault((run.pod, run.container), failure)
     return logs, [UnreadLog(*place, failure.why.value, failure.detail) for place, failure in unread.items()]
@@ -89,53 +89,53 @@ class _Reader:
     def answer(self, run: Run) -> tuple[Log, NotRead | None]:
         """Return the excerpt of a log, and the error if it could not be read completely."""
         read = partial(self._source.read, run)
-        tail, proofs, errors, ends_in_error, failure = "", [""], "", False, None
+        tail, evidence_lines, errors, ends_in_error, failure = "", [""], "", False, None
         try:
             if run.pod in k8up.last_pods(self._snapshot):
                 return Log(run.pod, run.container, k8up.excerpt(clean(read(**k8up.TAIL)))), None
             if run in self._failing:
-                tail = _end_of_failure(read(**_OF_FAILING))
+                tail = _excerpt_failure(read(**_FAILING_LOG_OPTIONS))
             now = self._source.read_at(run) if run in self._working or run in self._changed else None
             if run in self._working and now:
-                proofs[0], errors, ends_in_error = self._of_working(run.pod, read, now)
+                evidence_lines[0], errors, ends_in_error = self._read_healthy(run.pod, read, now)
             elif run in self._working:
-                proofs[0], failure = self._without_times(run.pod, read)
+                evidence_lines[0], failure = self._read_without_timestamps(run.pod, read)
             if run in self._changed and run not in self._failing:
-                proofs += reloads.rejection(read(sinceTime=self._changed[run], **_SINCE_CHANGE))
+                evidence_lines += reloads.rejection(read(sinceTime=self._changed[run], **_SINCE_CHANGE))
         except NotRead as error:
             failure = error
-        text = tail if run in self._failing else "\n".join(proofs).strip()
+        text = tail if run in self._failing else "\n".join(evidence_lines).strip()
         return Log(run.pod, run.container, text, run.previous, errors, ends_in_error), failure
 
-    def _of_working(self, pod: Ref, read: Callable[..., str], now: datetime) -> tuple[str, str, bool]:
+    def _read_healthy(self, pod: Ref, read: Callable[..., str], now: datetime) -> tuple[str, str, bool]:
         if not is_ready(self._snapshot.get(pod)):
-            end = read(timestamps="true", **_OF_JOB)
+            end = read(timestamps="true", **_JOB_LOG_OPTIONS)
             return loglines.omissions(loglines.stamped(end)), last_errors(end, now), False
         lines = loglines.latest(partial(read, timestamps="true"), now)
         recent = "\n".join(line.text for line in lines if (now - line.at).total_seconds() < _RECENT_SECONDS)
         errors = loglines.excerpt(lines, now, operator=controllers.is_one(self._snapshot, pod))
         return complaints(self._snapshot, pod, recent), errors, bool(errors) and loglines.ends_in_error(lines)
 
-    def _without_times(self, pod: Ref, read: Callable[..., str]) -> tuple[str, NotRead | None]:
+    def _read_without_timestamps(self, pod: Ref, read: Callable[..., str]) -> tuple[str, NotRead | None]:
         """Excerpt a log without timestamps. Recurrence is unknown, so keep only errors about other objects."""
         ready = is_ready(self._snapshot.get(pod))
-        texts = clean(read(**(_WITHOUT_TIMES if ready else _OF_JOB))).splitlines()
+        texts = clean(read(**(_WITHOUT_TIMES if ready else _JOB_LOG_OPTIONS))).splitlines()
         if ready:
-            kept = complaints(self._snapshot, pod, "\n".join(texts[-_RECENT_LINES:]))
+            excerpt = complaints(self._snapshot, pod, "\n".join(texts[-_RECENT_LINES:]))
         else:
-            kept = next(filter(loglines.OMITTED.search, reversed(texts)), "")
-        return kept, NotRead(Why.NO_TIMES) if not kept and any(map(loglines.is_error, texts)) else None
+            excerpt = next(filter(loglines.OMITTED.search, reversed(texts)), "")
+        return excerpt, NotRead(Why.NO_TIMES) if not excerpt and any(map(loglines.is_error, texts)) else None
 
 
-def _end_of_failure(log: str) -> str:
+def _excerpt_failure(log: str) -> str:
     """Return the tail of a log, preceded by important earlier errors."""
     texts = clean(log).splitlines()
     tail = texts[-TAIL:]
     while len(tail) > 1 and sum(map(len, tail)) > _KEPT_CHARACTERS:
         del tail[0]
     wanted = {crashes.telling_text(log), *crashes.error_lines(log)[-_LAST_ERRORS:]} - {*tail}
-    above = dict.fromkeys(text for text in texts[: -len(tail)] if text in wanted)
-    return "\n".join((*above, *tail))
+    earlier_errors = dict.fromkeys(text for text in texts[: -len(tail)] if text in wanted)
+    return "\n".join((*earlier_errors, *tail))
 
 
 def last_errors(log: str, now: datetime) -> str:

@@ -17,7 +17,7 @@ from clusterspec.text import clean
 _KUBELET_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)")
 _STREAM = re.compile(r"std(?:out|err) ([FP])(?: |$)")
 """The stream marker in the CRI log format. P marks a partial line."""
-_MOST_LINES = 5000
+_MAX_LINES = 5000
 _ENTRY_LINES = 20
 """Maximum number of lines without a timestamp that can continue an entry, as in a traceback."""
 _COLLECTION_SECONDS = 900
@@ -33,12 +33,12 @@ class FileLogs:
 
     def read_at(self, run: Run) -> datetime | None:
         """Return the later of the snapshot time and the last line's time; None without timestamps."""
-        lines = self._lines(run)[1]
+        lines = self._parse_log(run)[1]
         return None if lines is None else max([self._snapshot.taken, *(line.at for line in lines[-1:])])
 
     def read(self, run: Run, **options: int | str) -> str:
         """As in `LogSource`."""
-        texts, lines = self._lines(run)
+        texts, lines = self._parse_log(run)
         tail = int(options["tailLines"])
         if not options.keys() & {"timestamps", "sinceSeconds", "sinceTime"}:
             return "\n".join(texts[-tail:])
@@ -56,34 +56,34 @@ class FileLogs:
         """Return the logs that have lines, and were not read."""
         return [run for run, text in self._texts.items() if run not in self._parsed and text.strip()]
 
-    def _lines(self, run: Run) -> tuple[list[str], list[Line] | None]:
+    def _parse_log(self, run: Run) -> tuple[list[str], list[Line] | None]:
         """Return a log's plain lines, and its timestamped lines if it has timestamps."""
         if run not in self._texts:
             raise NotRead(Why.NOT_IN_FILE)
         if run not in self._parsed:
-            texts = [text for text in clean(self._texts[run]).splitlines()[-_MOST_LINES:] if text.strip()]
-            lines = _with_kubelet_times(texts)
+            texts = [text for text in clean(self._texts[run]).splitlines()[-_MAX_LINES:] if text.strip()]
+            lines = _parse_kubelet_timestamps(texts)
             if lines is None:
-                self._parsed[run] = texts, self._with_own_times(run, texts)
+                self._parsed[run] = texts, self._parse_application_timestamps(run, texts)
             else:
                 self._parsed[run] = [line.text for line in lines], lines
         return self._parsed[run]
 
-    def _with_own_times(self, run: Run, texts: list[str]) -> list[Line] | None:
+    def _parse_application_timestamps(self, run: Run, texts: list[str]) -> list[Line] | None:
         taken = self._snapshot.taken
         lines: list[Line] = []
-        zoned, untimed = False, 0
+        has_zone, untimed = False, 0
         for text in texts:
-            if stated := own_time(text, taken):
-                lines.append(Line(stated[0], text))
-                zoned, untimed = stated[1], 0
+            if timestamp := own_time(text, taken):
+                lines.append(Line(timestamp[0], text))
+                has_zone, untimed = timestamp[1], 0
             elif lines:
                 lines.append(Line(lines[-1].at, text))
                 untimed += not text[0].isspace()
         if not lines or untimed > _ENTRY_LINES:
             return None
         local = self._has_own_zone(run) or self._snapshot.age(lines[-1].at) < -_COLLECTION_SECONDS
-        return lines if zoned or not local else None
+        return lines if has_zone or not local else None
 
     def _has_own_zone(self, run: Run) -> bool:
         """Whether the container sets TZ. Otherwise its clock is UTC."""
@@ -91,17 +91,17 @@ class FileLogs:
         return any(variable.get("name") == "TZ" for spec in specs for variable in tables(spec.get("env")))
 
 
-def _with_kubelet_times(texts: list[str]) -> list[Line] | None:
+def _parse_kubelet_timestamps(texts: list[str]) -> list[Line] | None:
     lines: list[Line] = []
-    begun = ""
+    partial_line = ""
     for text in texts:
         stamp, _, rest = text.partition(" ")
         at = moment(stamp) if _KUBELET_TIME.fullmatch(stamp) else None
         if at is None:
             return None
         stream = _STREAM.match(rest)
-        begun += rest[stream.end() :] if stream else rest
+        partial_line += rest[stream.end() :] if stream else rest
         if not stream or stream[1] == "F":
-            lines.append(Line(at, begun))
-            begun = ""
+            lines.append(Line(at, partial_line))
+            partial_line = ""
     return lines

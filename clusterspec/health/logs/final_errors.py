@@ -35,7 +35,7 @@ def why_it_counts(snapshot: Snapshot, pod: Ref, error: Line) -> str:
         return "is ready, but its log ends with an error that retrying cannot fix"
     if level != "error" or NO_CONNECTION.search(error.text) or origins.may_be_inbound(error.text):
         return ""
-    if job := _caller(snapshot, pod, age):
+    if job := _find_calling_job(snapshot, pod, age):
         return f"is ready, but failed when {job} called it"
     starting = ready_for - age < _START_SECONDS and not _is_probed(snapshot, pod)
     refused = lines.REFUSED.search(error.text) or "password" in error.text.lower()
@@ -64,7 +64,7 @@ def _is_rolled_out(snapshot: Snapshot, pod: Ref) -> bool:
     )
 
 
-def _caller(snapshot: Snapshot, pod: Ref, age: float) -> Ref | None:
+def _find_calling_job(snapshot: Snapshot, pod: Ref, age: float) -> Ref | None:
     """Return a Job that calls this pod and ran at the time of the error or just before it."""
     for ref, job in snapshot.of("Job").items():
         status = table(job, "status")

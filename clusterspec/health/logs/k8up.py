@@ -40,19 +40,19 @@ def _last_pods(snapshot: Snapshot) -> set[Ref]:
 
 def excerpt(log: str) -> str:
     """Return the start and end lines of each PVC with errors. Other lines would reveal file names."""
-    return "\n".join(line for start, end in _with_errors(log) for line in (start, end) if line)
+    return "\n".join(line for start, end in _find_failed_sections(log) for line in (start, end) if line)
 
 
 def errors(log: str) -> dict[str, int]:
     """Return the error count per PVC name. The name is "" if the start line is missing."""
     return {
         name[1] if (name := _START.search(start)) else "": int(count[1])
-        for start, end in _with_errors(log)
+        for start, end in _find_failed_sections(log)
         if (count := _END.search(end))
     }
 
 
-def _with_errors(log: str) -> Iterator[tuple[str, str]]:
+def _find_failed_sections(log: str) -> Iterator[tuple[str, str]]:
     start = ""
     for line in log.splitlines():
         if _START.search(line):

@@ -71,12 +71,12 @@ _ZERO_BEFORE = re.compile(
 
 def level(text: str) -> LogLevel:
     """Return the level of a line in JSON, logfmt, klog or syslog, or with a level's name near its beginning."""
-    return _of_name(_name(text))
+    return _normalize_level(_extract_level_name(text))
 
 
 def is_fatal(text: str) -> bool:
     """Whether the level of a line says that the program ends."""
-    return _name(text).lower() in _FATAL_NAMES
+    return _extract_level_name(text).lower() in _FATAL_NAMES
 
 
 def without_zero_counts(text: str) -> str:
@@ -84,24 +84,24 @@ def without_zero_counts(text: str) -> str:
     return _ZERO_BEFORE.sub("", _ZERO_AFTER.sub("", text))
 
 
-def _name(text: str) -> str:
+def _extract_level_name(text: str) -> str:
     """Return the level as it is written; "" if there is none."""
     if text.startswith("{"):
-        return _of_json(text)
+        return _extract_json_level(text)
     if priority := _SYSLOG_PRIORITY.search(text[:_HEADER_CHARACTERS]):
         severity = int(priority[1] or priority[2]) % _SYSLOG_SEVERITIES
         return "warning" if severity == _SYSLOG_WARNING else "error" if severity < _SYSLOG_WARNING else "info"
     # A message may quote another program's line.
-    unquoted = _QUOTED.sub(lambda quoted: quoted[0] if _of_name(quoted[0][1:-1]) else '""', text)
+    unquoted = _QUOTED.sub(lambda quoted: quoted[0] if _normalize_level(quoted[0][1:-1]) else '""', text)
     header = _ZERO_AFTER.sub("", unquoted[:_HEADER_CHARACTERS])
-    found = [*filter(None, (_MARKS.search(header), _WORDS.search(header), _LOGFMT_FIELD.search(unquoted)))]
-    first = min(found, key=re.Match[str].start, default=None)
+    matches = [*filter(None, (_MARKS.search(header), _WORDS.search(header), _LOGFMT_FIELD.search(unquoted)))]
+    first = min(matches, key=re.Match[str].start, default=None)
     name = first[first.lastindex or 0] if first else ""
     # PostgreSQL's and .NET's own names.
     return "info" if name in {"LOG", "DETAIL", "HINT", "STATEMENT"} else "error" if name == "fail" else name
 
 
-def _of_json(text: str) -> str:
+def _extract_json_level(text: str) -> str:
     try:
         document = parsed(text.encode(errors="replace"))
     except RecursionError:
@@ -112,10 +112,10 @@ def _of_json(text: str) -> str:
         names = [str(fields[key]) for key in _KEYS if key in fields]
     else:
         names = _JSON_FIELD.findall(text)
-    return next(filter(_of_name, names), "")
+    return next(filter(_normalize_level, names), "")
 
 
-def _of_name(name: str) -> LogLevel:
+def _normalize_level(name: str) -> LogLevel:
     if name.isdecimal():
         # Below 10, a number is a severity for some libraries and a verbosity for others.
         if len(name) != len("10") or int(name) not in _PINO_LEVELS:

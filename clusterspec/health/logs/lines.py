@@ -81,7 +81,7 @@ def latest(read: Callable[..., str], now: datetime) -> list[Line]:
     """
     log = read(tailLines=_TAIL_LINES, limitBytes=_TAIL_LINES * _LINE_CHARACTERS, sinceSeconds=_TAIL_SECONDS)
     lines = stamped(log)
-    if len(log.splitlines()) < _TAIL_LINES or not _errors(lines):
+    if len(log.splitlines()) < _TAIL_LINES or not _index_errors(lines):
         return lines
     if (now - lines[0].at).total_seconds() > _FLOOD_SECONDS:
         return lines
@@ -114,11 +114,15 @@ def is_error(text: str) -> bool:
     """Whether a line reports a failure. Indented continuation lines do not count."""
     if fails_request(text):
         return True
-    marked = level(text)
-    if marked == "info" or text[:1].isspace():
+    log_level = level(text)
+    if log_level == "info" or text[:1].isspace():
         return False
     words = levels.without_zero_counts(text[:_LINE_CHARACTERS])
-    failed = marked == "error" or signatures.failure_in(words) or (not marked and _FAILURE_WORD.search(words))
+    failed = (
+        log_level == "error"
+        or signatures.failure_in(words)
+        or (not log_level and _FAILURE_WORD.search(words))
+    )
     return bool(failed) and not origins.is_excused(text[:_LINE_CHARACTERS])
 
 
@@ -137,7 +141,7 @@ class _Wording(NamedTuple):
 
 
 @lru_cache(maxsize=_REMEMBERED_LINES)
-def _wording(text: str) -> _Wording:
+def _build_group_key(text: str) -> _Wording:
     return _Wording(_NUMBERS.sub("", levels.without_zero_counts(text)), level(text), fails_request(text))
 
 
@@ -146,49 +150,56 @@ _is_excused = lru_cache(maxsize=_REMEMBERED_LINES)(origins.is_excused)
 _is_inbound = lru_cache(maxsize=_REMEMBERED_LINES)(origins.is_inbound)
 
 
-def _own(lines: Sequence[Line]) -> list[Line]:
+def _filter_own_lines(lines: Sequence[Line]) -> list[Line]:
     """Return the lines about the program itself, without access logs and client errors."""
-    excused, visits = set[Line](), set[int]()
+    excused, client_seconds = set[Line](), set[int]()
     # A flood has thousands of lines that differ only in their numbers.
     is_excused: dict[tuple[str, bool], bool] = {}
     for line in lines:
         text = line.text[:_LINE_CHARACTERS]
-        wording, inbound = _wording(text), _is_inbound(text)
+        wording, inbound = _build_group_key(text), _is_inbound(text)
         key = (wording.without_numbers, inbound)
         if key not in is_excused:
             is_excused[key] = _is_excused(text)
         if is_excused[key] or wording.fails_request:
             excused.add(line)
             if inbound:
-                visits.add(int(line.at.timestamp()))
+                client_seconds.add(int(line.at.timestamp()))
     # Of several lines about one connection, often only one names the client.
     return [
         line
         for line in lines
         if line not in excused
-        and not (int(line.at.timestamp()) in visits and origins.may_be_inbound(line.text[:_LINE_CHARACTERS]))
+        and not (
+            int(line.at.timestamp()) in client_seconds
+            and origins.may_be_inbound(line.text[:_LINE_CHARACTERS])
+        )
     ]
 
 
-def _errors(lines: Sequence[Line]) -> list[list[int]]:
+def _index_errors(lines: Sequence[Line]) -> list[list[int]]:
     """Return the line indexes of each distinct error, ignoring numbers; the latest error first."""
-    alike = defaultdict[_Wording, list[int]](list)
-    for place, line in enumerate(lines):
-        alike[_wording(line.text[:_LINE_CHARACTERS])].append(place)
-    errors = (places for places in alike.values() if _is_error(lines[places[-1]].text[:_LINE_CHARACTERS]))
-    return sorted(errors, key=lambda places: -places[-1])
+    indexes_by_wording = defaultdict[_Wording, list[int]](list)
+    for index, line in enumerate(lines):
+        indexes_by_wording[_build_group_key(line.text[:_LINE_CHARACTERS])].append(index)
+    errors = (
+        indexes
+        for indexes in indexes_by_wording.values()
+        if _is_error(lines[indexes[-1]].text[:_LINE_CHARACTERS])
+    )
+    return sorted(errors, key=lambda indexes: -indexes[-1])
 
 
-def _gaps(times: Sequence[Line]) -> list[float]:
-    return [(later.at - earlier.at).total_seconds() for earlier, later in pairwise(times)]
+def _gaps(occurrences: Sequence[Line]) -> list[float]:
+    return [(later.at - earlier.at).total_seconds() for earlier, later in pairwise(occurrences)]
 
 
-def _last_outage(times: list[Line]) -> list[Line]:
+def _last_outage(occurrences: list[Line]) -> list[Line]:
     """Return the occurrences after the last long gap, so that two short outages do not count as one."""
-    gaps = _gaps(times)
+    gaps = _gaps(occurrences)
     pause = max(_LASTING_SECONDS, _REPETITIONS * statistics.median(gaps or [0]))
     ends = (number for number, gap in enumerate(gaps, 1) if gap > pause and not _backs_off(gaps[:number]))
-    return times[max(ends, default=0) :]
+    return occurrences[max(ends, default=0) :]
 
 
 def _backs_off(gaps: Sequence[float]) -> bool:
@@ -204,48 +215,54 @@ def lasting(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> 
     An `operator` also retries whenever an object changes, so its backoff does not predict the next error.
     """
     lines = [line for line in lines if not line.text[:1].isspace()]
-    yield from _lasting(_own(lines), now, operator=operator)
+    yield from _find_ongoing(_filter_own_lines(lines), now, operator=operator)
     # Requests that fail are weighed against those that succeed.
     if any(fails_request(line.text) for line in lines):
         yield from (
-            times for times in _lasting(lines, now, operator=operator) if fails_request(times[0].text)
+            occurrences
+            for occurrences in _find_ongoing(lines, now, operator=operator)
+            if fails_request(occurrences[0].text)
         )
 
 
-def _lasting(lines: Sequence[Line], now: datetime, *, operator: bool) -> Iterator[tuple[Line, ...]]:
-    errors = _errors(lines)
-    for places in errors:
+def _find_ongoing(lines: Sequence[Line], now: datetime, *, operator: bool) -> Iterator[tuple[Line, ...]]:
+    errors = _index_errors(lines)
+    for indexes in errors:
         # Count a burst within one second as a single occurrence.
-        by_second = {lines[place].at.replace(microsecond=0): lines[place] for place in places}
-        times = _last_outage([*by_second.values()])
-        gaps = _gaps(times)
-        if len(times) < _REPETITIONS or sum(gaps) < _LASTING_SECONDS:
+        by_second = {lines[index].at.replace(microsecond=0): lines[index] for index in indexes}
+        occurrences = _last_outage([*by_second.values()])
+        gaps = _gaps(occurrences)
+        if len(occurrences) < _REPETITIONS or sum(gaps) < _LASTING_SECONDS:
             continue
         pause = gaps[-1] ** 2 / gaps[-2] if _backs_off(gaps) and not operator else statistics.median(gaps)
-        due = (now - times[-1].at).total_seconds() <= pause + _OVERDUE_SECONDS
-        recovered = len(lines) - places[-1] > max(later - earlier for earlier, later in pairwise(places))
-        failed = sum(place >= places[0] for error in errors for place in error)
-        if due and not recovered and _ONE_IN_LINES * failed >= len(lines) - places[0]:
-            yield times[0], *times[-2:]
+        due = (now - occurrences[-1].at).total_seconds() <= pause + _OVERDUE_SECONDS
+        recovered = len(lines) - indexes[-1] > max(later - earlier for earlier, later in pairwise(indexes))
+        failed = sum(index >= indexes[0] for error in errors for index in error)
+        if due and not recovered and _ONE_IN_LINES * failed >= len(lines) - indexes[0]:
+            yield occurrences[0], *occurrences[-2:]
 
 
 def excerpt(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> str:
     """Return three occurrences of each ongoing error, and the latest other errors once each."""
-    if not _errors(lines):
+    if not _index_errors(lines):
         return ""
-    going_on = (line for times in [*lasting(lines, now, operator=operator)][:_KEPT_LASTING] for line in times)
+    ongoing_lines = (
+        line
+        for occurrences in [*lasting(lines, now, operator=operator)][:_KEPT_LASTING]
+        for line in occurrences
+    )
     # Omit single failed requests: their responses are more informative than their log lines.
-    own = _own(lines)
-    others = [own[places[-1]] for places in _errors(own)]
-    kept = {*going_on, *others[: _KEPT_OF_OPERATOR if operator else _KEPT_OTHERS]}
+    own_lines = _filter_own_lines(lines)
+    others = [own_lines[indexes[-1]] for indexes in _index_errors(own_lines)]
+    kept = {*ongoing_lines, *others[: _KEPT_OF_OPERATOR if operator else _KEPT_OTHERS]}
     ordered = (line for line in dict.fromkeys(lines) if line in kept)
     return "\n".join(_QUERY.sub("", str(line)) if fails_request(line.text) else str(line) for line in ordered)
 
 
 def ends_in_error(lines: Sequence[Line]) -> bool:
     """Whether there is an error in the last second of the program's own log lines."""
-    own = _own(lines)
-    return any(is_error(line.text) for line in own if (own[-1].at - line.at).total_seconds() < 1)
+    own_lines = _filter_own_lines(lines)
+    return any(is_error(line.text) for line in own_lines if (own_lines[-1].at - line.at).total_seconds() < 1)
 
 
 def omissions(lines: Sequence[Line]) -> str:
@@ -256,4 +273,4 @@ def omissions(lines: Sequence[Line]) -> str:
 def repeated(errors: str) -> list[list[Line]]:
     """Group the lines of an excerpt by error, the latest error first."""
     lines = stamped(errors)
-    return [[lines[place] for place in places] for places in _errors(lines)]
+    return [[lines[index] for index in indexes] for indexes in _index_errors(lines)]

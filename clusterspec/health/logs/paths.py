@@ -22,7 +22,7 @@ _FIELD_END = re.compile(r"[/_\s]")
 _FIELD = re.compile(r"[^/_\s]+")
 _WORD = re.compile(r"[A-Za-z0-9]+")
 _LONGEST_NAME = 253
-_NAMED = "\0"
+_NAME_PLACEHOLDER = "\0"
 """The placeholder for a recognized name."""
 _LOG_WORD = re.compile(r"(?i)(?<![a-z])(?:pod|container)?logs?(?![a-z])")
 _FILLER = re.compile(
@@ -66,8 +66,8 @@ class LogPaths:
 
     def match(self, path: str) -> Match | None:
         """Return the run whose log has this path; None if there is none, or if two fit equally well."""
-        found = sorted(set(self._matches(path)))
-        best = [match for match in found if match.doubt == found[0].doubt]
+        matches = sorted(set(self._matches(path)))
+        best = [match for match in matches if match.doubt == matches[0].doubt]
         return best[0] if len(best) == 1 else None
 
     def _matches(self, path: str) -> Iterator[Match]:
@@ -93,11 +93,11 @@ class LogPaths:
         ref, specs = ref_of(pod), tables(table(pod, "spec").get("containers"))
         before = path[:start]
         known = (ref.name, container, ref.namespace, table(pod, "metadata").get("uid") or "")
-        after, named = _masked(path[start + len(ref.name) :], known)
+        after, named = _mask_names(path[start + len(ref.name) :], known)
         if not (named[container] if container else len(specs) == 1):
             return None
         named[container] -= 1
-        prefix, named_before = _masked(_FIELD_END.split(before)[-1], (ref.namespace,))
+        prefix, named_before = _mask_names(_FIELD_END.split(before)[-1], (ref.namespace,))
         in_namespace = (
             named[ref.namespace] > 0 or bool(named_before) or ref.namespace in _FIELD.findall(before)
         )
@@ -105,13 +105,13 @@ class LogPaths:
             return None
         after = _TIME.sub("", after)
         previous = _is_previous(after, pod, container)
-        fields = _FIELD.findall(_NAMED + _PREVIOUS.sub(" ", _NUMBERED_RUN.sub("/log", after)))
+        fields = _FIELD.findall(_NAME_PLACEHOLDER + _PREVIOUS.sub(" ", _NUMBERED_RUN.sub("/log", after)))
         unexplained = [field for field in fields if not _is_filler(field)]
         if (
             previous is None
             or _NO_WHOLE_LOG.search(prefix + after)
             or "describe" in before.rpartition("/")[2]
-            or any(_NAMED in field for field in unexplained)
+            or any(_NAME_PLACEHOLDER in field for field in unexplained)
             or not (_is_filler(prefix) or _GENERATED.search(ref.name))
             or (unexplained and not (container and _LOG_WORD.search(before.rpartition("/")[2] + after)))
             or not (container or names_a_log(path))
@@ -128,11 +128,11 @@ class LogPaths:
         return not named and not self._namespaces.isdisjoint(_FIELD.findall(rest))
 
 
-def _masked(text: str, names: Iterable[str]) -> tuple[str, Counter[str]]:
+def _mask_names(text: str, names: Iterable[str]) -> tuple[str, Counter[str]]:
     """Replace whole-word occurrences of the names with a placeholder, and count them."""
     longest_first = "|".join(map(re.escape, sorted(filter(None, names), key=len, reverse=True))) or "(?!)"
     name = re.compile(rf"(?<![A-Za-z0-9])(?:{longest_first})(?![A-Za-z0-9])")
-    return name.sub(_NAMED, text), Counter(name.findall(text))
+    return name.sub(_NAME_PLACEHOLDER, text), Counter(name.findall(text))
 
 
 def _is_filler(field: str) -> bool:
@@ -146,5 +146,12 @@ def _is_previous(rest: str, pod: JsonObject, container: str) -> bool | None:
     # The kubelet names a log by the number of restarts before it.
     status = table(pod, "status")
     statuses = (*tables(status.get("containerStatuses")), *tables(status.get("initContainerStatuses")))
-    restarts = next((one.get("restartCount", 0) for one in statuses if one.get("name") == container), 0)
+    restarts = next(
+        (
+            container_status.get("restartCount", 0)
+            for container_status in statuses
+            if container_status.get("name") == container
+        ),
+        0,
+    )
     return {restarts: False, restarts - 1: True}.get(int(numbered[1][:9]))

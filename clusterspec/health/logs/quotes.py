@@ -12,8 +12,8 @@ class _LogQuote(Evidence):
 
 def of_log(pod: Ref, container: str, text: str, *, is_termination_message: bool = False) -> Evidence:
     """Quote a log."""
-    how = ", as its termination message" if is_termination_message else ""
-    return _LogQuote(f"log of {pod}, container {container}{how}", text)
+    suffix = ", as its termination message" if is_termination_message else ""
+    return _LogQuote(f"log of {pod}, container {container}{suffix}", text)
 
 
 def log_quotes(finding: Finding) -> list[Evidence]:

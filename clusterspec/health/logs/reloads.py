@@ -54,15 +54,15 @@ def changed(get: Callable[[Ref], JsonObject], pod: JsonObject, container: str) -
         for source in (volume, *tables(table(volume, "projected").get("sources")))
     ]
     refs = (
-        Ref(kind, ref_of(pod).namespace, named.get("name") or named.get("secretName") or "")
+        Ref(kind, ref_of(pod).namespace, reference.get("name") or reference.get("secretName") or "")
         for source in sources
         for field, kind in (("configMap", "ConfigMap"), ("secret", "Secret"))
-        if (named := table(source, field))
+        if (reference := table(source, field))
     )
-    return {ref: at for ref in refs if (at := _written(get(ref))) > str(started)}
+    return {ref: at for ref in refs if (at := _read_last_data_write(get(ref))) > str(started)}
 
 
-def _written(item: JsonObject) -> str:
+def _read_last_data_write(item: JsonObject) -> str:
     writes = tables(table(item, "metadata").get("managedFields"))
     return max(
         (
@@ -92,16 +92,22 @@ def _is_failure(text: str) -> bool:
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the object that was changed last, for each ready container whose log rejects it."""
     for log in (log for log in snapshot.logs if not log.previous and is_ready(snapshot.get(log.pod))):
-        said, written = rejection(log.text), changed(snapshot.get, snapshot.get(log.pod), log.container)
-        if said and written:
-            source, workload = max(written, key=written.__getitem__), snapshot.derived(Pods).top(log.pod)
+        rejections, change_times = (
+            rejection(log.text),
+            changed(snapshot.get, snapshot.get(log.pod), log.container),
+        )
+        if rejections and change_times:
+            source, workload = (
+                max(change_times, key=change_times.__getitem__),
+                snapshot.derived(Pods).top(log.pod),
+            )
             yield Finding.of(
                 RELOAD_FAILED,
                 source,
-                f"{workload} rejected the change and still uses the previous configuration: {line(said[-1])}",
-                *(of_log(log.pod, log.container, line(text)) for text in said),
+                f"{workload} rejected the change and still uses the previous configuration: {line(rejections[-1])}",
+                *(of_log(log.pod, log.container, line(text)) for text in rejections),
                 related=(workload,),
                 needed_by=(workload,),
                 latent=True,
-                since=written[source],
+                since=change_times[source],
             )

@@ -19,15 +19,15 @@ from clusterspec.probes.cluster.kubeapi import Api, refusal
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 from clusterspec.redaction import shapes
 
-_OF_KUBELET = "( pods/log "
+_KUBELET_ERROR_MARKER = "( pods/log "
 """Marks an error that the API server relays from the kubelet."""
 # Get "https://192.0.2.10:10250/containerLogs/…": tls: failed to verify certificate: x509: …
 _BAD_CERTIFICATE = re.compile(r"x509: |remote error: tls: ")
 # Get "https://192.0.2.10:10250/containerLogs/…": dial tcp 192.0.2.10:10250: connect: no route to host
 _NOT_REACHED = re.compile(r"/containerLogs/|no preferred addresses found")
 _REFUSALS_PER_NODE = 2
-_SHORTENINGS = 4
-_OF_NODE = (Why.KUBELET_REFUSES, Why.KUBELET_UNREACHABLE)
+_MAX_TAIL_REDUCTIONS = 4
+_KUBELET_FAILURES = (Why.KUBELET_REFUSES, Why.KUBELET_UNREACHABLE)
 
 
 class NoLogs:
@@ -56,13 +56,13 @@ class ApiLogs:
 
     def read(self, run: Run, **options: int | str) -> str:
         """As in `LogSource`."""
-        data = self._from_node(run, options)
+        data = self._fetch_from_node(run, options)
         # The kubelet counts limitBytes from the beginning of the tail, and so cuts off the last lines.
-        for _ in range(_SHORTENINGS):
+        for _ in range(_MAX_TAIL_REDUCTIONS):
             if len(data) < int(options["limitBytes"]) or options["tailLines"] == 1:
                 break
             options["tailLines"] = max(1, data.count(b"\n") // 2)
-            data = self._from_node(run, options)
+            data = self._fetch_from_node(run, options)
         if data.startswith(b"unable to retrieve container logs"):
             raise NotRead(Why.REMOVED)
         return data.decode(errors="replace")
@@ -71,7 +71,7 @@ class ApiLogs:
         """Reclassify kubelet failures as plain request failures if that kubelet served other logs."""
         return [
             replace(log, why=Why.FAILED.value)
-            if log.why in _OF_NODE and self._node(log.pod) in self._serving
+            if log.why in _KUBELET_FAILURES and self._node(log.pod) in self._serving
             else log
             for log in unread
         ]
@@ -79,7 +79,7 @@ class ApiLogs:
     def _node(self, pod: Ref) -> str:
         return table(self._snapshot.get(pod), "spec").get("nodeName") or ""
 
-    def _from_node(self, run: Run, options: dict[str, int | str]) -> bytes:
+    def _fetch_from_node(self, run: Run, options: dict[str, int | str]) -> bytes:
         node = self._node(run.pod)
         if condition(self._snapshot.get(Ref("Node", "", node)), "Ready").get("status") == "Unknown":
             raise NotRead(Why.NODE_NOT_READY)
@@ -89,7 +89,7 @@ class ApiLogs:
         try:
             data = self._request(run, options)
         except NotRead as error:
-            if error.why in _OF_NODE:
+            if error.why in _KUBELET_FAILURES:
                 failures.append(error)
             raise
         if data is not None:
@@ -113,11 +113,11 @@ class ApiLogs:
         gone = reply.status == HTTPStatus.NOT_FOUND and run.pod.name in message
         if gone or reply.status in {HTTPStatus.BAD_REQUEST, HTTPStatus.NO_CONTENT}:
             return None
-        raise NotRead(_why(reply.status, message), message)
+        raise NotRead(_classify_failure(reply.status, message), message)
 
 
-def _why(status: int, message: str) -> Why:
-    if status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN} and _OF_KUBELET in message:
+def _classify_failure(status: int, message: str) -> Why:
+    if status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN} and _KUBELET_ERROR_MARKER in message:
         return Why.KUBELET_REFUSES
     if status == HTTPStatus.FORBIDDEN:
         return Why.FORBIDDEN

@@ -18,7 +18,8 @@ NO_SPACE_LEFT = Rule(
 CERTIFICATE_REJECTED = Rule(
     "CertificateRejected",
     summary="A ready container logs that it does not trust the certificate of a server.",
-    remediation="Check that the server's certificate matches the hostname and is issued by a CA that the container trusts.",
+    remediation="Check that the server's certificate matches the hostname and is issued by a CA that the container "
+    "trusts.",
     failing="A pod keeps logging `x509: certificate signed by unknown authority`.",
     harmless="A server logs that it has rejected a client certificate.",
     check="workloads",
@@ -97,7 +98,8 @@ CREDENTIALS_REFUSED = Rule(
 CANNOT_CONNECT = Rule(
     "CannotConnect",
     summary="A ready container logs that it cannot reach a server, or resolve its name.",
-    remediation="Check that the server is running and that the container is configured with the correct hostname and port.",
+    remediation="Check that the server is running and that the container is configured with the correct hostname "
+    "and port.",
     failing="A pod keeps logging `dial tcp 192.0.2.1:25: connection refused`.",
     harmless="A program exports traces to localhost by default, and no setting asks for that.",
     check="workloads",

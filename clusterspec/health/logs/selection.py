@@ -56,8 +56,8 @@ def _statuses(pod: JsonObject) -> Iterator[JsonObject]:
 def _has_failed(status: JsonObject) -> bool:
     restarts = status.get("restartCount", 0)
     has_run = "waiting" not in part(status, "state") or bool(part(status, "lastState"))
-    done = part(status, "state", "terminated").get("exitCode") == 0 and not restarts
-    return has_run and not done and (not status.get("ready") or restarts >= _MANY_RESTARTS)
+    has_succeeded = part(status, "state", "terminated").get("exitCode") == 0 and not restarts
+    return has_run and not has_succeeded and (not status.get("ready") or restarts >= _MANY_RESTARTS)
 
 
 def working(snapshot: Snapshot, preferred: Collection[Ref] = ()) -> list[Run]:
@@ -70,8 +70,8 @@ def working(snapshot: Snapshot, preferred: Collection[Ref] = ()) -> list[Run]:
     chosen: dict[Ref, Ref] = {}
     for ref, pod in sorted(snapshot.of("Pod").items(), key=lambda pair: created(pair[1]), reverse=True):
         workload = snapshot.derived(Pods).top(ref)
-        done = workload.kind == "CronJob" and part(pod, "status").get("phase") == "Succeeded"
-        if done or is_ready(pod):
+        has_succeeded = workload.kind == "CronJob" and part(pod, "status").get("phase") == "Succeeded"
+        if has_succeeded or is_ready(pod):
             newer = chosen.setdefault(workload, ref)
             if ref in preferred and newer not in preferred and workload.kind != "CronJob":
                 chosen[workload] = ref
@@ -89,6 +89,6 @@ def reconfigured(snapshot: Snapshot) -> dict[Run, str]:
     for ref, pod in snapshot.of("Pod").items():
         owner = next((owner.get("uid") for owner in parts(pod, "metadata", "ownerReferences")), ref)
         for spec in parts(pod, "spec", "containers") if is_ready(pod) else ():
-            if written := reloads.changed(snapshot.get, pod, spec["name"]):
-                chosen.setdefault((owner, spec["name"]), (max(written.values()), Run(ref, spec["name"])))
+            if change_times := reloads.changed(snapshot.get, pod, spec["name"]):
+                chosen.setdefault((owner, spec["name"]), (max(change_times.values()), Run(ref, spec["name"])))
     return {run: at for at, run in sorted(chosen.values(), reverse=True)}

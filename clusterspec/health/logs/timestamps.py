@@ -41,13 +41,13 @@ def own_time(text: str, near: datetime) -> tuple[datetime, bool] | None:
     header = text[field.end() if field else 0 :][:_HEADER_CHARACTERS]
     if epoch := _EPOCH.match(header):
         return datetime.fromtimestamp(int(epoch[1]), UTC), True
-    found = min(filter(None, (form.search(header) for form in _FORMS)), key=re.Match[str].start, default=None)
+    match = min(filter(None, (form.search(header) for form in _FORMS)), key=re.Match[str].start, default=None)
     with suppress(ValueError, OverflowError):
-        return _of_fields(found.groupdict(), near) if found else None
+        return _build_datetime(match.groupdict(), near) if match else None
     return None
 
 
-def _of_fields(fields: dict[str, str | None], near: datetime) -> tuple[datetime, bool]:
+def _build_datetime(fields: dict[str, str | None], near: datetime) -> tuple[datetime, bool]:
     month, zone = fields["month"] or "", fields.get("zone")
     number = _MONTHS.index(month) + 1 if month in _MONTHS else int(month)
     day, hour, minute, second = (int(fields[name] or 0) for name in ("day", "hour", "minute", "second"))

@@ -25,7 +25,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle
 from clusterspec.jsonobjects import table
 
-_JUDGED_ELSEWHERE = frozenset(
+_CHECKED_ELSEWHERE = frozenset(
     {*WORKLOADS, "Pod", "Job", "CronJob", "Namespace", "PersistentVolume", "PodDisruptionBudget", "Secret"}
 )
 
@@ -38,19 +38,19 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         if ref.kind in {"Deployment", "StatefulSet", "DaemonSet"}:
             yield from reconciliation.findings(snapshot, ref)
         elif ref.kind == "Node":
-            yield from _of_node(snapshot, ref)
-        elif ref.kind in _JUDGED_ELSEWHERE or _is_of_an_absent_node(snapshot, ref):
+            yield from _check_node(snapshot, ref)
+        elif ref.kind in _CHECKED_ELSEWHERE or _is_of_an_absent_node(snapshot, ref):
             continue
         elif suspensions.is_suspended(item):
-            yield _possibly_suspended(ref)
+            yield _report_suspension(ref)
         else:
-            yield from _of_object(snapshot, ref)
+            yield from _check_object(snapshot, ref)
 
 
-def _of_node(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    found = status_conditions.failure(snapshot, ref, Status(snapshot, snapshot.get(ref)), at_rest=False)
-    if found and not optional_nodes.may_be_away(snapshot, ref):
-        yield found
+def _check_node(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    finding = status_conditions.failure(snapshot, ref, Status(snapshot, snapshot.get(ref)), at_rest=False)
+    if finding and not optional_nodes.may_be_away(snapshot, ref):
+        yield finding
 
 
 def _is_of_an_absent_node(snapshot: Snapshot, ref: Ref) -> bool:
@@ -62,7 +62,7 @@ def _is_of_an_absent_node(snapshot: Snapshot, ref: Ref) -> bool:
     return any(isinstance(name, str) and optional_nodes.is_away(snapshot, name) for name in names)
 
 
-def _possibly_suspended(ref: Ref) -> Finding:
+def _report_suspension(ref: Ref) -> Finding:
     """Build a suspect for root cause analysis. No scenario reports it, as suspension may be intended."""
     return Finding.of(
         SUSPENDED,
@@ -74,25 +74,25 @@ def _possibly_suspended(ref: Ref) -> Finding:
     )
 
 
-def _of_object(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+def _check_object(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     if not table(snapshot.get(ref), "status"):
         yield from reconciliation.findings(snapshot, ref)
         return
     at_rest = idle.is_at_rest(snapshot, ref)
-    found = _own_failure(snapshot, ref, at_rest=at_rest)
-    if found and tasks.is_history(snapshot, ref):
+    finding = _find_status_failure(snapshot, ref, at_rest=at_rest)
+    if finding and tasks.is_history(snapshot, ref):
         return
-    if found:
-        yield replace(found, because=dependencies.by(snapshot, found))
-        for evidence in found.evidence[:1]:
-            yield from refusers(snapshot, ref, found.message, evidence)
-    if not at_rest and (not found or found.level == "warning"):
+    if finding:
+        yield replace(finding, because=dependencies.by(snapshot, finding))
+        for evidence in finding.evidence[:1]:
+            yield from refusers(snapshot, ref, finding.message, evidence)
+    if not at_rest and (not finding or finding.level == "warning"):
         yield from reconciliation.findings(snapshot, ref)
-    if not at_rest and (not found or found.level == "warning" or found.young):
+    if not at_rest and (not finding or finding.level == "warning" or finding.young):
         yield from filter(None, [overdue.finding(snapshot, ref)])
 
 
-def _own_failure(snapshot: Snapshot, ref: Ref, *, at_rest: bool) -> Finding | None:
+def _find_status_failure(snapshot: Snapshot, ref: Ref, *, at_rest: bool) -> Finding | None:
     """Return the most severe failure in the status. Conditions win ties: they have a time and a reason."""
     status = Status(snapshot, snapshot.get(ref))
     candidates = [
@@ -103,5 +103,7 @@ def _own_failure(snapshot: Snapshot, ref: Ref, *, at_rest: bool) -> Finding | No
     if ref.kind != "PersistentVolumeClaim" and not ref.kind.endswith("Report"):
         candidates += status_fields.failures(snapshot, ref, status, at_rest=at_rest)
     return min(
-        filter(None, candidates), key=lambda found: (found.young, found.level == "warning"), default=None
+        filter(None, candidates),
+        key=lambda finding: (finding.young, finding.level == "warning"),
+        default=None,
     )

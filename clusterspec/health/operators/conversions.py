@@ -23,13 +23,13 @@ CONVERSION_FAILS = Rule(
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield a finding for each CRD whose conversion webhook fails."""
-    for kind, why in snapshot.unread.items():
-        if "conversion webhook" not in why:
+    for kind, error in snapshot.unread.items():
+        if "conversion webhook" not in error:
             continue
         # The plural may change the last letter: Policy, policies.example.org.
         stem = kind.lower()[:-1]
         definitions = (ref for ref in snapshot.of("CustomResourceDefinition") if ref.name.startswith(stem))
         definition = next(definitions, Ref("CustomResourceDefinition", "", kind))
         yield Finding.of(
-            CONVERSION_FAILS, definition, line(why), because=messages.unreached(snapshot, why, "")
+            CONVERSION_FAILS, definition, line(error), because=messages.unreached(snapshot, error, "")
         )

@@ -30,15 +30,15 @@ STUCK_TERMINATING = Rule(
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report Terminating objects, except PVs of Terminating PVCs and waits for offline optional nodes."""
-    for ref in snapshot.derived(_terminating):
+    for ref in snapshot.derived(_index_terminating):
         follows_its_claim = ref.kind == "PersistentVolume" and _bound_claim(
             snapshot, ref
-        ) in snapshot.derived(_terminating)
+        ) in snapshot.derived(_index_terminating)
         if not follows_its_claim and not _waits_for_away_node(snapshot, ref):
-            yield _stuck(snapshot, ref)
+            yield _report_stuck_deletion(snapshot, ref)
 
 
-def _terminating(snapshot: Snapshot) -> dict[Ref, str]:
+def _index_terminating(snapshot: Snapshot) -> dict[Ref, str]:
     return {
         ref: item["metadata"]["deletionTimestamp"]
         for ref, item in snapshot.objects.items()
@@ -51,9 +51,9 @@ def _bound_claim(snapshot: Snapshot, ref: Ref) -> Ref | None:
     return claim_of(volume) if part(volume, "status").get("phase") == "Bound" else None
 
 
-def _awaited(snapshot: Snapshot, ref: Ref) -> list[Ref]:
+def _list_blockers(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     """Return the Terminating objects that must go before a namespace or a PVC can."""
-    others = snapshot.derived(_terminating)
+    others = snapshot.derived(_index_terminating)
     if ref.kind == "Namespace":
         return [other for other in others if other.namespace == ref.name]
     if ref.kind == "PersistentVolumeClaim":
@@ -67,15 +67,15 @@ def _awaited(snapshot: Snapshot, ref: Ref) -> list[Ref]:
 def _waits_for_away_node(snapshot: Snapshot, ref: Ref) -> bool:
     if ref.kind in {"Pod", "VolumeAttachment"}:
         return is_away(snapshot, node_fit.node_of(snapshot.get(ref)))
-    awaited = _awaited(snapshot, ref)
+    awaited = _list_blockers(snapshot, ref)
     return (
         bool(awaited)
-        and not _users(snapshot, ref)
+        and not _list_users(snapshot, ref)
         and all(_waits_for_away_node(snapshot, other) for other in awaited)
     )
 
 
-def _users(snapshot: Snapshot, ref: Ref) -> list[Ref]:
+def _list_users(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     """Return the objects that still use a deleted PVC or PV."""
     if ref.kind == "PersistentVolume" and (claim := _bound_claim(snapshot, ref)):
         return [claim]
@@ -83,18 +83,27 @@ def _users(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     return [user for user, _ in uses if any(snapshot.derived(Pods).alive(user))]
 
 
-def _stuck(snapshot: Snapshot, ref: Ref) -> Finding:
-    item, since = snapshot.get(ref), snapshot.derived(_terminating)[ref]
+def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
+    item, since = snapshot.get(ref), snapshot.derived(_index_terminating)[ref]
     finalizers: list[str] = item["metadata"].get("finalizers") or []
     # The conditions of a namespace say what remains in it, or why that cannot be found out.
-    holding = [said for said in conditions(item) if ref.kind == "Namespace" and said.get("status") == "True"]
+    blocking_conditions = [
+        condition
+        for condition in conditions(item)
+        if ref.kind == "Namespace" and condition.get("status") == "True"
+    ]
     events = [
         event for event in snapshot.events(ref)[:1] if snapshot.age(last_seen(event)) <= snapshot.age(since)
     ]
-    evidence = [*(of_condition(ref, said) for said in holding), *(of_event(ref, event) for event in events)]
-    because, users = _awaited(snapshot, ref), _users(snapshot, ref)
+    evidence = [
+        *(of_condition(ref, condition) for condition in blocking_conditions),
+        *(of_event(ref, event) for event in events),
+    ]
+    because, users = _list_blockers(snapshot, ref), _list_users(snapshot, ref)
     undiscovered = " ".join(
-        str(said.get("message")) for said in holding if said.get("reason") == "DiscoveryFailed"
+        str(condition.get("message"))
+        for condition in blocking_conditions
+        if condition.get("reason") == "DiscoveryFailed"
     )
     because += (
         api
@@ -109,14 +118,16 @@ def _stuck(snapshot: Snapshot, ref: Ref) -> Finding:
         notes.append(f"it waits for the finalizer {listed(finalizers)}")
     if users:
         notes.append(f"{users[0]} still uses it")
-        remediation = "Back up the data now: the deletion completes as soon as the volume is no longer in use."
+        remediation = (
+            "Back up the data now: the deletion completes as soon as the volume is no longer in use."
+        )
     elif finalizers and not because:
         remediation = f"Check that the controller behind {finalizers[0]} runs, and read its log."
     else:
         remediation = f"Find out what blocks the deletion: `{ref.kubectl('describe')}`"
-    notes += (quoted.text for quoted in evidence[-1:])
+    notes += (quote.text for quote in evidence[-1:])
     workload = snapshot.derived(Pods).top(ref)
-    has_failed = any(str(said.get("type")).endswith("Failure") for said in holding)
+    has_failed = any(str(condition.get("type")).endswith("Failure") for condition in blocking_conditions)
     return Finding.of(
         STUCK_TERMINATING,
         ref,
