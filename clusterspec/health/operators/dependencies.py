@@ -1,4 +1,4 @@
-"""The objects whose own failure would explain why an object says that it does not work."""
+"""Finds the objects whose failure could explain another object's failed status."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ _SOURCE_NOT_READY = re.compile(r"(?i)source\W*(?:\w+ )?(?:is )?not|artifact|char
 
 
 def by(snapshot: Snapshot, found: Finding) -> tuple[Ref, ...]:
-    """Return what its messages blame, what it cannot work without, and what it has made and waits for."""
+    """Return a finding's possible causes: objects its messages name, dependencies, and owned objects."""
     ref = found.object
     item = snapshot.get(ref)
     text = "\n".join((found.reason, found.message, *(evidence.text for evidence in found.evidence)))
     blamed = messages.blamed(snapshot, text, ref.namespace)
     because = [*blamed, *_needed(snapshot, ref, text), *_made(snapshot, ref), *_repeated(snapshot, ref)]
     timed_out = _TIMED_OUT.search(text) and all(other.kind == "Service" for other in blamed)
-    # Argo CD gives an Application the worst health of what it has applied.
+    # An Argo CD Application inherits the worst health of its resources.
     if timed_out or table(item, "status", "health").get("status") in ("Degraded", "Progressing"):
         because += applied(snapshot, ref, item)
     if ref in snapshot.derived(Pods).of:
@@ -67,13 +67,13 @@ def _made(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
     children = [child for child in owned.get(ref, ()) if child.kind not in {"Pod", "Secret", "Service"}]
     yield from children
     for child in children:
-        # What is between them may say nothing, as an Order between a CertificateRequest and its Challenge.
+        # An intermediate object may have no conditions, like the Order above a cert-manager Challenge.
         if child.kind not in _BUILT_IN and not conditions(snapshot.get(child)):
             yield from (below for below in owned.get(child, ()) if below.kind not in _BUILT_IN)
 
 
 def _repeated(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
-    """Yield the objects that a summary names, such as the Bundles in that of a Cluster of Fleet."""
+    """Yield the objects named in a summary condition, such as the Bundles of a Fleet Cluster."""
     item = snapshot.get(ref)
     names = {name for said in conditions(item) for name in re.findall(r"[\w.-]+", str(said.get("message")))}
     for entry in descriptions.entries_for(snapshot, item):

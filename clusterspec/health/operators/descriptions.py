@@ -1,4 +1,4 @@
-"""What is known of single operators, as data: the entries of ``operators.toml``, and those of the owner's files."""
+"""Loads and matches operator-specific rules from ``operators.toml`` and the user's own files."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ Patterns = Mapping[str, tuple[str, ...]]
 
 
 class BadOperatorFile(ValueError):
-    """A file of entries cannot be used. The message names the file, the entry and the cause."""
+    """An operator file is invalid. The message names the file, the entry and the cause."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +67,7 @@ class Entry:
         return fnmatchcase(group, self.group) and any(fnmatchcase(kind, pattern) for pattern in self.kinds)
 
     def holds_for(self, snapshot: Snapshot, item: JsonObject) -> bool:
-        """Whether an object of its kinds has the values, labels and annotations that it asks for, long enough."""
+        """Whether an object matches this entry's values, labels, annotations and minimum age."""
         annotations = table(item, "metadata", "annotations")
         return (
             all(_fits(values_at(item, path), patterns) for path, patterns in self.when.items())
@@ -77,7 +77,7 @@ class Entry:
         )
 
     def began(self, item: JsonObject) -> str:
-        """Return the time at `since`; that of the object's creation if there is none."""
+        """Return the timestamp at the `since` path, or else the object's creation time."""
         times = [*values_at(item, self.since), table(item, "metadata").get("creationTimestamp")]
         return next((time for time in times if isinstance(time, str)), "")
 
@@ -87,7 +87,7 @@ def _fits(values: Sequence[object], patterns: Sequence[str]) -> bool:
 
 
 def as_text(value: object) -> str:
-    """Return a value as patterns are compared with it."""
+    """Convert a value to the string that patterns are matched against."""
     if isinstance(value, bool):
         return str(value).lower()
     return "" if value is None else str(value)
@@ -114,7 +114,7 @@ def _members(value: object) -> list[Any]:
 
 
 def load(paths: Iterable[Path] = ()) -> tuple[Entry, ...]:
-    """Return the entries of the owner's files, then the shipped ones. Raises `BadOperatorFile`."""
+    """Return the entries of the user's files, then the shipped ones. Raises `BadOperatorFile`."""
     return (*of_owner(paths), *_shipped())
 
 
@@ -151,7 +151,7 @@ def _entry(written: JsonObject) -> Entry:
     fields = {key: _field(key, value) for key, value in written.items()}
     for key in ("name", "group"):
         if key not in fields:
-            raise ValueError(f"it has no {key}")
+            raise ValueError(f"the key {key} is missing")
     entry = Entry(**fields)
     _validate(entry)
     return entry
@@ -187,29 +187,29 @@ def _validate(entry: Entry) -> None:
             )
         if any(_NO_CONDITION.search(selected) for _, selected in steps(path)):
             raise ValueError(
-                f"{path!r} can match nothing: brackets take the type of a condition, as in conditions[Ready]; "
+                f"{path!r} can never match: brackets take the type of a condition, as in conditions[Ready]; "
                 "without them a list stands for all its members"
             )
     if not _GROUP.fullmatch(entry.group):
         group = entry.group.partition("/")[0].strip().lower()
         meant = f'; did you mean "{group if _GROUP.fullmatch(group) else ""}"?'
         raise ValueError(
-            f"the group {entry.group!r} can match nothing: it is apiVersion before its slash{meant}"
+            f"the group {entry.group!r} can never match: use the part of apiVersion before the slash{meant}"
         )
     for kind in (kind for kind in entry.kinds if not _KIND.fullmatch(kind)):
-        raise ValueError(f'the kind {kind!r} can match nothing: write kinds = ["Mirror", "Backup"]')
+        raise ValueError(f'the kind {kind!r} can never match: write kinds = ["Mirror", "Backup"]')
     selective = bool(entry.when or entry.labels or entry.annotations)
     flaws = {
-        f"it says nothing; give it one of {', '.join(_STATEMENTS)}": not any(
+        f"the entry has no effect; set one of {', '.join(_STATEMENTS)}": not any(
             getattr(entry, key) for key in _STATEMENTS
         ),
         f"means must be one of {', '.join(MEANINGS)}": entry.means not in {"", *MEANINGS},
-        "means needs a why": entry.means and not entry.why,
-        "a problem or a warning needs when, labels or annotations": entry.means in {"problem", "warning"}
+        "`means` requires `why`": entry.means and not entry.why,
+        "a problem or a warning requires `when`, `labels` or `annotations`": entry.means in {"problem", "warning"}
         and not selective,
         'after must be like "1h30m"': entry.after and durations.parse(entry.after) is None,
-        "since needs after": entry.since and not entry.after,
-        "schedule and last_success need each other": bool(entry.schedule) != bool(entry.last_success),
+        "`since` requires `after`": entry.since and not entry.after,
+        "`schedule` and `last_success` must be set together": bool(entry.schedule) != bool(entry.last_success),
         "ignore takes only paths below status": not all(path.startswith("status.") for path in entry.ignore),
         "balances takes two labels: of the Service's namespace, and of its name": len(entry.balances)
         not in {0, 2},
@@ -220,7 +220,7 @@ def _validate(entry: Entry) -> None:
 
 
 class _ByKind:
-    """The entries that a snapshot is judged by, sorted out once for each kind."""
+    """A per-kind cache of the entries that apply to a snapshot."""
 
     def __init__(self, snapshot: Snapshot) -> None:
         self._entries = load(snapshot.expectations.operator_files)
@@ -234,7 +234,7 @@ class _ByKind:
 
 
 def entries_for(snapshot: Snapshot, item: JsonObject) -> list[Entry]:
-    """Return the entries that hold for an object, the owner's first."""
+    """Return the entries that match an object, the user's entries first."""
     group = str(item.get("apiVersion") or "").rpartition("/")[0]
     about = snapshot.derived(_ByKind).about(group, str(item.get("kind"))) if item else []
     return [entry for entry in about if entry.holds_for(snapshot, item)]

@@ -1,4 +1,4 @@
-"""Failures that a controller tells only by Events, since the object has no condition for them."""
+"""Finds failures that a controller reports only through Events, not through conditions."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from clusterspec.kube.rollouts import RolloutStatus
 
 EVENT_REPEATS = Rule(
     "EventRepeats",
-    summary="A controller keeps reporting a failure by Events, for an object without a Ready condition.",
+    summary="A controller keeps emitting failure Events for an object that has no Ready condition.",
     remediation="Read its status and Events: `kubectl describe`",
     failing="A Service has had the Event `SyncLoadBalancerFailed` nine times in ten minutes, and still gets it.",
     harmless="The last of these Events is an hour old.",
@@ -45,7 +45,7 @@ _IMMUTABLE = "pod updates may not change"
 
 
 def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
-    """Yield the warnings that keep coming for an object without another finding."""
+    """Report recurring warning Events for objects that have no other finding."""
     explained = {ref for found in known if found.check != "other" for ref in (found.object, *found.needed_by)}
     for ref, item in snapshot.objects.items():
         if ref in explained:
@@ -85,21 +85,21 @@ def _goes_on(snapshot: Snapshot, ref: Ref, event: JsonObject, since: str) -> boo
     span_seconds = snapshot.age(since) - silent_seconds
     if _count(event) < _FEWEST_REPEATS or span_seconds < EVENT_REPEATS.grace:
         return False
-    # What was written afterwards may have mended it.
+    # A later write to the object may have fixed the problem.
     writes = tables(snapshot.get(ref)["metadata"].get("managedFields"))
     unchanged = all(snapshot.age(write.get("time")) > silent_seconds for write in writes)
     return unchanged and silent_seconds <= 2 * span_seconds / (_count(event) - 1)
 
 
 def _not_updated(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    """Its retries become rare, so the pods that are still outdated show that it goes on."""
+    """Report a failing StatefulSet update. Retries back off, so outdated pods show that it still fails."""
     outdated = RolloutStatus(ref.kind, snapshot.get(ref)).old
     for event in snapshot.events(ref, "FailedUpdate", "FailedDelete")[:1]:
         if outdated and _count(event) >= _FEWEST_REPEATS:
             yield Finding.of(
                 FAILED_UPDATE,
                 ref,
-                f"its pods keep an earlier template: {line(event.get('message'))}",
+                f"its pods still use an old template: {line(event.get('message'))}",
                 of_event(ref, event),
                 reason=event["reason"],
                 # A webhook or a quota that refuses the change would refuse the new pod too.

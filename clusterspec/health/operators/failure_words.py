@@ -1,4 +1,4 @@
-"""The words by which controllers name a failure, however they spell them: JobFailed, HEALTH_ERR, "failed to sync"."""
+"""Recognizes failure keywords in any spelling, such as JobFailed, HEALTH_ERR or "failed to sync"."""
 
 from __future__ import annotations
 

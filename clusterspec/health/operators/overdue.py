@@ -1,4 +1,4 @@
-"""Objects with a schedule, such as that of a backup, whose last run or last success is too long ago."""
+"""Finds scheduled objects, such as backups, whose last run or last success is too old."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from clusterspec.jsonobjects import JsonObject, table
 
 OVERDUE = Rule(
     "Overdue",
-    summary="An object with a schedule has let two starts pass since its last run or its last success.",
-    remediation="Find out what holds up its run.",
-    failing="An hourly ReplicationSource of VolSync last synced five days ago.",
+    summary="A scheduled object has missed two runs since it last ran or succeeded.",
+    remediation="Find out what is blocking the scheduled run.",
+    failing="An hourly VolSync ReplicationSource last synced five days ago.",
     harmless="It last synced ninety minutes ago, and the next sync is under way.",
     check="conditions",
     grace=3600,
@@ -33,7 +33,7 @@ _LAST_SUCCESS = re.compile(r"last\w*Succe\w*")
 # lastScheduleTime, lastExecutionTime, Velero's lastBackup and lastSkipped
 _LAST_RUN = re.compile(r"last(?:Scheduled?|Backup|Snapshot|Run|Execution|Skipped)(?:Time|Timestamp|Ts|At)?")
 _MISSED_STARTS = 2
-"""One start may be lost to a reboot, or to a run that outlasts it."""
+"""One missed run is tolerated, since a reboot or a long previous run can cause it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,9 +43,9 @@ class Timetable:
     Attributes:
         schedules: cron expressions.
         last: "" if it has never run.
-        of_success: `last` is that of a success, and not merely of a start.
+        of_success: `last` is the time of a success, not just of a start.
         not_before: the schedule is known to hold only since this time.
-        late_seconds: by which a run may be late, beyond the rule's grace.
+        late_seconds: the allowed delay in addition to the rule's grace period.
 
     """
 
@@ -57,12 +57,12 @@ class Timetable:
 
 
 def schedules_of(item: JsonObject) -> list[str]:
-    """Return the cron expressions of an object that has them where most kinds do."""
+    """Return an object's cron expressions from the commonly used fields."""
     return _texts(item, *_SCHEDULE_PATHS)
 
 
 def declared_schedules(snapshot: Snapshot, item: JsonObject) -> list[str]:
-    """Return the cron expressions of an object, also where only an entry about its operator finds them."""
+    """Return an object's cron expressions, using the path from its operator entry if there is one."""
     paths = [entry.schedule for entry in descriptions.entries_for(snapshot, item) if entry.schedule]
     return _texts(item, paths[0]) if paths else schedules_of(item)
 
@@ -90,7 +90,7 @@ def _timetable(snapshot: Snapshot, item: JsonObject) -> Timetable | None:
 
 
 def finding(snapshot: Snapshot, ref: Ref) -> Finding | None:
-    """Return that an object has let two starts of its schedule pass."""
+    """Return a finding if an object has missed two scheduled runs."""
     item = snapshot.get(ref)
     timetable = _timetable(snapshot, item) if table(item, "status") else None
     if timetable is None or any(True in descriptions.values_at(item, path) for path in _OFF_PATHS):
@@ -99,7 +99,7 @@ def finding(snapshot: Snapshot, ref: Ref) -> Finding | None:
 
 
 def of_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Finding | None:
-    """Likewise, where the schedule or the last success stands in other objects."""
+    """Return a finding if two runs of the timetable were missed. The times may come from other objects."""
     item = snapshot.get(ref)
     # It may have been resumed, or given another schedule, since it last ran.
     start = max(timetable.last or created(item), reconciliation.last_edit(item), timetable.not_before)
@@ -116,7 +116,7 @@ def of_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Finding 
                 ref,
                 f'it has {history}, although its schedule is "{schedule}"',
                 Evidence(f"status of {ref}", f"it has {history}"),
-                remediation=f"Find out what holds up its run: `{ref.kubectl('describe')}`",
+                remediation=f"Find out what is blocking the scheduled run: `{ref.kubectl('describe')}`",
                 # A first copy may take days.
                 level="problem" if timetable.last else "warning",
                 because=(

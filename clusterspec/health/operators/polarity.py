@@ -1,4 +1,4 @@
-"""Whether a condition of a kind that nobody has described reports a failure, by the conventions for its names."""
+"""Infers from naming conventions whether a status condition reports a failure."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _BAD = re.compile(
 # Types: NoErrors, NotReady
 _NEGATED = re.compile(r"(?:^No|Not)(?=[A-Z])")
 _AWAITED = frozenset({*SUMMARIES, "Accepted", "Programmed"})
-"""Types for which Unknown is no answer. The Gateway API's schemas give it to the last two until a controller acts."""
+"""Types for which Unknown counts as not ready. Gateway API uses Unknown until a controller acts."""
 _INDEPENDENT = re.compile(r"^(?:Synced|Accepted|Programmed|ResolvedRefs)$")
 _OF_A_BACKUP = re.compile(r"Backup|Archive|Archiving")
 # Reasons: ScalingDisabled, Hibernated, NotRequired, Completed, KubeVirt's VMINotExists for a stopped machine
@@ -42,7 +42,7 @@ NO_METRICS_YET = re.compile(r"did not receive metrics|no metrics returned")
 
 
 def is_good_type(said: JsonObject) -> bool:
-    """Whether a condition is named after something that should hold."""
+    """Whether a condition type describes a healthy state, such as Ready."""
     return bool(_GOOD.search(type_of(said)))
 
 
@@ -52,18 +52,18 @@ def is_bad_type(said: JsonObject) -> bool:
 
 
 def is_of_a_backup(said: JsonObject) -> bool:
-    """Whether a condition tells of a backup, which says nothing of the object's other work, nor that of it."""
+    """Whether a condition is about backups, which are independent of the object's other conditions."""
     return bool(_OF_A_BACKUP.search(type_of(said)))
 
 
 def is_meant(said: JsonObject) -> bool:
-    """Whether its reason says that somebody wants it so."""
+    """Whether a condition's reason describes an intended state, such as Suspended."""
     reason = str(said.get("reason") or "")
     return bool(_MEANT.search(reason)) and not names_failure(reason)
 
 
 def has_failed_reason(said: JsonObject) -> bool:
-    """Whether its reason names a failure, or its message does so in a single word."""
+    """Whether a condition's reason or one-word message names a failure."""
     reason, message = str(said.get("reason") or ""), str(said.get("message") or "")
     return (
         names_failure(reason)

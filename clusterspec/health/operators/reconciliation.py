@@ -1,4 +1,4 @@
-"""Objects on which no controller acts: a change that nobody has seen, a late renewal, a route that nobody serves."""
+"""Finds objects that are not reconciled: unobserved changes, late renewals and unaccepted routes."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ NOT_RECONCILED = Rule(
 )
 RENEWAL_OVERDUE = Rule(
     "RenewalOverdue",
-    summary="The time at which a certificate was to be renewed has passed.",
+    summary="A certificate is past its renewal time.",
     remediation="Check that its controller runs, and read its log.",
     failing="The `renewalTime` of a Certificate was a day ago.",
     harmless="Its `renewalTime` is tomorrow.",
@@ -38,7 +38,7 @@ ROUTE_NOT_ACCEPTED = Rule(
     "RouteNotAccepted",
     summary="No controller has written a status for a Gateway that a route names.",
     remediation="Check that a controller serves the class of that Gateway.",
-    failing="An HTTPRoute of an hour ago has no status.",
+    failing="An HTTPRoute created an hour ago has no status.",
     harmless="The file has only manifests, so nothing in it has a status.",
     check="conditions",
     grace=90,
@@ -48,7 +48,7 @@ _GATEWAY_API = "gateway.networking.k8s.io"
 
 
 def findings(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    """Yield what the controller of an object should have done by now."""
+    """Yield a finding if an object's controller is late in reconciling it."""
     return iter(
         [*_unobserved(snapshot, ref)] or [*_not_renewed(snapshot, ref)] or [*_unserved(snapshot, ref)]
     )
@@ -77,7 +77,7 @@ def _status_writer(item: JsonObject) -> str:
 
 
 def controllers_of(snapshot: Snapshot, ref: Ref) -> list[Ref]:
-    """Return the workloads that may be the controller of an object, by their rights."""
+    """Return the workloads whose RBAC permissions suggest that they control an object."""
     if ref.kind in WORKLOADS:
         # Operators may write the status of workloads too, but none of them is its controller.
         return [*snapshot.derived(Pods).labelled("kube-system", {"component": "kube-controller-manager"})]
@@ -91,7 +91,7 @@ def controllers_of(snapshot: Snapshot, ref: Ref) -> list[Ref]:
 
 
 def naming_controller(snapshot: Snapshot, ref: Ref) -> str:
-    """Return the end of a message that names the controller of an object; "" if nothing tells it."""
+    """Return a message suffix that names an object's controller; "" if it is unknown."""
     item = snapshot.get(ref)
     if name := table(item, "spec").get("controllerName"):
         return f"; it names the controller {name}"
@@ -126,7 +126,7 @@ def _unobserved(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         yield Finding.of(
             NOT_RECONCILED,
             ref,
-            f"no controller has acted on its generation {generation} of {changed}",
+            f"no controller has reconciled generation {generation}, written at {changed}",
             remediation=advice(snapshot, ref),
             because=controllers_of(snapshot, ref),
             # The pods of a workload go on serving.
@@ -156,7 +156,7 @@ def _has_statuses(snapshot: Snapshot) -> bool:
 
 
 def _unserved(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    """The controller of a Gateway writes an entry into the status of each route that names the Gateway."""
+    """Report a route that has no status entry for one of its parent Gateways."""
     item = snapshot.get(ref)
     is_route = str(item.get("apiVersion")).startswith(f"{_GATEWAY_API}/") and ref.kind.endswith("Route")
     # A manifest has neither a time of creation nor a status.

@@ -1,4 +1,4 @@
-"""The rules of this subject that several modules apply."""
+"""Rules shared by the status analyzers."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from clusterspec.findings.rule import Rule
 
 SUSPENDED = Rule(
     "Suspended",
-    summary="Somebody has suspended an object by hand, and has not resumed it.",
-    remediation="Resume it; if it is meant, set spec.suspend in its manifest.",
+    summary="An object was suspended manually and has not been resumed.",
+    remediation="Resume the object. If the suspension is intended, set spec.suspend in its manifest.",
     failing="`flux suspend` has set `spec.suspend` of a Kustomization.",
     harmless="Its manifest in Git has `suspend: true`.",
     check="conditions",

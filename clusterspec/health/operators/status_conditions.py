@@ -1,4 +1,4 @@
-"""The condition that tells best why an object does not work."""
+"""Selects the status condition that best explains why an object is failing."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from clusterspec.kube.conditions import condition
 
 CONDITION_FAILED = Rule(
     "ConditionFailed",
-    summary="A condition of an object, or of a part of it, reports a failure; the finding has its reason.",
+    summary="A status condition of an object reports a failure. The finding uses the condition's reason.",
     remediation="Read its status and Events: `kubectl describe`",
     failing="A Certificate has `Ready=False` for an hour.",
     harmless="A database has `Ready=False` with the reason `Hibernated`.",
@@ -37,7 +37,7 @@ NODE_UNHEALTHY = Rule(
     summary="A node is not Ready, or reports pressure or another problem; the finding is named after the condition.",
     remediation="Read the conditions of the node, and the log of its kubelet.",
     failing="A node has `DiskPressure=True`.",
-    harmless="A node of k3s has `EtcdIsVoter=True`.",
+    harmless="A k3s node has `EtcdIsVoter=True`.",
     check="conditions",
     needs=("Node",),
     own_reasons=("DiskPressure", "MemoryPressure", "PIDPressure", "NetworkUnavailable"),
@@ -57,7 +57,7 @@ _QUOTED_CONDITIONS = 4
 _QUOTED_EVENTS = 3
 _BEFORE_FAILURE_SECONDS = 1800
 _OF_MEMORY = ("SystemOOM", "EvictionThresholdMet")
-"""A starved node goes on to warn of much else."""
+"""Quoted first, because a node that is out of memory emits many follow-up warnings."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,14 +67,14 @@ class _Failing:
 
     @property
     def place(self) -> str:
-        """Where in the status it is, with the name of a listener or a parent: "listeners https"."""
+        """The condition's location in the status, with its listener or parent name: "listeners https"."""
         fields = self.part.fields
         name = fields.get("name") or table(fields, "parentRef").get("name") or ""
         return f"{'.'.join(self.part.path)} {name}".strip() if self.part.path else ""
 
 
 def failure(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> Finding | None:
-    """Return the finding of an object's conditions. at_rest: it is meant to be unready, so only errors count."""
+    """Return a finding for failing conditions. With `at_rest` (intentionally idle), only errors count."""
     if status.summary and not status.is_ready and polarity.is_meant(status.summary):
         return None
     failing = [
@@ -82,7 +82,7 @@ def failure(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> F
         for found in _failing(snapshot.get(ref), status)
         if not at_rest or polarity.has_failed_reason(found.said) or names_failure(type_of(found.said))
     ]
-    # The summary says it best, unless it only says that the controller tries again.
+    # Prefer the summary condition, unless it only reports a retry.
     failing.sort(
         key=lambda found: (
             _is_advice(found.said),
@@ -127,7 +127,7 @@ def _is_before(generation: object, said: JsonObject) -> bool:
 
 
 def _is_of_a_former_parent(item: JsonObject, part: Part) -> bool:
-    """A controller that is no longer responsible for a route does not remove what it wrote."""
+    """Whether a route status entry is left over from a parent that is no longer in the spec."""
     parents = [parent.get("name") for parent in tables(table(item, "spec").get("parentRefs"))]
     name = table(part.fields, "parentRef").get("name")
     return bool(parents and name) and name not in parents
@@ -204,9 +204,9 @@ def _of_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequence[_
         message = "; ".join(filter(None, (message, event_message)))
     message = ": ".join(filter(None, (first.place, message or f"{said.get('type')} is {said.get('status')}")))
     young = under_way and snapshot.age(since) < _grace_seconds(snapshot, ref, said)
-    remediation = f"Read its whole status: `{ref.kubectl('describe')}`"
+    remediation = f"Inspect the full status: `{ref.kubectl('describe')}`"
     if under_way and not young and since:
-        message += f"; it has been so since {since}"
+        message += f"; unchanged since {since}"
     if under_way and truth_of(said) == "Unknown" and not events:
         message += reconciliation.naming_controller(snapshot, ref)
         remediation = reconciliation.advice(snapshot, ref)
@@ -232,7 +232,7 @@ def _of_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequence[_
 
 
 def _level(snapshot: Snapshot, ref: Ref, said: JsonObject) -> Level:
-    """What nothing uses, and says only that it is not set up or served, may be an optional feature."""
+    """Return the severity. An unused, unconfigured object may be an optional feature, so only warn."""
     if _is_advice(said):
         return "warning"
     if ref in snapshot.derived(References).to or polarity.has_failed_reason(said):
@@ -242,7 +242,7 @@ def _level(snapshot: Snapshot, ref: Ref, said: JsonObject) -> Level:
 
 
 def _grace_seconds(snapshot: Snapshot, ref: Ref, said: JsonObject) -> float:
-    """What has a time limit, or waits for others, is judged by that; what goes wrong below it is reported itself."""
+    """Return the grace period, which is longer for backups and for objects with a timeout or dependencies."""
     item = snapshot.get(ref)
     spec = table(item, "spec")
     if polarity.is_of_a_backup(said) or tasks.copies_data(ref):

@@ -1,4 +1,4 @@
-"""Failures that a status tells without a condition: by a phase, a state, a health, a result or an error."""
+"""Finds failures in status fields other than conditions: phase, state, health, result and error."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from clusterspec.jsonobjects import table
 
 STATUS_FAILED = Rule(
     "StatusFailed",
-    summary="A phase, state, health or result in the status of an object is a failure; the finding has that word.",
-    remediation="Correct what its status names.",
+    summary="An object's phase, state, health or result reports a failure. The finding uses that value as its reason.",
+    remediation="Fix the error reported in the object's status.",
     failing="Last night's Backup has the phase `PartiallyFailed`.",
     harmless="A later Backup of the same schedule has completed.",
     check="conditions",
@@ -26,9 +26,9 @@ STATUS_FAILED = Rule(
 )
 KNOWN_STATE = Rule(
     "KnownState",
-    summary="An object is in a state that an entry about its operator calls a problem or a warning.",
-    remediation="Correct what its status names.",
-    failing="An Application of Argo CD that syncs automatically has been `Missing` for days.",
+    summary="An object is in a state that an `[[operator]]` entry classifies as a problem or a warning.",
+    remediation="Fix the error reported in the object's status.",
+    failing="An Argo CD Application that syncs automatically has been `Missing` for days.",
     harmless="It is synced by hand, and nobody has done so yet.",
     check="conditions",
 )
@@ -45,7 +45,7 @@ _ERROR_KEYS = (
 )
 _TEXT_KEYS = (*_ERROR_KEYS, "message", "failureReason", "reason", "lastError", "description", "logs")
 _MEASURED = frozenset({"health", "robustness", "result", "sync", "backup", "last", "latest"})
-"""Words of a field that says how the work goes, while Ready may only say that the operator has set it all up."""
+"""Keywords of fields that report actual operation. Ready may only mean that setup has finished."""
 # Warning, HEALTH_WARN
 _WARNS = re.compile(r"(?i)(?:health_)?warn(?:ing)?")
 _WAITS = re.compile(r"(?i)pending|not ?ready")
@@ -66,12 +66,12 @@ def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> 
 
 
 def is_quoted(word: str) -> bool:
-    """Whether a state that is spelt so can become the reason of a finding."""
+    """Whether a state value can become the reason of a finding."""
     return names_ill_state(word) or bool(_WARNS.fullmatch("_".join(words(word))) or _WAITS.fullmatch(word))
 
 
 def _level(status: Status, part: Part, key: str) -> Level:
-    """A field against the object's own verdict is only a warning, unless it measures the work itself."""
+    """Return the severity. A field that contradicts a healthy summary only warns, unless in `_MEASURED`."""
     if _WARNS.fullmatch(part.fields[key]):
         return "warning"
     contradicted = status.works if part.path else status.is_ready
@@ -98,11 +98,11 @@ def _of_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
 
 
 def _advice(ref: Ref) -> str:
-    return f"Read its whole status: `{ref.kubectl('describe')}`"
+    return f"Inspect the full status: `{ref.kubectl('describe')}`"
 
 
 def _text(part: Part, keys: Iterable[str] = _TEXT_KEYS) -> str:
-    """Return the first explanation among its fields; an error may be a table with a message."""
+    """Return the first explanatory text in a status part. An error may be a mapping with a message."""
     texts = (table(part.fields, key).get("message") or part.fields.get(key) for key in keys)
     return line(next((text for text in texts if isinstance(text, str) and text), ""))
 
@@ -118,7 +118,7 @@ def _joined(values: Iterable[object]) -> str:
 
 
 def _waiting(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
-    """To be pending is no failure, unless the status or an Event says what is in the way."""
+    """Report a pending object only if its status or an Event says what is blocking it."""
     events = snapshot.events(ref)[:1]
     for key in ("phase", "state"):
         state = top.states().get(key, "")
@@ -156,7 +156,7 @@ def _is_new(snapshot: Snapshot, ref: Ref) -> bool:
 
 
 def known_failure(snapshot: Snapshot, ref: Ref) -> Finding | None:
-    """Return the finding of an entry about the object's operator."""
+    """Return a finding if an operator entry classifies the object's state as a problem or warning."""
     item = snapshot.get(ref)
     entry = descriptions.meaning(snapshot, item)
     if entry is None or entry.means not in {"problem", "warning"}:

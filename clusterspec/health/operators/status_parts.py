@@ -1,4 +1,4 @@
-"""The status of an object of any kind, taken apart: which of its parts tell of the present, and its own verdict."""
+"""Splits any object's status into the parts that describe its current state."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube import argocd
 
 SUMMARIES = ("Ready", "Available", "Healthy")
-"""The conditions that speak for a whole object, the most telling first."""
+"""The condition types that summarize a whole object, in order of preference."""
 # history, previousHealth, recentMaintenance, desiredState, lastState, lastAppliedSpec, Crossplane's atProvider
 _NOT_THE_PRESENT = re.compile(
     r"(?i:histor|^(?:prev|recent|past|deprecated|desire|expected|requested|target(?:state|phase|status)))|"
@@ -41,13 +41,13 @@ _DEEPEST = 4
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """A table in a status. path: the keys that lead to it, without places in lists; empty for the status itself."""
+    """A mapping within a status. `path` holds its keys without list indexes; empty for the top level."""
 
     path: tuple[str, ...]
     fields: JsonObject
 
     def conditions(self) -> list[JsonObject]:
-        """Return its conditions, from a list or a map. Some controllers append, so of each type the last."""
+        """Return the last condition of each type, from a list or a map. Some controllers append duplicates."""
         written = self.fields.get("conditions")
         every = tables(written) or [
             {"type": name, **table(said)} for name, said in table(written).items() if table(said)
@@ -55,7 +55,7 @@ class Part:
         return list({str(said.get("type")): said for said in every}.values())
 
     def summary(self) -> JsonObject | None:
-        """Return the condition that speaks for all of it."""
+        """Return the Ready, Available or Healthy condition."""
         by_type = {type_of(said): said for said in self.conditions()}
         return next((by_type[name] for name in SUMMARIES if name in by_type), None)
 
@@ -72,11 +72,11 @@ class Part:
         return self._time(_END_KEY)
 
     def started(self) -> str:
-        """Likewise, when it began."""
+        """Return when the task started; "" if unknown."""
         return self._time(_START_KEY)
 
     def changed(self) -> str:
-        """Return since when it has been in its state; "" if it does not say."""
+        """Return when the current state began; "" if unknown."""
         return self.ended() or self._time(_TRANSITION_KEY)
 
     def _time(self, name: re.Pattern[str]) -> str:
@@ -85,15 +85,15 @@ class Part:
 
 
 class Status:
-    """The status of an object, without what has been overtaken, and what the entries about its operator say to ignore.
+    """An object's status, without superseded operations and the paths that operator entries ignore.
 
     Attributes:
         top: the status itself.
-        parts: it, and the tables in it that tell of the object's present.
-        summary: its condition Ready, Available or Healthy.
-        is_ready: that condition is true.
-        has_succeeded: it is a task that says so.
-        works: by a condition, a phase or a switch it says that as a whole it is well.
+        parts: the status and its nested mappings that describe the current state.
+        summary: the Ready, Available or Healthy condition.
+        is_ready: the summary condition is True.
+        has_succeeded: the object is a task that reports success.
+        works: a condition, phase or boolean field reports the whole object as healthy.
 
     """
 
@@ -137,7 +137,7 @@ def _parts(part: Part) -> Iterator[Part]:
         listed = tables(cast("object", value))
         for fields in listed or [table(cast("object", value))]:
             inner = Part((*part.path, key), fields)
-            # Among several, a task that has ended is a record. Another object speaks for itself.
+            # Skip finished tasks in collections (history), and entries that describe other objects.
             is_record = (listed or part.path) and inner.ended()
             if fields and not is_record and not ("kind" in fields and "name" in fields):
                 yield from _parts(inner)

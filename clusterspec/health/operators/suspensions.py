@@ -1,4 +1,4 @@
-"""What a person has suspended or paused, and not resumed."""
+"""Finds objects that were suspended or paused manually and not resumed."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _SWITCHES = {"suspend": SUSPENDED, "paused": PAUSED}
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the objects whose switch was set apart from their manifests. One that a manifest has is meant."""
+    """Report manual suspensions. A suspension that is declared in the manifest is intended."""
     for ref, item in snapshot.objects.items():
         for switch, rule in _SWITCHES.items():
             if write := _write_by_hand(item, switch):
@@ -27,7 +27,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def is_suspended(item: JsonObject) -> bool:
-    """Whether its controller is told to leave an object alone, so that its status says nothing of the present."""
+    """Whether an object is suspended or paused, which makes its status stale."""
     return any(table(item, "spec").get(switch) is True for switch in _SWITCHES)
 
 
@@ -53,7 +53,7 @@ def _spec_fields(write: JsonObject) -> list[str]:
 
 def _stopped(rule: Rule, ref: Ref, switch: str, write: JsonObject) -> Finding:
     since = str(write.get("time") or "")
-    effect = "it starts no Jobs" if ref.kind == "CronJob" else "no change of it takes effect"
+    effect = "it starts no Jobs" if ref.kind == "CronJob" else "changes to it are not applied"
     return Finding.of(
         rule,
         ref,

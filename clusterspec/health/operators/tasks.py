@@ -1,4 +1,4 @@
-"""Objects that stand for one run of something, such as a Backup, and when their failure has become history."""
+"""Decides when the failure of a one-time task, such as a Backup, is no longer relevant."""
 
 from __future__ import annotations
 
@@ -26,9 +26,9 @@ _NUMBERED_NAME = re.compile(r"(.*-)(?:\d{8,}|\d+-\d{6,})")
 # Labels: velero.io/schedule-name, cnpg.io/scheduled-backup, RecurringJob, workflows.argoproj.io/cron-workflow
 _SCHEDULE_LABEL = re.compile(r"(?i)(?:^|/)(?:schedule|recurring|cron)(?!r)[\w-]*$")
 _REPLACED_SECONDS = 86400
-"""A single task counts for so long if a later one of its kind has succeeded,"""
+"""How long a failed one-off task is reported if a later task of the same kind succeeded."""
 _EXPIRY_SECONDS = 14 * 86400
-"""and for so long if none has."""
+"""How long a failed one-off task is reported if no later task succeeded."""
 
 
 def _plain_kind(ref: Ref) -> str:
@@ -36,7 +36,7 @@ def _plain_kind(ref: Ref) -> str:
 
 
 def copies_data(ref: Ref) -> bool:
-    """Whether an object is a backup or a restore, which may rightly take hours."""
+    """Whether an object is a backup or a restore, which may legitimately take hours."""
     return bool(_COPYING_KIND.search(_plain_kind(ref)))
 
 
@@ -66,7 +66,7 @@ def _is_over(snapshot: Snapshot, ref: Ref) -> bool:
     if series and snapshot.derived(_newest_of_series)[series] > _began(item):
         return True
     scheduled = _schedule_label(item) or _NUMBERED_NAME.fullmatch(ref.name) or owner(snapshot, ref)
-    # What Git declares is still wanted.
+    # A task that is declared in Git is still wanted.
     if scheduled or applier(item) or not _ended(item):
         return False
     replaced = snapshot.derived(_newest_success).get((ref.kind, ref.namespace), "") > _began(item)
@@ -74,7 +74,7 @@ def _is_over(snapshot: Snapshot, ref: Ref) -> bool:
 
 
 def _began(item: JsonObject) -> str:
-    """Velero makes the objects of old runs anew from its store, so their creation may be long after their start."""
+    """Return a task's start time, which can precede its creation: Velero recreates Backups from storage."""
     started = Part((), table(item, "status")).started()
     is_earlier = "1971" < started < created(item)  # Go writes the year 1 for no time
     return started if is_earlier else created(item)
@@ -102,7 +102,7 @@ def _schedule_label(item: JsonObject) -> str:
 
 
 def _series_of(snapshot: Snapshot, ref: Ref) -> Hashable:
-    """Return what the runs of one task share: the stem of their names, or else their schedule. None for no series."""
+    """Return the key shared by all runs of a task (name prefix or schedule); None for a one-off task."""
     item = snapshot.get(ref)
     numbered = _NUMBERED_NAME.fullmatch(ref.name)
     if ref.kind.endswith("Request"):

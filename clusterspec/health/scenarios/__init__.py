@@ -1,1 +1,1 @@
-"""The scenarios that judge a snapshot, and what each reports of it."""
+"""The health scenarios that evaluate a snapshot, and the findings that each one reports."""

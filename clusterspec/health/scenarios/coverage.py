@@ -1,4 +1,4 @@
-"""What a scenario could not judge in a snapshot, and what it may say if it has found no problem."""
+"""Determines how much of a snapshot a scenario could check, which decides whether it can pass."""
 
 from __future__ import annotations
 
@@ -21,24 +21,25 @@ from clusterspec.reports.model import NotJudged
 from clusterspec.text import counted, listed
 
 Extent = Literal["all", "part", "none", "refused", "unknown"]
-"""How much of its subject a scenario has seen.
+"""How much of its subject a scenario checked.
 
-all: what could have been a problem now. part: some of that was not read. none: there is no such object.
-refused: it lies outside the namespace, the user's rights or the file. unknown: it should have been seen, and was not.
+all: everything relevant. part: some objects were not read. none: no such objects exist.
+refused: the objects are outside the namespace, the user's permissions or the file.
+unknown: the objects should have been readable but were not.
 """
 _NAMES_KEPT = 20
 _FORBIDDEN = "the user may not list"
 _UNDER_WAY = {
     "workloads": "may still be starting",
-    "terminating": "is being deleted, which may still be in time",
+    "terminating": "is being deleted and may be within its grace period",
 }
 
 
 @dataclass(frozen=True, slots=True)
 class Coverage:
-    """judged: the number of objects. why: the reason for any extent but "all".
+    """A scenario's coverage. `judged` counts the checked objects; `why` explains any extent but "all".
 
-    lacks_needed_kind: a kind that was not read is one without which the scenario cannot pass (`Subject.needs`).
+    `lacks_needed_kind` means that a kind in `Scenario.needs` was not read.
     """
 
     extent: Extent
@@ -49,7 +50,7 @@ class Coverage:
 
 
 def of(snapshot: Snapshot, check: Check) -> Coverage:
-    """Return how far a snapshot lets a scenario see."""
+    """Return a scenario's coverage of a snapshot."""
     seen = _of_objects(snapshot, check)
     if check == "references":
         # This scenario is about all objects, so no recording lacks its subject.
@@ -81,7 +82,7 @@ def _of_objects(snapshot: Snapshot, check: Check) -> Coverage:
     # A log alone is only a warning, so an unread one hides a problem only if warnings count.
     if hiding := (*unread, *(logs if snapshot.expectations.strict else ())):
         lacks_needed_kind = any(kind in snapshot.unread for kind in subject.needs)
-        return Coverage("part", f"it was judged only in part: {hiding[0]}", judged, gaps, lacks_needed_kind)
+        return Coverage("part", f"it was only partly checked: {hiding[0]}", judged, gaps, lacks_needed_kind)
     return Coverage("all", "", judged, gaps)
 
 
@@ -93,7 +94,7 @@ def _why_undecided(
     if not starting:
         return ""
     if snapshot.clock_inferred:
-        state = _UNDER_WAY.get(check, "is not ready yet, which may still be in time")
+        state = _UNDER_WAY.get(check, "is not ready yet and may be within its grace period")
         return f"{_some(starting)} {state}, and the file does not say when it was made"
     top = snapshot.derived(Pods).top
     if any(top(ref) not in starting and _shows_health(snapshot, check, ref) for ref in objects):
@@ -105,7 +106,7 @@ def _why_undecided(
 
 
 def _shows_health(snapshot: Snapshot, check: Check, ref: Ref) -> bool:
-    """Whether an object lets a scenario pass while others start. One that only brings a fault must not."""
+    """Whether an object is healthy, so that the scenario can pass while other objects are starting."""
     item = snapshot.get(ref)
     if check != "workloads":
         return all(finding.young or finding.suspect for finding in snapshot.derived(by_object).get(ref, ()))
@@ -114,7 +115,7 @@ def _shows_health(snapshot: Snapshot, check: Check, ref: Ref) -> bool:
 
 
 def unknown_kinds(snapshot: Snapshot) -> list[str]:
-    """Return the kinds that objects need, and of which the snapshot cannot say whether they exist."""
+    """Return the referenced kinds for which the snapshot cannot tell whether the target exists."""
     return sorted(snapshot.derived(_unknown_targets))
 
 
@@ -165,7 +166,7 @@ def _why_unknown(snapshot: Snapshot, kind: str) -> str:
     if not snapshot.clock_inferred:
         return f"the kind {kind} was not read there"
     if snapshot.of(kind) or kind in snapshot.complete:
-        return f"the file has the kind {kind}, but no whole list of it for that namespace"
+        return f"the file has the kind {kind}, but no complete list of it for that namespace"
     return f"the file lacks the kind {kind}"
 
 
@@ -211,7 +212,7 @@ def _unknown_targets(snapshot: Snapshot) -> dict[str, list[Ref]]:
 
 
 def _lacks_all_pods(snapshot: Snapshot, services: Sequence[Ref]) -> bool:
-    """Whether nothing runs, and the file says nothing of what some Service selects."""
+    """Whether nothing is running and the file has no pod information for at least one Service."""
     selectors = ((ref.namespace, table(snapshot.get(ref), "spec", "selector")) for ref in services)
     unseen = any(
         selector
@@ -237,9 +238,9 @@ def _as_gap(check: Check, starting: dict[Ref, None]) -> Iterator[NotJudged]:
     if starting and check == "workloads":
         yield _gap("workload", "still starting", list(starting))
     elif starting and check == "terminating":
-        yield _gap("object", "being deleted, and within the time that this may take", list(starting))
+        yield _gap("object", "being deleted, but within the grace period", list(starting))
     elif starting:
-        yield _gap("object", "not ready yet, and within the time that this may take", list(starting))
+        yield _gap("object", "not ready yet, but within the grace period", list(starting))
 
 
 def _some(refs: dict[Ref, None]) -> str:

@@ -1,4 +1,4 @@
-"""The scenarios that judge a snapshot, and what each needs of it."""
+"""Defines the health scenarios and the resource kinds that each one needs."""
 
 from __future__ import annotations
 
@@ -15,20 +15,20 @@ from clusterspec.jsonobjects import part
 
 @dataclass(frozen=True, slots=True)
 class Scenario:
-    """A scenario, and what it judges.
+    """A health scenario and the objects that it checks.
 
     Attributes:
-        id: of the scenario in its feature file.
-        title: likewise.
-        noun: for one of the objects that it judges.
-        kinds: of these objects; empty for all.
-        optional: even this platform may have none of them.
-        needs: other kinds without which it cannot pass, as a Service cannot be judged without the pods.
-        reads: further kinds that its rules use where the snapshot has them; the read-only role may list these too.
-        whole_cluster: a snapshot of one namespace cannot answer it.
-        may_be_empty: it passes without any such object if their kinds were listed: without a quota none is full.
-        selects: which objects of these kinds it judges; None for all.
-        custom_kinds: those of operators that it reads, which a cluster need not have.
+        id: the scenario's id in its feature file.
+        title: the scenario's title in its feature file.
+        noun: the word for one checked object in messages.
+        kinds: the kinds to check; empty for all.
+        optional: even the reference platform may have no such objects.
+        needs: other kinds that are required to pass. Checking a Service requires the pods, for example.
+        reads: other kinds that the rules use if available. The read-only role may list these too.
+        whole_cluster: a snapshot of one namespace is not enough.
+        may_be_empty: the scenario passes if the kinds were listed and no object exists.
+        selects: a filter for the objects to check; None for all.
+        custom_kinds: optional custom resource kinds that the scenario reads.
 
     """
 
@@ -45,12 +45,12 @@ class Scenario:
     custom_kinds: tuple[str, ...] = ()
 
     def judges(self, snapshot: Snapshot, ref: Ref) -> bool:
-        """Whether an object is one of those that it judges."""
+        """Whether the scenario checks an object."""
         of_its_kinds = not self.kinds or ref.kind in self.kinds
         return of_its_kinds and (self.selects is None or self.selects(snapshot, ref))
 
     def unread_in(self, snapshot: Snapshot) -> list[str]:
-        """Return the kinds that it is about or cannot do without, and that the API has not listed."""
+        """Return the scenario's subject kinds and required kinds that could not be listed."""
         return [kind for kind in (*self.kinds, *self.needs, *self.custom_kinds) if kind in snapshot.unread]
 
     def count(self, snapshot: Snapshot) -> int:
@@ -199,7 +199,7 @@ SCENARIOS: Mapping[Check, Scenario] = {
         "backups-work", "No backup is failing or overdue", "backup", optional=True, selects=declares_a_backup
     ),
 }
-"""As in the feature files, which a check of a file does not run."""
+"""The scenarios of ``clusterspec check``. Ids and titles mirror the feature files."""
 FURTHER: Mapping[Check, Scenario] = {
     "next-secrets": Scenario(
         "next-pods-have-secrets",
@@ -288,7 +288,7 @@ FURTHER: Mapping[Check, Scenario] = {
     "redundancy": Scenario(
         "storage-not-degraded",
         "Replicated storage is not degraded",
-        "volume of Longhorn or cluster of Ceph",
+        "Longhorn volume or Ceph cluster",
         optional=True,
         selects=is_replicated_storage,
         custom_kinds=("CephCluster", "Volume"),
@@ -310,7 +310,7 @@ FURTHER: Mapping[Check, Scenario] = {
         whole_cluster=True,
     ),
 }
-"""Scenarios that also need only objects, and are no part of ``clusterspec check``."""
+"""Further snapshot-based scenarios that ``clusterspec check`` does not run."""
 
 
 def scenario_of(check: Check) -> Scenario:

@@ -1,4 +1,4 @@
-"""A snapshot's objects as the typed facts that a run records, and by which `diagnosis` recognises known issues."""
+"""Converts snapshot objects to the typed facts that a run records and that `diagnosis` matches."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from clusterspec.probes.workloads.availability import (
 
 
 def availability(snapshot: Snapshot) -> Availability:
-    """Return the workloads that have a problem, each with its findings as troubles."""
+    """Return the workload count and the workloads that have problems."""
     problems = defaultdict[Ref, list[Finding]](list)
     for finding in of_scenario(snapshot, "workloads"):
         if finding.level == "problem":
@@ -32,7 +32,7 @@ def availability(snapshot: Snapshot) -> Availability:
 
 
 def unhealthy(snapshot: Snapshot, findings: Mapping[Ref, Sequence[Finding]]) -> tuple[Unhealthy, ...]:
-    """Return these workloads with the numbers of their pods, and with their findings as troubles."""
+    """Return the given workloads with their pod counts and findings."""
     return tuple(
         replace(_counted(snapshot, ref), troubles=tuple(map(_trouble, findings[ref])))
         for ref in sorted(findings, key=lambda ref: (ref.namespace, ref.name, ref.kind))
@@ -50,7 +50,7 @@ def _trouble(finding: Finding) -> Trouble:
 
 
 def deleted_claims(snapshot: Snapshot) -> list[Claim]:
-    """Return the claims that are being deleted, without those of scenarios."""
+    """Return the Terminating PVCs, except those that scenarios created."""
     return [
         claim_of(claim)
         for ref, claim in snapshot.of("PersistentVolumeClaim").items()

@@ -1,4 +1,4 @@
-"""Each website and workload with its state, for the page of a check."""
+"""Lists each website and workload with its state, for the report of `clusterspec check`."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ States = Mapping[tuple[str, str], str]
 
 
 def applications(snapshot: Snapshot, scenarios: Sequence[Scenario]) -> tuple[Application, ...]:
-    """Return the websites, then the workloads. scenarios: as they have judged this snapshot."""
+    """Return the websites, then the workloads. `scenarios` are the results for this snapshot."""
     states: dict[tuple[str, str], str] = {}
     for scenario in scenarios:
         states |= {(cause.object, cause.reason): "accepted" for cause in scenario.accepted}
@@ -29,7 +29,7 @@ def applications(snapshot: Snapshot, scenarios: Sequence[Scenario]) -> tuple[App
 
 
 def _state(cause: Cause, states: States) -> str:
-    """A chain with an accepted link is accepted as a whole."""
+    """Return the state of a cause. One accepted finding makes its whole chain accepted."""
     chain = (finding for finding in (cause.finding, *cause.symptoms) if finding)
     return next(filter(None, (states.get((str(finding.object), finding.reason)) for finding in chain)), "")
 
@@ -66,9 +66,9 @@ def _websites(snapshot: Snapshot, states: States) -> Iterator[Application]:
             state = "accepted" if _state(cause, states) == "accepted" else down
             yield _with_cause("Website", host, namespace, state, "", cause)
         elif any(is_ready(pod) for _, pod in pods.alive(next(reversed(cause.path), cause.start))):
-            yield _with_cause("Website", host, namespace, "ok", "it leads to a ready pod", cause)
+            yield _with_cause("Website", host, namespace, "ok", "routes to a ready pod", cause)
         else:
-            yield _with_cause("Website", host, namespace, "unknown", "no ready pod is known behind it", cause)
+            yield _with_cause("Website", host, namespace, "unknown", "no ready backend pod was found", cause)
 
 
 def _workloads(snapshot: Snapshot, states: States) -> Iterator[Application]:

@@ -1,4 +1,4 @@
-"""What a scenario reports of a snapshot: for each of its findings the cause, once, as a problem or as a warning."""
+"""Reduces a scenario's findings to their root causes, each reported once as a problem or a warning."""
 
 from __future__ import annotations
 
@@ -32,9 +32,9 @@ def judge(
     today: date,
     idle: Collection[str] = (),
 ) -> Sorted[Finding]:
-    """Return the causes of the findings of a scenario. An accepted finding takes with it what it causes.
+    """Return the root causes of a scenario's findings. Accepting a finding also accepts its effects.
 
-    idle: "namespace/name" of workloads that are meant to have no pods, beyond those of the snapshot's expectations.
+    `idle` lists further workloads, as "namespace/name", that are intentionally scaled to zero.
     """
     idle = {*idle, *snapshot.expectations.idle_workloads}
     causes_by_root = defaultdict[Finding, list[Cause]](list)
@@ -63,7 +63,7 @@ def judge(
 def sort(
     found: Iterable[Finding], expectations: Expectations, acceptances: Sequence[Acceptance], today: date
 ) -> Sorted[Finding]:
-    """Sort the findings of any scenario, as `judge` does those of a snapshot."""
+    """Drop disabled findings, and split the rest into problems, warnings and accepted findings."""
     enabled = (
         finding
         for finding in found
@@ -88,7 +88,7 @@ def _by_level(
 
 
 def _is_confirmed(cause: Cause) -> bool:
-    """Whether a finding of the chain is a problem by itself: a log that names a broken Service has its second fact."""
+    """Whether any finding in the chain is a confirmed problem, such as a broken Service named by a log."""
     return any(
         finding.level == "problem" and finding.check != "other" and not (finding.suspect or finding.young)
         for finding in (*cause.symptoms, cause.finding)
@@ -98,7 +98,7 @@ def _is_confirmed(cause: Cause) -> bool:
 
 def _stated(snapshot: Snapshot, root: Finding, causes: Sequence[Cause]) -> Finding:
     symptoms = dict.fromkeys(symptom for cause in causes for symptom in reversed(cause.symptoms))
-    # A full quota is told by the finding that names it, and is no effect of that.
+    # A full quota belongs to the finding that names it and is not listed as an effect.
     effects = [symptom for symptom in symptoms if symptom.rule is not QUOTA_NEARLY_FULL]
     stated = replace(root, suspect=root.suspect or all(cause.certainty != "cause" for cause in causes))
     further = [f"it causes: {effect}" for effect in effects[:_EFFECTS_SHOWN]]

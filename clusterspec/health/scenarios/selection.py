@@ -1,4 +1,4 @@
-"""Which findings a scenario reports: its own, those that it shares with a wider scenario, and those of nobody else."""
+"""Selects a scenario's findings: its own, those shared with a broader scenario, and opt-in ones."""
 
 from __future__ import annotations
 
@@ -32,18 +32,18 @@ _IN_TEMPLATES = frozenset(
 
 
 def of_scenario(snapshot: Snapshot, check: Check) -> list[Finding]:
-    """Return the findings that a scenario reports, before the walk to their causes."""
+    """Return the findings that a scenario reports, before root cause analysis."""
     shared = (finding for finding in findings(snapshot) if reports(snapshot, check, finding))
     return list(dict.fromkeys((*shared, *on_request(snapshot, check))))
 
 
 def reports(snapshot: Snapshot, check: Check, finding: Finding) -> bool:
-    """Whether a scenario reports a finding of the analysis, which may be that of another scenario too."""
+    """Whether a scenario reports a finding. Several scenarios can report the same one."""
     return finding.check == check or (check in _SHARED and _SHARED[check](snapshot, finding))
 
 
 def on_request(snapshot: Snapshot, check: Check) -> list[Finding]:
-    """Return the findings that only this scenario asks for: they may be meant, so no walk meets them."""
+    """Return a scenario's opt-in findings. They may be intended, so root cause analysis ignores them."""
     known = snapshot.derived(_requested)
     if check not in known:
         known[check] = [
@@ -61,7 +61,7 @@ def _requested(_snapshot: Snapshot) -> dict[Check, list[Finding]]:
 
 
 def _about_subject(check: Check, wider: Check) -> Callable[[Snapshot, Finding], bool]:
-    """All that a wider scenario says of the objects of this one."""
+    """Return a filter for the broader scenario's findings about this scenario's objects."""
     return lambda snapshot, finding: (
         finding.check == wider and scenario_of(check).judges(snapshot, finding.object)
     )
@@ -85,7 +85,7 @@ def _lacked_by_template(*kinds: str) -> Callable[[Snapshot, Finding], bool]:
 
 
 def _several_certificates(snapshot: Snapshot) -> list[Finding]:
-    """Inventories accept the findings of this scenario by its own word for them."""
+    """Relabel the findings as SeveralCertificates, the reason by which inventories accept them."""
     written_twice = (finding for finding in findings(snapshot) if finding.rule is WRITTEN_TWICE)
     return [replace(finding, reason="SeveralCertificates") for finding in written_twice]
 

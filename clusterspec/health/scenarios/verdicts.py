@@ -1,4 +1,4 @@
-"""The scenarios with the tag ``@health``, decided on one snapshot without pytest: what `clusterspec check` does."""
+"""Evaluates the ``@health`` scenarios on a snapshot without pytest, for `clusterspec check`."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def with_findings(scenario: Scenario, found: Sorted[Finding]) -> Scenario:
 
 @cache
 def written() -> Mapping[str, Scenario]:
-    """Return the scenarios with the tag as their feature files have them, by id."""
+    """Return the ``@health`` scenarios from the feature files, by id."""
     found: dict[str, Scenario] = {}
     for file in sorted(paths.FEATURES.glob("*/*.feature")):
         if f"@{_TAG}" in file.read_text(encoding="utf-8"):

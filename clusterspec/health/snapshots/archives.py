@@ -1,4 +1,4 @@
-"""The files in a folder, an archive or the input, told apart by their content; of a log only its end."""
+"""Reads a directory, an archive or stdin and classifies files by content. Logs keep only their tail."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ from clusterspec.health.snapshots.omissions import Omissions, Omitted
 from clusterspec.health.snapshots.streams import Stream
 
 LARGEST = 512 * 2**20
-"""Bytes of a file, and of all that is read from an archive or a folder."""
-HINT = "; save objects by `kubectl get … -o json`, or by `clusterspec snapshot`"
+"""The size limit in bytes for one file, and for everything read from an archive or directory."""
+HINT = "; save objects with `kubectl get … -o json` or `clusterspec snapshot`"
 DOCUMENT_SUFFIXES = (".json", ".yaml", ".yml")
 _PACKED_SUFFIX = re.compile(r"\.(?:gz|bz2|xz)$")
 _LOG_BYTES = 2_000_000
 _HEAD_BYTES = 16_384
 _DEEPEST = 8
-"""Archives and compressions around a file. A sos collection has the report of each node, and that has rotated logs."""
+"""Maximum nesting of archives and compression. A sos collection nests node reports and rotated logs."""
 _MOST_UNPACKED = 16
-"""Times the limit: what may be unpacked from inner archives, to find the end of each log."""
+"""Inner archives may expand to this multiple of the size limit while log tails are read."""
 _BINARY = re.compile(rb"\0{4}")
-"""No text has this, not even in UTF-32."""
+"""Four NUL bytes, which do not occur in text, even in UTF-32."""
 _COMMENT = re.compile(rb"(?m)^[ \t]*(?:#.*)?\r?\n")
 _OBJECTS = re.compile(
     rb"(?:.*\n){0,5}?(?:"  # what a terminal has printed before
@@ -41,15 +41,15 @@ _AUDIT_LOG = re.compile(rb'\{"kind":"Event","apiVersion":"audit\.k8s\.io/')
 
 
 class Unreadable(ValueError):
-    """A file is no snapshot; the message says why, and quotes none of it."""
+    """A file is not a valid snapshot. The message says why without quoting the content."""
 
 
 @dataclass
 class Files:
-    """What a recording has, by name. A file that is alone has the name "".
+    """The files of a cluster dump, by name. A single input file has the name "".
 
-    documents: the files that may have objects. texts: the ends of the others, which may be logs.
-    cut: the documents whose compression or archive ends within them.
+    `documents` may contain objects. `texts` holds the tails of the other files, which may be logs. `cut` names the
+    truncated documents.
     """
 
     documents: dict[str, bytes] = field(default_factory=dict[str, bytes])
@@ -59,7 +59,7 @@ class Files:
 
 
 def unpack(path: Path, limit: int = LARGEST) -> Files:
-    """Return the files of a folder or an archive, also those of archives in it. "-" is the input.
+    """Return the files of a folder or an archive, also those of archives in it. "-" is stdin.
 
     Raises `Unreadable`, and the errors of reading.
     """
@@ -85,13 +85,13 @@ def read(path: Path, limit: int = LARGEST) -> dict[str, bytes]:
 
 
 def end_of(log: bytes) -> bytes:
-    """Return as much of a log as is kept."""
+    """Return the tail of a log, up to the size limit."""
     # The first line is cut, and may begin in the middle of a secret.
     return log if len(log) <= _LOG_BYTES else log[-_LOG_BYTES:].partition(b"\n")[2]
 
 
 def _may_have_objects(name: str, head: bytes) -> bool:
-    # Without its zeros and its mark, the beginning of UTF-16 reads as ASCII.
+    # Without its NUL bytes and byte order mark, UTF-16 reads as ASCII.
     text = _COMMENT.sub(b"", head.replace(b"\0", b"").lstrip(b"\xef\xbb\xbf\xfe\xff"))
     if _AUDIT_LOG.match(text):
         return False
@@ -107,7 +107,7 @@ class _Reader:
         self._limit, self._document_bytes, self._text_bytes, self._unpacked_bytes = limit, 0, 0, 0
 
     def add_folder(self, folder: Path) -> None:
-        """The names begin with that of the folder, which may be a namespace or a part of a bundle."""
+        """Add all files of a directory. Names include the directory's own name, which may be a namespace."""
 
         def refused(error: OSError) -> None:
             if Path(error.filename) == folder:
@@ -139,7 +139,7 @@ class _Reader:
             self.add(name, Stream(file, os.fstat(file.fileno()).st_size), 0)
 
     def add(self, name: str, packed: Stream, depth: int) -> None:
-        """Take a file. depth: the number of archives and compressions around it."""
+        """Add a file. `depth` is the number of archive and compression layers around it."""
         stream = streams.unpacked(packed)
         if stream is not packed and depth <= _DEEPEST:
             self.add(_PACKED_SUFFIX.sub("", name), stream, depth + 1)
@@ -165,7 +165,7 @@ class _Reader:
     def _add_archive(self, name: str, stream: Stream, depth: int, *, is_tar: bool) -> None:
         if depth > _DEEPEST or self._unpacked_bytes > self._limit * _MOST_UNPACKED:
             self._omissions.add(Omitted.BEYOND_LIMIT, name)
-            self._omissions.damaged(name, "is packed too deeply, or too large")
+            self._omissions.damaged(name, "is nested too deeply or is too large")
         elif is_tar:
             self._add_all(name, streams.of_tar(stream), depth)
             if stream.cut:
@@ -228,4 +228,4 @@ class _Reader:
         self.files.texts[name] = kept
 
     def _too_large(self) -> Unreadable:
-        return Unreadable(f"it has more than {self._limit // 2**20} MiB")
+        return Unreadable(f"it is larger than {self._limit // 2**20} MiB")

@@ -1,4 +1,4 @@
-"""Lets the pods of one owner share their equal parts, which are most of a large cluster's memory and time."""
+"""Shares identical fields between pods of the same owner, to save memory and time on large clusters."""
 
 from __future__ import annotations
 
@@ -8,13 +8,13 @@ from clusterspec.jsonobjects import JsonObject
 
 
 class Siblings:
-    """Call it with each object, or give it to `json` as ``object_hook``. Only scrubbing may change them afterwards."""
+    """A deduplicating callable, usable as a JSON ``object_hook``. Only scrubbing may modify the results."""
 
     def __init__(self) -> None:
         self._first: dict[object, JsonObject] = {}
 
     def __call__(self, item: JsonObject) -> JsonObject:
-        """Return the object; if it is a pod, with the parts of the first one that has its owner."""
+        """Return the object. A pod's fields are shared with the first pod of the same owner where equal."""
         if "spec" in item and item.get("kind", "Pod") == "Pod" and (owner := _owner_of_pod(item)):
             first = self._first.setdefault(owner, item)
             if first is not item:
@@ -39,7 +39,7 @@ def _share(mapping: JsonObject, sibling: JsonObject) -> None:
             mapping[key] = other
         elif isinstance(value, dict) and isinstance(other, dict):
             _share(cast("JsonObject", value), cast("JsonObject", other))
-        # Scrubbing passes a shared list once, but would reduce a variable that two lists share twice.
+        # Scrubbing visits a shared list once, but would scrub an env entry twice if two lists shared it.
         elif isinstance(value, list) and isinstance(other, list) and key != "env":
             for element, its_twin in zip(cast("list[Any]", value), cast("list[Any]", other), strict=False):
                 if isinstance(element, dict) and isinstance(its_twin, dict):

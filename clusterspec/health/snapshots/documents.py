@@ -1,4 +1,4 @@
-"""The JSON or YAML in a text, as far as it is whole: kubectl may have been interrupted, or have printed other text."""
+"""Parses kubectl's JSON or YAML output, tolerating truncation and surrounding text."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from clusterspec.jsonobjects import table
 ALWAYS_WITH_STATUS = frozenset({*WORKLOADS, "Job", "Node", "PersistentVolumeClaim", "Pod"})
 ENDS_EARLY = "ends early"
 _AROUND = re.compile(r"(?m)^(?:Warning: |[EIW]\d{4} \d|```|\$ |Cluster info dumped to |No resources found).*")
-"""What a terminal or a chat adds: kubectl's remarks, fences and the command. In an object such text is indented."""
+"""Terminal or chat noise: kubectl messages, code fences and prompts. Inside objects it is indented."""
 _ERROR = re.compile(
     r"(?m)^(?:[Ee]rror: |Error from server|Unable to connect to the server|The connection to the server |\^C).*"
 )
@@ -34,7 +34,7 @@ _JSON_FRAGMENT = re.compile(r'"[^"\n]*": |[}\]],?\s*$')
 _JSON_ITEMS = re.compile(r'"items"\s*:\s*\[')
 _JSON_COMMA = re.compile(r"\s*,?\s*")
 _MOST_ERRORS = 20
-"""Each error of JSON costs a pass over the text before it."""
+"""Limits recovery attempts, because each JSON error rescans the preceding text."""
 _TOP_LEVEL = re.compile(r"(?m)^(?:---(?=\s|\Z)|([a-z]\w*):(?=\s))")
 _FOREIGN_LINE = re.compile(r"(?m)^(?![\s#]|-(?:\s|\Z)|[a-z]\w*:(?:\s|\Z)).+")
 _YAML_ITEMS = re.compile(r"(?m)(?:^items:[ \t]*\n|\A)(?:[ \t]*(?:#.*)?\n)*(?=( *)- )")
@@ -43,7 +43,7 @@ _SafeLoader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
 class _Loader(_SafeLoader):
-    """Times stay text, as in JSON, and so does "="."""
+    """A YAML loader that keeps timestamps and "=" as strings, as JSON does."""
 
 
 for _tag in ("timestamp", "value"):
@@ -51,14 +51,15 @@ for _tag in ("timestamp", "value"):
 
 
 class Partial(dict[str, Any]):
-    """A list that has lost items. Those that it has are whole."""
+    """A truncated list. The remaining items are intact."""
 
 
 @dataclass
 class Parsed:
-    """damage: how objects were lost, such as "ends early". line: of the first error of syntax.
+    """The result of parsing a file.
 
-    foreign_lines: the number of lines outside of the documents.
+    `damage` says how objects were lost, such as "ends early". `line` is the first line with a syntax error.
+    `foreign_lines` counts the lines outside any document.
     """
 
     documents: list[Any] = field(default_factory=list[Any])
@@ -67,18 +68,18 @@ class Parsed:
     foreign_lines: int = 0
 
     def broken(self, line: int, *, at_end: bool) -> None:
-        """Note an error of syntax."""
+        """Record a syntax error."""
         self.line = self.line or line
         self.damage = self.damage or (ENDS_EARLY if at_end else f"is damaged at line {line}")
 
 
 def parse(text: str, *, cut: bool = False) -> Parsed:
-    """Return the documents in a text. cut: it is known to lack its end. Raises `Unreadable`."""
+    """Return the documents in a text. `cut` means that it is known to be truncated. Raises `Unreadable`."""
     parsed = Parsed()
     if errors := _ERROR.findall(text):
         text, parsed.foreign_lines = _ERROR.subn("", text)
         if not all(map(_NOTHING_LOST.search, errors)):
-            parsed.damage = "has an error of kubectl"
+            parsed.damage = "contains a kubectl error"
     text = _AROUND.sub("", text)
     first = _FIRST_SYNTAX.search(text)
     if first and first["json"]:
@@ -113,7 +114,7 @@ def _parse_json(text: str, parsed: Parsed) -> None:
             parsed.broken(error.lineno, at_end=not _VISIBLE.search(text, end))
             parsed.documents += _whole_json_items(text, start, error.pos, decoder)
             continue
-        # After an error, what is indented may be a part of an object, such as the template of a claim.
+        # After an error, what is indented may be a part of an object, such as a PVC template.
         if not parsed.line or text[start - 1] == "\n" or table(document, "metadata").get("uid"):
             parsed.documents.append(document)
 
@@ -123,7 +124,7 @@ def _end_of_line(text: str, start: int) -> int:
 
 
 def _whole_json_items(text: str, start: int, stop: int, decoder: json.JSONDecoder) -> list[Partial]:
-    """Return the list that begins at start, with its items before stop; nothing if it is no list."""
+    """Recover the intact items of the list between `start` and `stop`; [] if it is not a list."""
     if text[start] == "[":
         listing, end = Partial(items=[]), start + 1
     elif opening := _JSON_ITEMS.search(text, start, stop):
@@ -160,7 +161,7 @@ def _parse_yaml(text: str, parsed: Parsed, *, cut: bool) -> None:
 
 
 def _yaml_documents(text: str) -> Iterator[tuple[str, bool]]:
-    """Yield each, and whether it is the last. Appended ones have no separator, and YAML would keep only the last."""
+    """Yield each YAML document and whether it is the last. Also split outputs appended without `---`."""
     start, first_key = 0, ""
     for line in _TOP_LEVEL.finditer(text):
         if not line[1] or line[1] == first_key:
@@ -180,7 +181,7 @@ def _loaded(text: str) -> Any:
 
 
 def _without_foreign_lines(text: str, parsed: Parsed) -> Any:
-    """Return a document, although other text stands before it, after it, or between its lines."""
+    """Load a YAML document, ignoring unrelated lines before, inside and after it."""
     try:
         return _loaded(text)
     except yaml.YAMLError:
@@ -196,7 +197,7 @@ def _without_foreign_lines(text: str, parsed: Parsed) -> Any:
 
 
 def _is_cut(document: Any, text: str) -> bool:
-    """Whether YAML that is well formed lacks its end. kubectl sorts the keys: last come a list's kind, and a status."""
+    """Whether valid YAML is truncated. kubectl sorts keys, so a list's kind and a status come last."""
     last = table(document)
     if isinstance(items := last.get("items"), list) or "items" in last:
         if [*last] == ["apiVersion", "items"] and items != []:
@@ -210,7 +211,7 @@ def _is_cut(document: Any, text: str) -> bool:
 
 
 def _whole_yaml_items(text: str) -> Partial | None:
-    """Return a list with the items that can be read, without one in which the text ends; None if it is no list."""
+    """Recover the intact items of a damaged YAML list; None if the text is not a list."""
     if not (opening := _YAML_ITEMS.search(text)):
         return None
     closing = _TOP_LEVEL.search(text, opening.end())

@@ -1,4 +1,4 @@
-"""The objects and logs in the files of a recording."""
+"""Extracts objects and logs from the files of a cluster dump or support bundle."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from clusterspec.jsonobjects import JsonObject
 __all__ = ["Contents", "is_plain_json", "logs", "objects", "of_json", "parse", "read", "sort", "why_empty"]
 _START = "==== START logs"
 _DUMPED_LOG = re.compile(rf"(?m)^{_START} for container (\S+) of pod ([^\s/]+)/(\S+) ====\n")
-"""In the output of `kubectl cluster-info dump`. The last line of a log may lack its line feed."""
+"""The log marker of `kubectl cluster-info dump`. A log's last line may have no newline."""
 _END = re.compile(r"==== END logs for container .*")
 _NO_LOG = (
     "Request log error: ",
@@ -30,12 +30,12 @@ _NO_LOG = (
     "unable to retrieve container logs",
     "Name:  ",
 )
-"""What stands in place of a log that could not be had, and the beginning of `kubectl describe`."""
+"""Prefixes of text that is not a log: retrieval errors and `kubectl describe` output."""
 _STORED = re.compile(
     r'(?m)\b(?:uid|resourceVersion)"?: *"?\w|creationTimestamp"?: *["\']?\d|'
     r'^items:|\A\s*\{\s*"(?:apiVersion|kind|items)"'
 )
-"""A file that has this is a part of the recording, and no manifest or setting that lies beside it."""
+"""Identifies dumped cluster state, as opposed to a manifest or configuration file next to it."""
 _END_OF_LIST = re.compile(rb'(?m)^(?: {4}"kind": "List",|kind: List)\s+"?metadata')
 _NEVER_NULL = re.compile(r"""(?:continue|creationTimestamp|resourceVersion)"?: ?["']null""")
 _EMPTY = re.compile(r"""[:-] ?(?:""|'')""")
@@ -44,11 +44,16 @@ _OF_SUPPORT_BUNDLE_KIT = re.compile(r"(?:^|/)yamls/(?:cluster|namespaced)/")
 
 @dataclass
 class Contents:
-    """What some files hold.
+    """The parsed content of a dump.
 
-    documents: each with the name of its file. unread: why a kind of a bundle could not be read.
-    logs: those between the marks of a dump. dumps: the files with such marks. errors: why a file is not, or not
-    wholly, JSON or YAML. essential: the files whose damage loses objects, unlike that of a template beside them.
+    Attributes:
+        documents: (file name, document) pairs.
+        unread: for each unreadable kind in a support bundle, the reason.
+        logs: the logs embedded by `kubectl cluster-info dump`.
+        errors: for each file that is not valid JSON or YAML, the reason.
+        dumps: the files with embedded logs.
+        essential: the files with cluster state, whose damage means that objects are missing.
+
     """
 
     documents: list[tuple[str, Any]] = field(default_factory=list[tuple[str, Any]])
@@ -61,7 +66,7 @@ class Contents:
 
 
 def read(files: Files) -> Contents:
-    """Parse the documents. Plain JSON that is alone is taken out of them, so that its bytes are freed first."""
+    """Parse the documents. A single plain JSON file is removed from `files` to free its memory early."""
     contents = Contents()
     if [*files.documents] == [""] and not files.cut and is_plain_json(files.documents[""]):
         text = _decoded(files.documents.pop(""))
@@ -89,7 +94,7 @@ def _add(contents: Contents, name: str, text: str, *, cut: bool) -> None:
         if not name:
             raise
         contents.errors[name] = f"{name}: {error}"
-        parsed = Parsed(damage="is not as kubectl writes it")
+        parsed = Parsed(damage="is not valid kubectl output")
     if cut or ends_in_log:
         parsed.damage = parsed.damage or ("ends within a log" if ends_in_log else documents.ENDS_EARLY)
     if parsed.line:
@@ -104,7 +109,7 @@ def _add(contents: Contents, name: str, text: str, *, cut: bool) -> None:
 
 
 def _decoded(content: bytes) -> str:
-    """A log may have any bytes, and a cut may halve a character."""
+    """Decode leniently: logs can contain any bytes, and truncation can split a character."""
     with suppress(userfiles.Unreadable):
         return userfiles.decoded(content)
     if b"\0" in content[:4]:
@@ -138,7 +143,7 @@ def _without_logs(text: str) -> tuple[str, dict[Run, str], bool]:
 
 
 def _as_meant(name: str, text: str, found: list[Any]) -> list[Any]:
-    """The collector of Harvester and Longhorn writes "null" for each empty text and each null, so it leaves no ""."""
+    """Restore the empty strings and nulls that the Harvester and Longhorn collector writes as "null"."""
     has_null = '"null"' in text or "'null'" in text
     if has_null and (
         _OF_SUPPORT_BUNDLE_KIT.search(name) or _NEVER_NULL.search(text) or not _EMPTY.search(text)
@@ -156,7 +161,7 @@ def _empty_nulls(value: Any) -> None:
             _empty_nulls(inner)
         elif str(key).endswith(("Timestamp", "Time")):
             del holder[key]
-        # The receiver of Alertmanager that drops alerts has this name.
+        # "null" is a real name for the Alertmanager receiver that drops alerts.
         elif key != "name":
             holder[key] = ""
 
@@ -205,7 +210,7 @@ def _logs_of_files(texts: Mapping[str, bytes], paths: LogPaths, omissions: Omiss
             matches.append((match, name, text))
             continue
         omissions.add(Omitted.STRAY_LOG if names_a_log(name) else Omitted.NO_OBJECTS, name)
-        # Of a long output sosreport keeps the end.
+        # sosreport keeps only the end of long output.
         if _END_OF_LIST.search(content[-200:]) and not names_a_log(name):
             omissions.damaged(name, "lacks its beginning")
     found: dict[Run, str] = {}
@@ -223,7 +228,7 @@ def why_empty(files: Files, contents: Contents) -> str:
     if errors := [why for name, why in contents.errors.items() if alone or name in contents.essential]:
         return errors[0] + HINT
     if incomplete := files.omissions.incomplete:
-        return f"it is damaged or incomplete, and has no whole object: {incomplete}"
+        return f"it is damaged or incomplete, and has no intact object: {incomplete}"
     return f"it has no Kubernetes object{HINT}"
 
 

@@ -120,7 +120,7 @@ def _build_schema(name: str) -> _Schema:
 
 
 def _normalize(container: Any, schema: _Schema, visited: dict[int, _Schema], *, strict: bool) -> None:
-    """visited: the lists that are done, by identity. The pods of one owner share most of theirs."""
+    """Normalize a container in place. `visited` holds finished lists by id, since pods share lists."""
     fields, element = schema.fields, schema.element
     is_list = schema.python_type is list
     unset_keys: tuple[str, ...] = ()

@@ -1,4 +1,4 @@
-"""Snapshots as files: our own, the output of kubectl, and the archives of collectors."""
+"""Saves snapshots, and loads them from snapshot files, kubectl output and support bundles."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def of_objects(
 def of_raw_logs(
     items: Iterable[JsonObject], logs: Mapping[Run, str], taken: datetime | None = None
 ) -> Snapshot:
-    """As `of_objects`, with whole logs, from which the same is chosen as from those of a cluster."""
+    """Like `of_objects`, but takes full logs and excerpts them as for a live cluster."""
     return _with_logs(copy.deepcopy(list(items)), logs, taken, None)[0]
 
 
@@ -80,7 +80,7 @@ def _with_logs(
     objects = _scrubbed(scrubber, items, taken, complete)
     source = FileLogs(objects, logs)
     excerpts, unread_logs = log_excerpts.gather(objects, source, logs.keys())
-    # A copy forgets what was derived without the logs.
+    # Copying the snapshot discards cached results that were derived without the logs.
     snapshot = objects.expecting(objects.expectations)
     snapshot.logs, snapshot.unread_logs = scrubber.finish(excerpts), tuple(unread_logs)
     return snapshot, source.unused()
@@ -92,7 +92,7 @@ def _scrubbed(
     taken: datetime | None,
     complete: Mapping[str, Iterable[str]] | None,
 ) -> Snapshot:
-    """Return the objects without their free values. Their messages are redacted by `Scrubber.finish`."""
+    """Return a snapshot without free-form values. `Scrubber.finish` redacts the messages later."""
     items = [_as_core(item) for item in items]
     now = taken or max(filter(None, map(moment, _times(items))), default=datetime.now(UTC)).astimezone(UTC)
     items = [item for item in items if item["kind"] != "Event" or item.get("type") != "Normal"]
@@ -189,7 +189,7 @@ def from_json(document: JsonObject) -> Snapshot:
 
 
 def _without_redacted_data(item: JsonObject) -> JsonObject:
-    """The evidence of a run has a text in place of each table `data`; its keys are known only from `_with_keys`."""
+    """Restore the keys of `data`, which run evidence redacts as a whole, from the saved key lists."""
     if item.get("kind") == "Pod":
         return item
     found = {
@@ -217,7 +217,7 @@ def save(snapshot: Snapshot, path: Path) -> None:
 
 
 def load(path: Path) -> Snapshot:
-    """Read our own file, JSON or YAML of kubectl, or a folder or an archive with such files; "-" is the input.
+    """Read our own file, JSON or YAML of kubectl, or a folder or an archive with such files; "-" is stdin.
 
     Raises `Unreadable`.
     """
@@ -230,7 +230,7 @@ def load(path: Path) -> Snapshot:
     except formats.Unreadable as error:
         raise Unreadable(str(error)) from None
     except (*MALFORMED_OBJECT_ERRORS, RecursionError) as error:
-        raise Unreadable(f"an object in it is not as the API has it ({type(error).__name__})") from None
+        raise Unreadable(f"it contains a malformed object ({type(error).__name__})") from None
 
 
 def _of_files(files: archives.Files) -> Snapshot:

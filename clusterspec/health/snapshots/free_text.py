@@ -1,4 +1,4 @@
-"""Secrets whose values are not known, in what people write: a commit's subject, an address, a rule of a route."""
+"""Redacts likely secrets in free text, such as commit subjects, URLs and routing rules."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ REDACTED = "[redacted]"
 TELLING = (
     r"(?:pass(?:w(?:or)?d|phrase)?|pwd|secret|token|credentials?|(?:api|access|private|unseal)[-_]?key|dsn)"
 )
-"""The words that announce a secret."""
+"""Keywords that indicate a secret."""
 _ASSIGNED = re.compile(
     rf"(?i)(?P<keep>{TELLING}(?:[-_]?(?:id|key))?[\"']?(?:\s*=\s*|:\s*(?=[\"']|\S*[\d_!@#$%-]))[\"']?"
     rf"|--[\w-]*{TELLING}\s+|{TELLING} is (?=\S*\d))(?!\[redacted|[/\s])[^\s\"',;&]+"
@@ -33,7 +33,7 @@ def without_assigned(text: str) -> str:
 
 
 def of_field(value: str) -> str:
-    """Return a field that is kept for its host or path, without the login, query or header that it may have."""
+    """Remove credentials, query strings and header values from a field, keeping its host and path."""
     value = _LOGIN.sub(_unless_secret, _QUERY.sub("", value))
     return shapes.redacted(_MATCHED.sub(rf"\g<keep>{REDACTED}", value))
 
@@ -56,10 +56,10 @@ def of_git(text: str) -> str:
 
 
 def is_token(word: str) -> bool:
-    """Whether it looks random."""
+    """Whether a word looks like a random token."""
     return any(tokens.repeated_in(word, [word], ()))
 
 
 def _unless_secret(login: re.Match[str]) -> str:
-    """The user git, or the bucket in s3://bucket@region, is none; but a token may stand alone."""
+    """Drop a URL's user info if it has a password or token. Keep plain names such as `git@`."""
     return "" if login["password"] or without_long_tokens(login["user"]) != login["user"] else login[0]

@@ -1,4 +1,4 @@
-"""Fields of single kinds that a snapshot keeps, although their names do not show that they are no free values."""
+"""An allowlist of kind-specific fields that scrubbing would otherwise remove from a snapshot."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _LOGIN = re.compile(r"(?<=://)[^/]*@")
 
 @dataclass(frozen=True, slots=True)
 class _Kept:
-    """paths: in them, a list stands for its members, and `**` for any depth. only: the form that a value must have."""
+    """An allowlist entry. `paths` traverse lists, and `**` means any depth. Values must match `only`."""
 
     group: str
     kinds: tuple[str, ...]
@@ -71,11 +71,11 @@ _KEPT = (
     ),
 )
 _FREE = frozenset({"values", "valuesObject", "parameters", "elements", "annotations", "labels", "plugin"})
-"""Below these, people choose the keys too."""
+"""Fields whose keys are user-defined. `**` does not descend into them."""
 
 
 def taken_from(item: JsonObject) -> list[tuple[JsonObject, str, str | list[str]]]:
-    """Take these fields out of an object that is going to be scrubbed; return the table, key and value of each."""
+    """Remove the allowlisted fields before scrubbing, and return each as (mapping, key, value)."""
     if argocd.is_application(item):
         argocd.number_settings(item)
     return [(holder, key, holder.pop(key)) for holder, key in _places(item) if key in holder]
@@ -95,7 +95,7 @@ def _places(item: JsonObject) -> list[tuple[JsonObject, str]]:
 
 @cache
 def _keys(path: str) -> list[str]:
-    """A backslash keeps a dot within a key."""
+    """Split a path at its dots. A backslash escapes a dot."""
     return [key.replace("\\", "") for key in re.split(r"(?<!\\)\.", path)]
 
 

@@ -26,7 +26,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once
 
 Secrets = Literal["none", "names", "keys"]
-"""What is asked of Secrets. For "names" the server sends no value; for "keys" it does, and they are dropped."""
+"""How much of Secrets to read. "names" transfers no values; "keys" transfers and discards them."""
 
 _TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1"
 _SILENT = frozenset(
@@ -46,7 +46,7 @@ _SILENT = frozenset(
         "ClusterTrustBundle",
     }
 )
-"""Kinds of which there may be very many, and that say nothing of health."""
+"""Kinds that can be very numerous and are irrelevant to health."""
 _SILENT_GROUPS = (
     "metrics.k8s.io",
     "events.k8s.io",
@@ -69,10 +69,10 @@ def take(
     logs: bool = True,
     before_scrubbing: Callable[[Sequence[JsonObject]], None] | None = None,
 ) -> Snapshot:
-    """Read all objects of a namespace ("": of all), and those that belong to none.
+    """Read the cluster-scoped objects and the objects of a namespace ("" for all namespaces).
 
-    A kind that the user may not list is unknown in the snapshot. Rights to Secrets and logs are used where they exist,
-    and are not recorded as needed. before_scrubbing: is shown the objects with their values, and must keep none.
+    A kind that the user may not list is unknown in the snapshot. Access to Secrets and logs is optional and is not
+    recorded as a required permission. `before_scrubbing` receives the unredacted objects and must not keep values.
 
     Raises:
         CannotObserve: the API does not answer, or does not list the pods.
@@ -131,7 +131,7 @@ def _take(
 def _lists(
     api: Api, kinds: Sequence[Served], namespace: str, *, keys: bool
 ) -> dict[Served, list[JsonObject] | CannotObserve]:
-    """Pods come first: without them nothing else is asked. Secrets come last: their names need the namespaces."""
+    """List all kinds: pods first, since they are required, and Secrets last, since they need namespaces."""
     answers: dict[Served, list[JsonObject] | CannotObserve] = {}
 
     def listed(kind: Served) -> list[JsonObject] | CannotObserve:
@@ -163,7 +163,7 @@ def _lists(
 
 
 def drop_termination_messages(items: Sequence[JsonObject]) -> None:
-    """Such a message is often the end of the log, unless the runtime has written it."""
+    """Remove termination messages, which often contain log lines, unless the runtime wrote them."""
     for status in (part(item, "status") for item in items if item["kind"] == "Pod"):
         for container in (*parts(status, "initContainerStatuses"), *parts(status, "containerStatuses")):
             for end in (part(container, state, "terminated") for state in ("state", "lastState")):
@@ -176,7 +176,7 @@ def _tells(kind: Served) -> bool:
 
 
 def _definition(api: Api, kind: Served, item: JsonObject, served: list[Served]) -> JsonObject:
-    """Only a definition that is not served is read whole: with their schemas they are tens of megabytes."""
+    """Fetch a full CRD only if its kind is not served. All schemas together are tens of megabytes."""
     name = item["metadata"]["name"]
     if all(f"{other.plural}.{other.group}" != name for other in served):
         with suppress(CannotObserve):
@@ -190,7 +190,7 @@ def _secrets(api: Api, path: str) -> list[JsonObject]:
 
 
 def _names_of_secrets(api: Api, namespaces: Sequence[str]) -> list[JsonObject]:
-    """A table without objects has no namespaces, so each is asked; even metadata can quote the values."""
+    """List Secret names as tables, since metadata can leak values. Tables omit namespaces, so query each."""
     found = at_once(partial(_table_of_secrets, api.unrecorded()), namespaces, most=objects.AT_ONCE)
     return [secret for secrets in found.values() for secret in secrets]
 

@@ -1,8 +1,8 @@
-"""Replaces known secrets so that the place of a mark does not tell them.
+"""Redacts known secrets without revealing them through the position of the redaction marker.
 
-Beside the namespace `plum-shop`, `db.[redacted: PASSWORD]-shop.svc` says more than the plain line would. So a
-secret that is a word, or a part of a name, stays inside the names that the reader sees anyway. Any other word that
-contains it is hidden whole, and its mark names no variable.
+If a namespace is called `plum-shop`, then `db.[redacted: PASSWORD]-shop.svc` reveals that the password is `plum`. A
+secret that is an ordinary word is therefore left inside names that are public anyway. Any other word that contains it
+is redacted completely, with a marker that names no variable.
 """
 
 from __future__ import annotations
@@ -21,7 +21,10 @@ _LONGEST_WORD = 15
 
 
 class Mask:
-    """secrets: the name of each, by its value. names: of objects, hosts and images. kept: all other kept values."""
+    """Redacts `secrets`, a map from value to name.
+
+    `names` are the public names of objects, hosts and images. `kept` are all other values in the snapshot.
+    """
 
     def __init__(self, secrets: Mapping[str, str], names: Collection[str], kept: Collection[str]) -> None:
         named = "\n".join(names)
@@ -32,7 +35,7 @@ class Mask:
             and (value in named or (len(value) <= _LONGEST_WORD and not is_token(value)))
         }
         self._redactor = Redactor((name, value) for value, name in secrets.items() if value not in words)
-        # A mark in "password authentication failed" would tell that this is the password.
+        # Redacting a word in "password authentication failed" would reveal that it is the password.
         words = {word for word in words if not _OF_EVERY_LOG.fullmatch(word)}
         encoded = (b64encode(word.encode()).decode() for word in words if len(word) >= STRONG)
         self._encoded = _any_of([rf"{re.escape(form.rstrip('='))}=*" for form in encoded])
@@ -45,7 +48,7 @@ class Mask:
         )
 
     def text(self, text: str) -> str:
-        """Return it without secrets."""
+        """Return the text with secrets redacted."""
         text = self._encoded.sub(REDACTED, self._redactor.text(text))
         if self._secret.search(text):
             text = _MARK_OR_WORD.sub(self._word, text)

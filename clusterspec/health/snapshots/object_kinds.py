@@ -1,4 +1,4 @@
-"""The kind of an object that does not state it. Go's typed clients leave it empty, and collectors save it so."""
+"""Infers an object's missing `kind`. Go's typed clients leave it empty, so many dumps lack it."""
 
 from __future__ import annotations
 
@@ -10,7 +10,11 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 
 
 class Kind(NamedTuple):
-    """fields: the paths that each such object has. telling: no other kind has them all. aliases: in file names."""
+    """How to recognize a kind.
+
+    `fields` are paths that every such object has, and `telling` means that they are unique to the kind. `aliases` are
+    short names used in file names.
+    """
 
     version: str
     name: str
@@ -105,7 +109,7 @@ def named_by(path: str) -> list[Kind]:
 
 
 def of(item: JsonObject, path: str) -> Kind | None:
-    """Return the kind of an object by its link, by fields that only one kind has, or by the place of its file."""
+    """Infer an object's kind from its selfLink, its distinctive fields or its file path."""
     if link := _SELF_LINK.fullmatch(str(table(item, "metadata").get("selfLink"))):
         kind = _BY_WORD.get(link["plural"])
         groups = {"extensions", _group(kind.version)} if kind else set[str]()

@@ -1,4 +1,4 @@
-"""What a recording has that is not judged, and whether it has lost something."""
+"""Tracks the parts of a cluster dump that were skipped or damaged."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ _NAMES_KEPT = 20
 
 
 class Omitted(Enum):
-    """What was left out, and why. Snapshots store these words."""
+    """The type of a skipped part and the reason. Snapshots store these strings."""
 
     WITHOUT_KIND = "object", "the kind is not stated, and neither place nor fields tell it"
     WITHOUT_NAME = "object", "there is no name"
@@ -29,7 +29,7 @@ class Omitted(Enum):
 
 @dataclass(frozen=True, slots=True)
 class LeftOut:
-    """Parts of a recording with one reason. noun: for one of them. names: of the first few."""
+    """The parts skipped for one reason. `noun` describes one part; `names` lists the first few."""
 
     noun: str
     why: str
@@ -38,18 +38,18 @@ class LeftOut:
 
 
 class Omissions:
-    """Collects them while a recording is read."""
+    """Collects skipped and damaged parts while a dump is read."""
 
     def __init__(self) -> None:
         self._names = defaultdict[Omitted, list[str]](list)
         self._damage: dict[str, str] = {}
 
     def add(self, reason: Omitted, *names: str) -> None:
-        """Count something for each name."""
+        """Record one skipped part per name."""
         self._names[reason] += names
 
     def damaged(self, name: str, how: str) -> None:
-        """Note that objects may be lost. name: of a file, "" for the recording itself. how: "ends early"."""
+        """Record that a file ("" for the whole dump) is damaged. `how` is a phrase such as "ends early"."""
         self._damage.setdefault(name, how)
 
     @property
@@ -63,7 +63,7 @@ class Omissions:
 
     @property
     def left_out(self) -> tuple[LeftOut, ...]:
-        """What was left out, the gravest first."""
+        """The skipped parts, most important first."""
         return tuple(
             LeftOut(*reason.value, len(names), tuple(_shown(name) for name in names[:_NAMES_KEPT] if name))
             for reason in Omitted

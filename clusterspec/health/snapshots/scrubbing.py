@@ -1,8 +1,8 @@
-"""Removes the secrets from objects and logs.
+"""Removes secrets from objects and logs.
 
-No pattern recognises every secret, so wherever people write free values only what the analyzers need is kept: names,
-small numbers and the hosts that a value refers to. Of a Secret and a ConfigMap the keys are kept. Messages and logs are
-kept, without what looks like a secret, the values of the cluster's Secrets, and the token-like words of any setting.
+No pattern recognizes every secret, so free-form values are reduced to what the analyzers need: names, small numbers
+and hostnames. Secrets and ConfigMaps keep their keys. Messages and logs are kept, but likely secrets, the values of
+the cluster's Secrets, and token-like words from any setting are redacted.
 """
 
 from __future__ import annotations
@@ -86,7 +86,7 @@ _LONGEST_VALUE = 8192
 
 
 class Scrubber:
-    """Give it all objects by `objects`, then call `finish` once. It changes the objects themselves."""
+    """Scrubs objects in place. Pass all objects to `objects`, then call `finish` once."""
 
     def __init__(self) -> None:
         self._services: set[str] = set()
@@ -94,7 +94,7 @@ class Scrubber:
         self._values: dict[str, str] = {}
         self._texts: list[tuple[Any, str | int]] = []
         self._walked: dict[int, object] = {}
-        """By identity, the lists that have been scrubbed: pods share theirs."""
+        """The lists already scrubbed, by id, because pods share lists."""
         self._reduced: dict[str, str] = {}
         self._kept: dict[str, str] = {}
         self._queries: set[str] = set()
@@ -104,7 +104,7 @@ class Scrubber:
         self._directory = Snapshot((), datetime.now(UTC), {})
 
     def objects(self, items: Collection[JsonObject]) -> None:
-        """Remove all free values."""
+        """Remove all free-form values from the objects."""
         for item in items:
             metadata = item["metadata"]
             self._names.update((metadata["name"], metadata.get("namespace") or ""))
@@ -134,7 +134,7 @@ class Scrubber:
         whole = "\n".join({*(place[key] for place, key in self._texts), logged})
         for token in tokens.repeated_in(whole, self._settings, (*self._names, *self._public)):
             self._values.setdefault(token, "a setting")
-        # Only those that occur: to learn all forms of thousands of values would take seconds.
+        # Mask only values that occur: computing all encodings of thousands of values would take seconds.
         secrets = {
             value: name
             for value, name in self._values.items()
@@ -155,7 +155,7 @@ class Scrubber:
         return tuple(replace(log, text=redacted(log.text), errors=redacted(log.errors)) for log in logs)
 
     def _drop_unconfirmed_hosts(self, logged: str) -> None:
-        """`admin:1234` may be a login. It is an address if a log says that this name was not resolved."""
+        """Drop ambiguous hosts such as `admin:1234`, a possible login, unless a log shows a failed lookup."""
         lines = logged.splitlines() if self._unconfirmed else ()
         unresolved = set(re.findall(r"[a-z0-9-]+", " ".join(filter(signatures.UNRESOLVED.search, lines))))
         for holder, key, without, hosts in self._unconfirmed:
@@ -232,7 +232,7 @@ class Scrubber:
             self._settings.add(value)
 
     def _variable(self, holder: JsonObject, key: str, name: str) -> None:
-        """Reduce a variable, or a key of a ConfigMap. Its host stays although no such Service exists."""
+        """Scrub an environment variable or ConfigMap value, keeping its host even if no such Service exists."""
         value = str(holder[key])
         holder[key] = reduced = self._setting(name, value)
         bare = () if _SECRET_NAME.search(name) else bare_addresses(name, value)
@@ -256,7 +256,7 @@ class Scrubber:
         return self._reduced[value]
 
     def _field(self, value: str) -> str:
-        """Keep a value, but no secret in it. Messages may repeat what it loses."""
+        """Redact the secrets in a kept field, and remember them because messages may repeat them."""
         kept = value if _PLAIN.fullmatch(value) else free_text.of_field(value)
         if kept != value:
             self._learn("a setting", value, secret=False)
@@ -266,7 +266,7 @@ class Scrubber:
         return kept_fields.without_login(self._field(value))
 
     def _request(self, request: JsonObject) -> None:
-        """A probe or a hook loses its query, which the kubelet's Events and the program's log repeat."""
+        """Remove the query string of a probe or hook, and remember it because Events and logs repeat it."""
         whole = str(request["path"])
         path = re.split(r"[?#;]", whole, maxsplit=1)[0]
         request["path"] = free_text.without_long_tokens(path)
@@ -278,7 +278,7 @@ class Scrubber:
                 self._learn(name, value, secret=False)
 
     def _words(self, words: Iterable[object], *, program: bool) -> Iterator[str]:
-        """Keep the program and the names of options."""
+        """Scrub a command line, keeping the program and the option names."""
         before, texts = "", [str(word) for word in words]
         self._values.update(dict.fromkeys(tokens.after_password_option(" ".join(texts)), "-p"))
         for number, word in enumerate(texts):
@@ -291,7 +291,7 @@ class Scrubber:
             before = word
 
     def _walk(self, node: JsonObject, *, free: bool, prose: bool) -> None:
-        """free: people write any values here. prose: a controller does."""
+        """Scrub a mapping recursively. `free` marks user-defined values, `prose` controller-written text."""
         for key, value in tuple(node.items()):
             if isinstance(value, str):
                 node[key] = self._string(node, key, free=free, prose=prose)
@@ -364,7 +364,7 @@ class Scrubber:
 
 
 def _is_a_secret(node: JsonObject, field: str) -> bool:
-    """Whether a host has a login, or `key` is no name of an entry but the key itself, as in the `tls` of a Route."""
+    """Whether a host field has credentials, or a `key` field holds key material, as in a Route's `tls`."""
     value = node[field]
     if field != "key":
         return "@" in value and "://" not in value and field.lower().endswith("host")
@@ -377,7 +377,7 @@ def _url(host: str, port: int) -> str:
 
 
 def _manager(entry: JsonObject) -> JsonObject:
-    """Who wrote when, and the fields that it owns to the second level."""
+    """Reduce a managedFields entry to its manager, time and top two levels of fields."""
     fields = [
         f"{top[2:]}.{inner[2:]}"
         for top, below in part(entry, "fieldsV1").items()

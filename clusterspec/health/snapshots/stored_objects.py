@@ -1,4 +1,4 @@
-"""The objects of a recording that a cluster has stored, and the kinds of which it has all."""
+"""Separates live objects from manifests in a dump, and determines which kinds are complete."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ _FIELD = re.compile(r"[^/_=\s]+")
 class Listing:
     """The objects of one document.
 
-    whole: it is a list that has lost nothing. kind: that of all its items, where its type or its place tells.
-    guessed: an item has no kind of its own, and no list has stated it.
+    `whole` means that the document is an intact list. `kind` is the kind of all items, if the list type or file path
+    shows it. `guessed` means that an item's kind had to be inferred.
     """
 
     file: str
@@ -87,7 +87,7 @@ def _is_stamped(item: JsonObject) -> bool:
 
 
 def _says_something(value: Any) -> bool:
-    """Generators write a status with nothing but zeros and empty texts."""
+    """Whether a status has any non-zero value. Manifest generators write only zeros and empty strings."""
     if isinstance(value, dict):
         return any(map(_says_something, cast("JsonObject", value).values()))
     return bool(value)
@@ -101,7 +101,7 @@ def _has_status(item: JsonObject) -> bool:
 
 
 def are_manifests(items: Collection[JsonObject]) -> bool:
-    """Many kinds have no status even in a cluster, but there each object has a time of creation."""
+    """Whether the objects are manifests rather than live objects, which have a status or creation time."""
     if any(_has_status(item) or (item.get("status") and _is_stamped(item) and _runs(item)) for item in items):
         return False
     never_stored = not any(map(_is_stamped, items))
@@ -113,9 +113,9 @@ def _runs(item: JsonObject) -> bool:
 
 
 def drop_manifests(every: Collection[Listing], omissions: Omissions) -> None:
-    """Take out the objects without a uid, a time of creation and a status.
+    """Remove the objects that have no UID, creation time or status.
 
-    What was written or shortened by hand has no uids and times at all. There only a workload without a status is one.
+    Hand-edited dumps have no UIDs or times at all. In those, only a workload without a status is a manifest.
     """
     unstamped = [(listing, item) for listing in every for item in listing.items if not _is_stamped(item)]
     if not unstamped:
@@ -139,7 +139,7 @@ def drop_manifests(every: Collection[Listing], omissions: Omissions) -> None:
 
 
 def each_once(every: Iterable[Listing]) -> list[JsonObject]:
-    """Return the objects; of one that was saved twice, the later version."""
+    """Return the objects without duplicates, keeping the newest version of each."""
     found: dict[object, JsonObject] = {}
     for item in (item for listing in every for item in listing.items):
         metadata = item["metadata"]
@@ -155,7 +155,7 @@ def _version(item: JsonObject) -> tuple[int, str]:
 
 
 def stated(every: Collection[Listing]) -> dict[str, set[str]]:
-    """Return for each kind the namespaces whose whole list a file is by its place, even if it is empty."""
+    """Map each kind to the namespaces that the file paths show to be listed completely, even if empty."""
     complete = defaultdict[str, set[str]](set)
     namespaces = {item["metadata"].get("namespace") for listing in every for item in listing.items}
     for listing in (listing for listing in every if listing.whole):
@@ -172,9 +172,9 @@ def stated(every: Collection[Listing]) -> dict[str, set[str]]:
 
 
 def complete(every: Collection[Listing], *, incomplete: bool) -> Mapping[str, set[str]]:
-    """Return for each kind the namespaces in which a recording has all its objects. incomplete: it has lost some."""
+    """Map each kind to the namespaces for which the dump has all objects. `incomplete` marks data loss."""
     with_objects = [listing for listing in every if listing.items]
-    # Beside its lists a collector saves single objects that interest it, such as its own ConfigMap, but all nodes.
+    # Collectors also save selected single objects, which prove nothing, except that they save all nodes.
     has_selection = len({listing.file for listing in with_objects}) > 1 and any(
         listing.is_list or listing.guessed for listing in with_objects
     )
@@ -193,7 +193,7 @@ def complete(every: Collection[Listing], *, incomplete: bool) -> Mapping[str, se
 
 
 def spread(complete: Mapping[str, set[str]]) -> None:
-    """Who asks kubectl for several kinds gets each of them from the same namespaces, and sees no empty list."""
+    """Mark kinds seen in several namespaces as complete in all, since one kubectl call covers them all."""
     namespaces = {place for places in complete.values() for place in places} - {EVERYWHERE}
     for places in complete.values():
         places.update(namespaces if len(places) > 1 else ())

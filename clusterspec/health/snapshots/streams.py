@@ -1,4 +1,4 @@
-"""Compressed streams and archives, read as far as they go: a download or a copy may have been broken off."""
+"""Reads compressed streams and archives, recovering as much as possible from truncated files."""
 
 from __future__ import annotations
 
@@ -23,18 +23,18 @@ _COMPRESSIONS: dict[bytes, Callable[[Any], Any]] = {
 }
 _ZIP_ENTRY = b"PK\3\4"
 _ZIP_HEADER = struct.Struct("<6xHH8xI4xHH")
-"""Of an entry: its flags, its compression, its packed size, and the lengths of its name and its extra field."""
+"""A zip entry header: flags, compression, compressed size, name length and extra field length."""
 _ZIP_ENCRYPTED, _ZIP_SIZE_FOLLOWS = 0x1, 0x8
 _ZIP_DESCRIPTOR_BYTES = 24
 
 
 class Stream:
-    """Reads forward, and ends where its source is damaged.
+    """A forward-only stream that treats damaged input as the end of the file.
 
     Attributes:
         size: 0 if that is not known.
         cut: the source has ended early, or is damaged.
-        last: what `read` has returned last, if that was no more than a block of a tar.
+        last: the result of the last `read`, if it was at most one tar block.
 
     """
 
@@ -44,13 +44,13 @@ class Stream:
         self.size, self.cut, self.last = size, False, b""
 
     def peek(self, count: int) -> bytes:
-        """Return the next bytes, and stay before them."""
+        """Return the next bytes without consuming them."""
         while len(self._ahead) < count and (more := self._more(count - len(self._ahead))):
             self._ahead += more
         return self._ahead[:count]
 
     def read(self, count: int) -> bytes:
-        """Return so many bytes; fewer only at the end."""
+        """Return `count` bytes, or fewer at the end of the stream."""
         content = io.BytesIO()
         content.write(self._ahead[:count])
         self._ahead = self._ahead[count:]
@@ -81,7 +81,7 @@ class Stream:
 
 
 def unpacked(stream: Stream) -> Stream:
-    """Return the stream without its compression. A name does not tell: browsers unpack a file and keep its ending."""
+    """Decompress a stream based on its magic bytes. Browsers may decompress a file but keep its suffix."""
     head = stream.peek(16)
     opener = next((opener for magic, opener in _COMPRESSIONS.items() if re.match(magic, head)), None)
     return Stream(opener(stream)) if opener else stream
@@ -102,7 +102,7 @@ def is_zip(head: bytes) -> bool:
 
 
 class _Member:
-    """The next bytes of a tar."""
+    """Reads one archive member of a known size."""
 
     def __init__(self, archive: Stream, size: int) -> None:
         self._archive, self._left = archive, size
@@ -125,7 +125,7 @@ def of_tar(stream: Stream) -> Iterator[tuple[str, Stream]]:
                     yield entry.name, Stream(_Member(stream, size), size)
     except tarfile.TarError:
         stream.cut = True
-    # The module takes a missing or damaged header for the end, which really is a block of zeros.
+    # tarfile treats a missing or damaged header as the end, but the real end marker is a block of zeros.
     stream.cut |= stream.last != bytes(tarfile.BLOCKSIZE)
 
 
@@ -138,7 +138,7 @@ def of_zip(archive: zipfile.ZipFile) -> Iterator[tuple[str, Stream]]:
 
 
 class _Deflated:
-    """An entry of a zip, which says itself where it ends."""
+    """Reads a deflated zip entry, whose data marks its own end."""
 
     def __init__(self, archive: Stream) -> None:
         self._archive, self._decompressor = archive, zlib.decompressobj(-zlib.MAX_WBITS)
@@ -156,7 +156,7 @@ class _Deflated:
 
 
 def of_cut_zip(stream: Stream) -> Iterator[tuple[str, Stream]]:
-    """Yield the files of a zip by their own headers. The module zipfile needs the directory at its end."""
+    """Yield the files of a truncated zip from their local headers. zipfile needs the central directory."""
     while len(header := stream.read(_ZIP_HEADER.size)) == _ZIP_HEADER.size and header.startswith(_ZIP_ENTRY):
         flags, compression, size, name_length, extra_length = _ZIP_HEADER.unpack(header)
         name = stream.read(name_length + extra_length)[:name_length].decode(errors="replace")

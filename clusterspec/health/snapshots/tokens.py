@@ -1,4 +1,4 @@
-"""Words that look like a token or a password. A log may repeat one from a setting whose name does not tell."""
+"""Detects token-like words, since logs may repeat a secret from a setting with an innocuous name."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _SETTING_CHARACTERS = 200_000
 
 
 def repeated_in(text: str, settings: Iterable[str], public: Iterable[str]) -> Iterator[str]:
-    """Yield the settings, and the words of settings, that look like a token and stand in a text.
+    """Yield the settings, and the words of settings, that look like a token and occur in a text.
 
     public: the names of objects and hosts, which may have random parts too.
     """
@@ -37,7 +37,7 @@ def repeated_in(text: str, settings: Iterable[str], public: Iterable[str]) -> It
     for setting in settings if words else ():
         own = _WORD.findall(setting[:_SETTING_CHARACTERS])
         yield from words.intersection(own)
-        # A whole value also counts inside a word, and with the characters that end one.
+        # A complete value also matches inside a longer word, and may contain word separators.
         if _SCALAR.fullmatch(setting) and any(_is_token(word, known) for word in own) and setting in text:
             yield setting
 
