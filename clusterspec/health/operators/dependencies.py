@@ -33,7 +33,12 @@ def by(snapshot: Snapshot, found: Finding) -> tuple[Ref, ...]:
     item = snapshot.get(ref)
     text = "\n".join((found.reason, found.message, *(evidence.text for evidence in found.evidence)))
     blamed = messages.blamed(snapshot, text, ref.namespace)
-    because = [*blamed, *_needed(snapshot, ref, text), *_made(snapshot, ref), *_repeated(snapshot, ref)]
+    because = [
+        *blamed,
+        *_list_dependencies(snapshot, ref, text),
+        *_list_owned_objects(snapshot, ref),
+        *_list_summarized_objects(snapshot, ref),
+    ]
     timed_out = _TIMED_OUT.search(text) and all(other.kind == "Service" for other in blamed)
     # An Argo CD Application inherits the worst health of its resources.
     if timed_out or table(item, "status", "health").get("status") in ("Degraded", "Progressing"):
@@ -41,14 +46,16 @@ def by(snapshot: Snapshot, found: Finding) -> tuple[Ref, ...]:
     if ref in snapshot.derived(Pods).of:
         because.append(ref)
     undecided = any(
-        said.get("status") == "Unknown" for said in conditions(item) if said.get("type") in SUMMARIES
+        condition.get("status") == "Unknown"
+        for condition in conditions(item)
+        if condition.get("type") in SUMMARIES
     )
     if undecided and not because and not snapshot.events(ref):
         because += reconciliation.controllers_of(snapshot, ref)
     return tuple(dict.fromkeys(because))
 
 
-def _needed(snapshot: Snapshot, ref: Ref, text: str) -> Iterator[Ref]:
+def _list_dependencies(snapshot: Snapshot, ref: Ref, text: str) -> Iterator[Ref]:
     for reference in snapshot.derived(References).of.get(ref, ()):
         target = reference.target
         if (
@@ -62,19 +69,23 @@ def _needed(snapshot: Snapshot, ref: Ref, text: str) -> Iterator[Ref]:
             yield target
 
 
-def _made(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
+def _list_owned_objects(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
     owned = snapshot.derived(Pods).owned
     children = [child for child in owned.get(ref, ()) if child.kind not in {"Pod", "Secret", "Service"}]
     yield from children
     for child in children:
         # An intermediate object may have no conditions, like the Order above a cert-manager Challenge.
         if child.kind not in _BUILT_IN and not conditions(snapshot.get(child)):
-            yield from (below for below in owned.get(child, ()) if below.kind not in _BUILT_IN)
+            yield from (grandchild for grandchild in owned.get(child, ()) if grandchild.kind not in _BUILT_IN)
 
 
-def _repeated(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
+def _list_summarized_objects(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
     """Yield the objects named in a summary condition, such as the Bundles of a Fleet Cluster."""
     item = snapshot.get(ref)
-    names = {name for said in conditions(item) for name in re.findall(r"[\w.-]+", str(said.get("message")))}
+    names = {
+        name
+        for condition in conditions(item)
+        for name in re.findall(r"[\w.-]+", str(condition.get("message")))
+    }
     for entry in descriptions.entries_for(snapshot, item):
         yield from (other for kind in entry.repeats for other in snapshot.of(kind) if other.name in names)

@@ -70,9 +70,11 @@ class Entry:
         """Whether an object matches this entry's values, labels, annotations and minimum age."""
         annotations = table(item, "metadata", "annotations")
         return (
-            all(_fits(values_at(item, path), patterns) for path, patterns in self.when.items())
-            and all(_fits([labels(item).get(key)], patterns) for key, patterns in self.labels.items())
-            and all(_fits([annotations.get(key)], patterns) for key, patterns in self.annotations.items())
+            all(_matches_any(values_at(item, path), patterns) for path, patterns in self.when.items())
+            and all(_matches_any([labels(item).get(key)], patterns) for key, patterns in self.labels.items())
+            and all(
+                _matches_any([annotations.get(key)], patterns) for key, patterns in self.annotations.items()
+            )
             and (not self.after or snapshot.age(self.began(item)) >= durations.seconds(self.after))
         )
 
@@ -82,7 +84,7 @@ class Entry:
         return next((time for time in times if isinstance(time, str)), "")
 
 
-def _fits(values: Sequence[object], patterns: Sequence[str]) -> bool:
+def _matches_any(values: Sequence[object], patterns: Sequence[str]) -> bool:
     return any(fnmatchcase(as_text(value), pattern) for value in values or [None] for pattern in patterns)
 
 
@@ -102,8 +104,8 @@ def values_at(item: JsonObject, path: str) -> list[Any]:
     """Return the values at a path such as "status.conditions[Ready].reason". A list stands for all its members."""
     nodes: list[Any] = [item] if path else []
     for key, condition_type in steps(path):
-        found = [value for node in nodes for name, value in table(node).items() if fnmatchcase(name, key)]
-        nodes = [member for value in found for member in _members(value)]
+        values = [value for node in nodes for name, value in table(node).items() if fnmatchcase(name, key)]
+        nodes = [member for value in values for member in _members(value)]
         if condition_type:
             nodes = [node for node in nodes if table(node).get("type") == condition_type]
     return nodes
@@ -115,7 +117,7 @@ def _members(value: object) -> list[Any]:
 
 def load(paths: Iterable[Path] = ()) -> tuple[Entry, ...]:
     """Return the entries of the user's files, then the shipped ones. Raises `BadOperatorFile`."""
-    return (*of_owner(paths), *_shipped())
+    return (*of_owner(paths), *_load_builtin_entries())
 
 
 def of_owner(paths: Iterable[Path]) -> tuple[Entry, ...]:
@@ -124,7 +126,7 @@ def of_owner(paths: Iterable[Path]) -> tuple[Entry, ...]:
 
 
 @cache
-def _shipped() -> tuple[Entry, ...]:
+def _load_builtin_entries() -> tuple[Entry, ...]:
     return tuple(_read(SHIPPED))
 
 
@@ -140,15 +142,15 @@ def _read(path: Path) -> Iterator[Entry]:
             f"; it has {key[:_LONGEST_QUOTE]!r}" for key in [*document.keys() - {"operator"}][:1]
         )
         raise BadOperatorFile(f"{path}: expected one or more tables [[operator]], and nothing else{others}")
-    for number, written in enumerate(_members(cast("object", document["operator"])), start=1):
+    for number, raw_entry in enumerate(_members(cast("object", document["operator"])), start=1):
         try:
-            yield _entry(table(written))
+            yield _parse_entry(table(raw_entry))
         except ValueError as error:
             raise BadOperatorFile(f"{path}: [[operator]] number {number}: {error}") from None
 
 
-def _entry(written: JsonObject) -> Entry:
-    fields = {key: _field(key, value) for key, value in written.items()}
+def _parse_entry(raw_entry: JsonObject) -> Entry:
+    fields = {key: _parse_field(key, value) for key, value in raw_entry.items()}
     for key in ("name", "group"):
         if key not in fields:
             raise ValueError(f"the key {key} is missing")
@@ -157,7 +159,7 @@ def _entry(written: JsonObject) -> Entry:
     return entry
 
 
-def _field(key: str, value: object) -> Any:
+def _parse_field(key: str, value: object) -> Any:
     if key in _TEXT_KEYS:
         if not isinstance(value, str):
             raise ValueError(f"{key} must be a string")
@@ -173,8 +175,8 @@ def _field(key: str, value: object) -> Any:
             raise ValueError(f'{key} must be like {{ "a.b" = "value" }}, with a key that has dots in quotes')
         return {name: tuple(map(as_text, patterns)) for name, patterns in wanted.items()}
     known = (*_TEXT_KEYS, *_LIST_KEYS, *_TABLE_KEYS)
-    alike = difflib.get_close_matches(key, known, 1)
-    hint = f"did you mean {alike[0]}?" if alike else f"the keys are {', '.join(known)}"
+    similar_keys = difflib.get_close_matches(key, known, 1)
+    hint = f"did you mean {similar_keys[0]}?" if similar_keys else f"the keys are {', '.join(known)}"
     raise ValueError(f"the key {key!r} is not known; {hint}")
 
 
@@ -192,9 +194,9 @@ def _validate(entry: Entry) -> None:
             )
     if not _GROUP.fullmatch(entry.group):
         group = entry.group.partition("/")[0].strip().lower()
-        meant = f'; did you mean "{group if _GROUP.fullmatch(group) else ""}"?'
+        suggestion = f'; did you mean "{group if _GROUP.fullmatch(group) else ""}"?'
         raise ValueError(
-            f"the group {entry.group!r} can never match: use the part of apiVersion before the slash{meant}"
+            f"the group {entry.group!r} can never match: use the part of apiVersion before the slash{suggestion}"
         )
     for kind in (kind for kind in entry.kinds if not _KIND.fullmatch(kind)):
         raise ValueError(f'the kind {kind!r} can never match: write kinds = ["Mirror", "Backup"]')
@@ -205,11 +207,13 @@ def _validate(entry: Entry) -> None:
         ),
         f"means must be one of {', '.join(MEANINGS)}": entry.means not in {"", *MEANINGS},
         "`means` requires `why`": entry.means and not entry.why,
-        "a problem or a warning requires `when`, `labels` or `annotations`": entry.means in {"problem", "warning"}
+        "a problem or a warning requires `when`, `labels` or `annotations`": entry.means
+        in {"problem", "warning"}
         and not selective,
         'after must be like "1h30m"': entry.after and durations.parse(entry.after) is None,
         "`since` requires `after`": entry.since and not entry.after,
-        "`schedule` and `last_success` must be set together": bool(entry.schedule) != bool(entry.last_success),
+        "`schedule` and `last_success` must be set together": bool(entry.schedule)
+        != bool(entry.last_success),
         "ignore takes only paths below status": not all(path.startswith("status.") for path in entry.ignore),
         "balances takes two labels: of the Service's namespace, and of its name": len(entry.balances)
         not in {0, 2},
@@ -236,8 +240,8 @@ class _ByKind:
 def entries_for(snapshot: Snapshot, item: JsonObject) -> list[Entry]:
     """Return the entries that match an object, the user's entries first."""
     group = str(item.get("apiVersion") or "").rpartition("/")[0]
-    about = snapshot.derived(_ByKind).about(group, str(item.get("kind"))) if item else []
-    return [entry for entry in about if entry.holds_for(snapshot, item)]
+    candidates = snapshot.derived(_ByKind).about(group, str(item.get("kind"))) if item else []
+    return [entry for entry in candidates if entry.holds_for(snapshot, item)]
 
 
 def meaning(snapshot: Snapshot, item: JsonObject) -> Entry | None:

@@ -37,35 +37,37 @@ FAILED_UPDATE = Rule(
     own_reasons=("FailedDelete",),
 )
 
-_JUDGED_ELSEWHERE = frozenset({*WORKLOADS, "Pod", "Job", "CronJob", "Node", "HorizontalPodAutoscaler"})
+_CHECKED_ELSEWHERE = frozenset({*WORKLOADS, "Pod", "Job", "CronJob", "Node", "HorizontalPodAutoscaler"})
 # Reasons: SyncLoadBalancerFailed, ErrRegisterACMEAccount, BadConfig, Rejected
 _FAILED = re.compile(r"(?i)fail|err|invalid|bad|reject")
-_FEWEST_REPEATS = 3
+_MIN_REPEATS = 3
 _IMMUTABLE = "pod updates may not change"
 
 
 def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
     """Report recurring warning Events for objects that have no other finding."""
-    explained = {ref for found in known if found.check != "other" for ref in (found.object, *found.needed_by)}
+    explained = {
+        ref for finding in known if finding.check != "other" for ref in (finding.object, *finding.needed_by)
+    }
     for ref, item in snapshot.objects.items():
         if ref in explained:
             continue
         if ref.kind == "StatefulSet":
-            yield from _not_updated(snapshot, ref)
+            yield from _check_failed_update(snapshot, ref)
         elif not (
-            ref.kind in _JUDGED_ELSEWHERE or condition(item, "Ready") or suspensions.is_suspended(item)
+            ref.kind in _CHECKED_ELSEWHERE or condition(item, "Ready") or suspensions.is_suspended(item)
         ):
-            yield from _repeating(snapshot, ref)
+            yield from _check_repeated_event(snapshot, ref)
 
 
 def _count(event: JsonObject) -> int:
     return table(event, "series").get("count") or event.get("count") or 1
 
 
-def _repeating(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+def _check_repeated_event(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     for event in snapshot.events(ref)[:1]:
         since = str(event.get("firstTimestamp") or event.get("eventTime") or "")
-        if since and _FAILED.search(str(event.get("reason"))) and _goes_on(snapshot, ref, event, since):
+        if since and _FAILED.search(str(event.get("reason"))) and _is_ongoing(snapshot, ref, event, since):
             message = line(event.get("message"))
             yield Finding.of(
                 EVENT_REPEATS,
@@ -79,11 +81,11 @@ def _repeating(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
             )
 
 
-def _goes_on(snapshot: Snapshot, ref: Ref, event: JsonObject, since: str) -> bool:
+def _is_ongoing(snapshot: Snapshot, ref: Ref, event: JsonObject, since: str) -> bool:
     """Whether an Event has repeated for a while, and the pause since the last one is no longer than usual."""
     silent_seconds = snapshot.age(last_seen(event))
     span_seconds = snapshot.age(since) - silent_seconds
-    if _count(event) < _FEWEST_REPEATS or span_seconds < EVENT_REPEATS.grace:
+    if _count(event) < _MIN_REPEATS or span_seconds < EVENT_REPEATS.grace:
         return False
     # A later write to the object may have fixed the problem.
     writes = tables(snapshot.get(ref)["metadata"].get("managedFields"))
@@ -91,11 +93,11 @@ def _goes_on(snapshot: Snapshot, ref: Ref, event: JsonObject, since: str) -> boo
     return unchanged and silent_seconds <= 2 * span_seconds / (_count(event) - 1)
 
 
-def _not_updated(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+def _check_failed_update(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     """Report a failing StatefulSet update. Retries back off, so outdated pods show that it still fails."""
     outdated = RolloutStatus(ref.kind, snapshot.get(ref)).old
     for event in snapshot.events(ref, "FailedUpdate", "FailedDelete")[:1]:
-        if outdated and _count(event) >= _FEWEST_REPEATS:
+        if outdated and _count(event) >= _MIN_REPEATS:
             yield Finding.of(
                 FAILED_UPDATE,
                 ref,

@@ -29,15 +29,15 @@ def names_failure(text: object) -> bool:
 
 def names_ill_state(text: object) -> bool:
     """Whether a state is a failure, or one such as "degraded" or Elasticsearch's "red"."""
-    said = words(text)
-    return said == ["red"] or _has_word(said, _FAILURE) or _has_word(said, _ILL_STATE)
+    tokens = words(text)
+    return tokens == ["red"] or _has_word(tokens, _FAILURE) or _has_word(tokens, _ILL_STATE)
 
 
-def _has_word(said: list[str], pattern: re.Pattern[str]) -> bool:
-    if said[:1] == ["no"]:  # NoPodsFailing
+def _has_word(tokens: list[str], pattern: re.Pattern[str]) -> bool:
+    if tokens[:1] == ["no"]:  # NoPodsFailing
         return False
     return any(
         # "Failing over" is what a healthy database does.
         pattern.fullmatch(word) and before not in _NEGATIONS and after != "over"
-        for before, word, after in zip(["", *said], said, [*said[1:], ""], strict=False)
+        for before, word, after in zip(["", *tokens], tokens, [*tokens[1:], ""], strict=False)
     )

@@ -58,30 +58,32 @@ class Timetable:
 
 def schedules_of(item: JsonObject) -> list[str]:
     """Return an object's cron expressions from the commonly used fields."""
-    return _texts(item, *_SCHEDULE_PATHS)
+    return _read_strings(item, *_SCHEDULE_PATHS)
 
 
 def declared_schedules(snapshot: Snapshot, item: JsonObject) -> list[str]:
     """Return an object's cron expressions, using the path from its operator entry if there is one."""
     paths = [entry.schedule for entry in descriptions.entries_for(snapshot, item) if entry.schedule]
-    return _texts(item, paths[0]) if paths else schedules_of(item)
+    return _read_strings(item, paths[0]) if paths else schedules_of(item)
 
 
 def last_duration_seconds(item: JsonObject) -> float:
     """Return how long the last run of an object took; 0 if it does not say."""
-    return max((duration(time).total_seconds() for time in _texts(item, "status.last*Duration")), default=0)
+    return max(
+        (duration(time).total_seconds() for time in _read_strings(item, "status.last*Duration")), default=0
+    )
 
 
-def _texts(item: JsonObject, *paths: str) -> list[str]:
+def _read_strings(item: JsonObject, *paths: str) -> list[str]:
     values = (value for path in paths for value in descriptions.values_at(item, path))
     return [value for value in values if isinstance(value, str) and value]
 
 
-def _timetable(snapshot: Snapshot, item: JsonObject) -> Timetable | None:
+def _read_timetable(snapshot: Snapshot, item: JsonObject) -> Timetable | None:
     for entry in descriptions.entries_for(snapshot, item):
         if entry.schedule:
-            last = max(_texts(item, entry.last_success), default="")
-            return Timetable(_texts(item, entry.schedule), last, of_success=True)
+            last = max(_read_strings(item, entry.last_success), default="")
+            return Timetable(_read_strings(item, entry.schedule), last, of_success=True)
     status = table(item, "status")
     for pattern in (_LAST_SUCCESS, _LAST_RUN):
         if times := [str(time) for key, time in status.items() if pattern.fullmatch(key) and moment(time)]:
@@ -92,7 +94,7 @@ def _timetable(snapshot: Snapshot, item: JsonObject) -> Timetable | None:
 def finding(snapshot: Snapshot, ref: Ref) -> Finding | None:
     """Return a finding if an object has missed two scheduled runs."""
     item = snapshot.get(ref)
-    timetable = _timetable(snapshot, item) if table(item, "status") else None
+    timetable = _read_timetable(snapshot, item) if table(item, "status") else None
     if timetable is None or any(True in descriptions.values_at(item, path) for path in _OFF_PATHS):
         return None
     return of_timetable(snapshot, ref, timetable)
@@ -104,7 +106,7 @@ def of_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Finding 
     # It may have been resumed, or given another schedule, since it last ran.
     start = max(timetable.last or created(item), reconciliation.last_edit(item), timetable.not_before)
     late_seconds = max(OVERDUE.grace, 2 * last_duration_seconds(item)) + timetable.late_seconds
-    zone = next(iter(_texts(item, *_ZONE_PATHS)), "")
+    zone = next(iter(_read_strings(item, *_ZONE_PATHS)), "")
     for schedule in timetable.schedules:
         if due := schedules.missed(
             snapshot, schedule, start, zone, starts=_MISSED_STARTS, late_seconds=late_seconds

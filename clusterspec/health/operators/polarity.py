@@ -23,9 +23,9 @@ _NEGATED = re.compile(r"(?:^No|Not)(?=[A-Z])")
 _AWAITED = frozenset({*SUMMARIES, "Accepted", "Programmed"})
 """Types for which Unknown counts as not ready. Gateway API uses Unknown until a controller acts."""
 _INDEPENDENT = re.compile(r"^(?:Synced|Accepted|Programmed|ResolvedRefs)$")
-_OF_A_BACKUP = re.compile(r"Backup|Archive|Archiving")
+_BACKUP_TYPE = re.compile(r"Backup|Archive|Archiving")
 # Reasons: ScalingDisabled, Hibernated, NotRequired, Completed, KubeVirt's VMINotExists for a stopped machine
-_MEANT = re.compile(
+_INTENDED_REASON = re.compile(
     r"(?i)disabled|not(?:required|requested|configured|enabled|needed|applicable)|suspended|paused|hibernat|"
     r"^stopped|^completed?$|^succeeded$|^cancel|scaled(?:down|tozero)|VMINotExists"
 )
@@ -41,30 +41,30 @@ _UNDER_WAY = re.compile(
 NO_METRICS_YET = re.compile(r"did not receive metrics|no metrics returned")
 
 
-def is_good_type(said: JsonObject) -> bool:
+def is_good_type(condition: JsonObject) -> bool:
     """Whether a condition type describes a healthy state, such as Ready."""
-    return bool(_GOOD.search(type_of(said)))
+    return bool(_GOOD.search(type_of(condition)))
 
 
-def is_bad_type(said: JsonObject) -> bool:
+def is_bad_type(condition: JsonObject) -> bool:
     """Whether a condition is named after a failure."""
-    return bool(_BAD.search(type_of(said))) and not is_good_type(said)
+    return bool(_BAD.search(type_of(condition))) and not is_good_type(condition)
 
 
-def is_of_a_backup(said: JsonObject) -> bool:
+def is_of_a_backup(condition: JsonObject) -> bool:
     """Whether a condition is about backups, which are independent of the object's other conditions."""
-    return bool(_OF_A_BACKUP.search(type_of(said)))
+    return bool(_BACKUP_TYPE.search(type_of(condition)))
 
 
-def is_meant(said: JsonObject) -> bool:
+def is_meant(condition: JsonObject) -> bool:
     """Whether a condition's reason describes an intended state, such as Suspended."""
-    reason = str(said.get("reason") or "")
-    return bool(_MEANT.search(reason)) and not names_failure(reason)
+    reason = str(condition.get("reason") or "")
+    return bool(_INTENDED_REASON.search(reason)) and not names_failure(reason)
 
 
-def has_failed_reason(said: JsonObject) -> bool:
+def has_failed_reason(condition: JsonObject) -> bool:
     """Whether a condition's reason or one-word message names a failure."""
-    reason, message = str(said.get("reason") or ""), str(said.get("message") or "")
+    reason, message = str(condition.get("reason") or ""), str(condition.get("message") or "")
     return (
         names_failure(reason)
         or bool(_GIVEN_UP.search(reason))
@@ -72,36 +72,38 @@ def has_failed_reason(said: JsonObject) -> bool:
     )
 
 
-def is_failing(said: JsonObject) -> bool:
+def is_failing(condition: JsonObject) -> bool:
     """Whether a condition says that something is wrong, or not yet right."""
-    name, truth = type_of(said), truth_of(said)
+    name, truth = type_of(condition), truth_of(condition)
     # Knative and Cluster API mark the conditions that do not bear on readiness.
-    if is_meant(said) or (said.get("severity") == "Info" and name not in SUMMARIES):
+    if is_meant(condition) or (condition.get("severity") == "Info" and name not in SUMMARIES):
         return False
     negated = bool(_NEGATED.search(name))
-    if is_bad_type(said):
+    if is_bad_type(condition):
         return truth == ("False" if negated else "True")
-    if is_good_type(said) and (negated or name.startswith("Partially")):
+    if is_good_type(condition) and (negated or name.startswith("Partially")):
         return truth == "True"
-    if is_good_type(said):
+    if is_good_type(condition):
         return truth == "False" or (truth == "Unknown" and name in _AWAITED)
     # Progressing=False with ProgressDeadlineExceeded, or Complete=True with JobFailed
-    return bool(name) and "status" in said and truth in {"True", "False"} and has_failed_reason(said)
-
-
-def counts_beside_ready(said: JsonObject) -> bool:
-    """Whether a failing condition matters although its object says that it is Ready."""
     return (
-        is_bad_type(said)
-        or is_of_a_backup(said)
-        or has_failed_reason(said)
-        or bool(_INDEPENDENT.search(type_of(said)))
+        bool(name) and "status" in condition and truth in {"True", "False"} and has_failed_reason(condition)
     )
 
 
-def is_under_way(said: JsonObject) -> bool:
+def counts_beside_ready(condition: JsonObject) -> bool:
+    """Whether a failing condition matters although its object says that it is Ready."""
+    return (
+        is_bad_type(condition)
+        or is_of_a_backup(condition)
+        or has_failed_reason(condition)
+        or bool(_INDEPENDENT.search(type_of(condition)))
+    )
+
+
+def is_under_way(condition: JsonObject) -> bool:
     """Whether a failing condition says only that its controller has not finished."""
-    if NO_METRICS_YET.search(str(said.get("message"))):
+    if NO_METRICS_YET.search(str(condition.get("message"))):
         return True
-    busy = truth_of(said) == "Unknown" or bool(_UNDER_WAY.search(str(said.get("reason") or "")))
-    return busy and not has_failed_reason(said)
+    busy = truth_of(condition) == "Unknown" or bool(_UNDER_WAY.search(str(condition.get("reason") or "")))
+    return busy and not has_failed_reason(condition)

@@ -50,29 +50,31 @@ _GATEWAY_API = "gateway.networking.k8s.io"
 def findings(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     """Yield a finding if an object's controller is late in reconciling it."""
     return iter(
-        [*_unobserved(snapshot, ref)] or [*_not_renewed(snapshot, ref)] or [*_unserved(snapshot, ref)]
+        [*_check_observed_generation(snapshot, ref)]
+        or [*_check_renewal(snapshot, ref)]
+        or [*_check_route_status(snapshot, ref)]
     )
 
 
-def _writes(item: JsonObject, *, of_subresource: bool) -> list[JsonObject]:
-    every = tables(item["metadata"].get("managedFields"))
-    return [write for write in every if bool(write.get("subresource")) == of_subresource]
+def _list_writes(item: JsonObject, *, of_subresource: bool) -> list[JsonObject]:
+    managed_fields = tables(item["metadata"].get("managedFields"))
+    return [write for write in managed_fields if bool(write.get("subresource")) == of_subresource]
 
 
-def _latest(writes: list[JsonObject]) -> str:
+def _find_latest_time(writes: list[JsonObject]) -> str:
     return max((str(write.get("time") or "") for write in writes), default="")
 
 
 def last_edit(item: JsonObject) -> str:
     """Return when the spec of an object was last written; "" if the snapshot does not say."""
-    writes = _writes(item, of_subresource=False)
-    return _latest(
+    writes = _list_writes(item, of_subresource=False)
+    return _find_latest_time(
         [write for write in writes if any(name.startswith("spec.") for name in write.get("fields", ()))]
     )
 
 
 def _status_writer(item: JsonObject) -> str:
-    writes = [write for write in _writes(item, of_subresource=True) if write["subresource"] == "status"]
+    writes = [write for write in _list_writes(item, of_subresource=True) if write["subresource"] == "status"]
     return str(max(writes, key=lambda write: str(write.get("time") or "")).get("manager")) if writes else ""
 
 
@@ -84,10 +86,12 @@ def controllers_of(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     item = snapshot.get(ref)
     group, kind = str(item.get("apiVersion")).rpartition("/")[0], item["kind"].lower()
     plural = f"{kind}es" if kind.endswith("s") else re.sub(r"(?<![aeiou])ys$", "ies", f"{kind}s")
-    entitled = [*dict.fromkeys(messages.controllers(snapshot, group, f"{plural}/status", "update"))]
+    authorized_workloads = [
+        *dict.fromkeys(messages.controllers(snapshot, group, f"{plural}/status", "update"))
+    ]
     # All controllers of Flux share one role.
     writer = _status_writer(item)
-    return [workload for workload in entitled if workload.name == writer] or entitled
+    return [workload for workload in authorized_workloads if workload.name == writer] or authorized_workloads
 
 
 def naming_controller(snapshot: Snapshot, ref: Ref) -> str:
@@ -108,17 +112,19 @@ def advice(snapshot: Snapshot, ref: Ref) -> str:
     return NOT_RECONCILED.remediation
 
 
-def _unobserved(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+def _check_observed_generation(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     item = snapshot.get(ref)
     observed, generation = (
         table(item, "status").get("observedGeneration"),
         item["metadata"].get("generation", 0),
     )
-    changed = _latest(_writes(item, of_subresource=False)) or (created(item) if generation == 1 else "")
+    changed = _find_latest_time(_list_writes(item, of_subresource=False)) or (
+        created(item) if generation == 1 else ""
+    )
     if not (isinstance(observed, int) and observed < generation and changed):
         return
     # Scaling leaves no time, so a workload counts only if its controller has written nothing since the change.
-    if ref.kind in WORKLOADS and _latest(_writes(item, of_subresource=True)) > changed:
+    if ref.kind in WORKLOADS and _find_latest_time(_list_writes(item, of_subresource=True)) > changed:
         return
     # Flux's schemas have the default -1, which an OCI HelmRepository keeps for good.
     awaits_first_status = observed == -1 and table(item, "spec").get("type") != "oci"
@@ -136,7 +142,7 @@ def _unobserved(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         )
 
 
-def _not_renewed(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+def _check_renewal(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     status = table(snapshot.get(ref), "status")
     due = str(status.get("renewalTime") or "")
     if due and snapshot.age(due) > 0:
@@ -155,25 +161,28 @@ def _has_statuses(snapshot: Snapshot) -> bool:
     return any(table(item, "status") for item in snapshot.objects.values())
 
 
-def _unserved(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+def _check_route_status(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     """Report a route that has no status entry for one of its parent Gateways."""
     item = snapshot.get(ref)
     is_route = str(item.get("apiVersion")).startswith(f"{_GATEWAY_API}/") and ref.kind.endswith("Route")
     # A manifest has neither a time of creation nor a status.
     if not (is_route and created(item) and snapshot.derived(_has_statuses)):
         return
-    answered = {
+    reported_gateways = {
         _gateway(ref, table(parent, "parentRef")) for parent in tables(table(item, "status").get("parents"))
     }
-    named = (_gateway(ref, parent) for parent in tables(table(item, "spec").get("parentRefs")))
-    if silent := [gateway for gateway in dict.fromkeys(named) if gateway and gateway not in answered]:
+    parent_gateways = (_gateway(ref, parent) for parent in tables(table(item, "spec").get("parentRefs")))
+    if missing_gateways := [
+        gateway for gateway in dict.fromkeys(parent_gateways) if gateway and gateway not in reported_gateways
+    ]:
         since = last_edit(item) or created(item)
         yield Finding.of(
             ROUTE_NOT_ACCEPTED,
             ref,
-            f"no controller has accepted or refused it for {listed([*map(str, silent)])}",
-            remediation=f"Check that a controller serves the class of that Gateway: `{silent[0].kubectl('describe')}`",
-            because=silent,
+            f"no controller has accepted or refused it for {listed([*map(str, missing_gateways)])}",
+            remediation="Check that a controller serves the class of that Gateway: "
+            f"`{missing_gateways[0].kubectl('describe')}`",
+            because=missing_gateways,
             young=snapshot.age(since) < ROUTE_NOT_ACCEPTED.grace,
             since=since,
         )

@@ -56,7 +56,7 @@ _TERSE_CHARACTERS = 80
 _QUOTED_CONDITIONS = 4
 _QUOTED_EVENTS = 3
 _BEFORE_FAILURE_SECONDS = 1800
-_OF_MEMORY = ("SystemOOM", "EvictionThresholdMet")
+_MEMORY_REASONS = ("SystemOOM", "EvictionThresholdMet")
 """Quoted first, because a node that is out of memory emits many follow-up warnings."""
 
 
@@ -78,51 +78,59 @@ def failure(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> F
     if status.summary and not status.is_ready and polarity.is_meant(status.summary):
         return None
     failing = [
-        found
-        for found in _failing(snapshot.get(ref), status)
-        if not at_rest or polarity.has_failed_reason(found.said) or names_failure(type_of(found.said))
+        candidate
+        for candidate in _find_failing(snapshot.get(ref), status)
+        if not at_rest or polarity.has_failed_reason(candidate.said) or names_failure(type_of(candidate.said))
     ]
     # Prefer the summary condition, unless it only reports a retry.
     failing.sort(
-        key=lambda found: (
-            _is_advice(found.said),
-            polarity.is_under_way(found.said),
-            not found.said.get("message"),
-            found.said != status.summary,
+        key=lambda candidate: (
+            _is_warning_type(candidate.said),
+            polarity.is_under_way(candidate.said),
+            not candidate.said.get("message"),
+            candidate.said != status.summary,
         )
     )
     if not failing:
         return None
     return (
-        _of_node(snapshot, ref, failing) if ref.kind == "Node" else _of_object(snapshot, ref, status, failing)
+        _report_node(snapshot, ref, failing)
+        if ref.kind == "Node"
+        else _report_object(snapshot, ref, status, failing)
     )
 
 
-def _failing(item: JsonObject, status: Status) -> Iterator[_Failing]:
+def _find_failing(item: JsonObject, status: Status) -> Iterator[_Failing]:
     generation = table(item, "metadata").get("generation")
-    every = [(part, said) for part in status.parts for said in part.conditions()]
-    current = {(part.path, type_of(said)) for part, said in every if _is_of(generation, said)}
-    ready_now = status.is_ready and _is_of(generation, status.summary or {})
-    for part, said in every:
-        if not polarity.is_failing(said) or _is_of_a_former_parent(item, part):
+    all_conditions = [
+        (part, status_condition) for part in status.parts for status_condition in part.conditions()
+    ]
+    current = {
+        (part.path, type_of(status_condition))
+        for part, status_condition in all_conditions
+        if _matches_generation(generation, status_condition)
+    }
+    ready_now = status.is_ready and _matches_generation(generation, status.summary or {})
+    for part, status_condition in all_conditions:
+        if not polarity.is_failing(status_condition) or _is_of_a_former_parent(item, part):
             continue
-        superseded = (part.path, type_of(said)) in current or (
-            ready_now and not polarity.is_of_a_backup(said)
+        superseded = (part.path, type_of(status_condition)) in current or (
+            ready_now and not polarity.is_of_a_backup(status_condition)
         )
-        if superseded and _is_before(generation, said):
+        if superseded and _predates_generation(generation, status_condition):
             continue
         summary = part.summary()
         ready = truth_of(summary) == "True" if summary else status.is_ready
-        if not ready or polarity.counts_beside_ready(said):
-            yield _Failing(said, part)
+        if not ready or polarity.counts_beside_ready(status_condition):
+            yield _Failing(status_condition, part)
 
 
-def _is_of(generation: object, said: JsonObject) -> bool:
-    return generation is not None and said.get("observedGeneration") == generation
+def _matches_generation(generation: object, status_condition: JsonObject) -> bool:
+    return generation is not None and status_condition.get("observedGeneration") == generation
 
 
-def _is_before(generation: object, said: JsonObject) -> bool:
-    observed = said.get("observedGeneration")
+def _predates_generation(generation: object, status_condition: JsonObject) -> bool:
+    observed = status_condition.get("observedGeneration")
     return isinstance(observed, int) and isinstance(generation, int) and 0 < observed < generation
 
 
@@ -133,15 +141,15 @@ def _is_of_a_former_parent(item: JsonObject, part: Part) -> bool:
     return bool(parents and name) and name not in parents
 
 
-def _is_advice(said: JsonObject) -> bool:
-    return type_of(said).endswith("Warning")
+def _is_warning_type(status_condition: JsonObject) -> bool:
+    return type_of(status_condition).endswith("Warning")
 
 
-def _named_after_type(said: JsonObject) -> tuple[str, str]:
+def _derive_reason_from_type(status_condition: JsonObject) -> tuple[str, str]:
     """Return a reason and a message: "NotReady" for Ready=False, and the condition's own reason in the message."""
-    name = type_of(said)
-    negate = polarity.is_good_type(said) and truth_of(said) != "True"
-    words = (str(said.get("reason") or ""), line(said.get("message")))
+    name = type_of(status_condition)
+    negate = polarity.is_good_type(status_condition) and truth_of(status_condition) != "True"
+    words = (str(status_condition.get("reason") or ""), line(status_condition.get("message")))
     return f"Not{name}" if negate else name, ": ".join(filter(None, words))
 
 
@@ -157,19 +165,21 @@ def _last_warnings(snapshot: Snapshot, node: Ref, since: str) -> list[JsonObject
     for event in snapshot.events(node):
         if snapshot.age(last_seen(event)) <= oldest:
             last.setdefault(event.get("reason"), event)
-    return sorted(last.values(), key=lambda event: event.get("reason") not in _OF_MEMORY)[:_QUOTED_EVENTS]
+    return sorted(last.values(), key=lambda event: event.get("reason") not in _MEMORY_REASONS)[
+        :_QUOTED_EVENTS
+    ]
 
 
-def _of_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> Finding:
-    said = failing[0].said
-    since = str(said.get("lastTransitionTime") or "")
-    reason, message = _named_after_type(said)
-    message = message or f"{said.get('type')} is {said.get('status')}"
+def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> Finding:
+    status_condition = failing[0].said
+    since = str(status_condition.get("lastTransitionTime") or "")
+    reason, message = _derive_reason_from_type(status_condition)
+    message = message or f"{status_condition.get('type')} is {status_condition.get('status')}"
     events = _last_warnings(snapshot, ref, since)
-    if events and truth_of(said) == "Unknown":
+    if events and truth_of(status_condition) == "Unknown":
         last = events[0]
         message = f"{message.rstrip('.')}; at {last_seen(last)} it warned of {of_event(ref, last).text}"
-    first, *further = (of_condition(ref, found.said) for found in failing[:_QUOTED_CONDITIONS])
+    first, *further = (of_condition(ref, candidate.said) for candidate in failing[:_QUOTED_CONDITIONS])
     return Finding.of(
         NODE_UNHEALTHY,
         ref,
@@ -185,29 +195,34 @@ def _of_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> Findi
     )
 
 
-def _of_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequence[_Failing]) -> Finding:
+def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequence[_Failing]) -> Finding:
     item, first = snapshot.get(ref), failing[0]
-    said = first.said
-    since = str(said.get("lastTransitionTime") or "")
+    status_condition = first.said
+    since = str(status_condition.get("lastTransitionTime") or "")
     # The default of a schema has the year 1970.
     since = created(item) if since.startswith(("1970", "0001")) else since
     events = _recent_events(snapshot, ref, since)
     event_message = line(events[0].get("message")) if events else ""
-    reason, message = str(said.get("reason") or ""), line(said.get("message"))
+    reason, message = str(status_condition.get("reason") or ""), line(status_condition.get("message"))
     if not _ONE_WORD.fullmatch(reason):
-        reason, message = _named_after_type(said)
+        reason, message = _derive_reason_from_type(status_condition)
     retries = bool(events) and condition(item, "Reconciling").get("reason") == "ProgressingWithRetry"
-    under_way = polarity.is_under_way(said) and not retries
-    if retries and polarity.is_under_way(said):
+    under_way = polarity.is_under_way(status_condition) and not retries
+    if retries and polarity.is_under_way(status_condition):
         reason, message = str(events[0].get("reason")), event_message
     elif event_message not in message and len(message) < _TERSE_CHARACTERS:
         message = "; ".join(filter(None, (message, event_message)))
-    message = ": ".join(filter(None, (first.place, message or f"{said.get('type')} is {said.get('status')}")))
-    young = under_way and snapshot.age(since) < _grace_seconds(snapshot, ref, said)
+    message = ": ".join(
+        filter(
+            None,
+            (first.place, message or f"{status_condition.get('type')} is {status_condition.get('status')}"),
+        )
+    )
+    young = under_way and snapshot.age(since) < _grace_seconds(snapshot, ref, status_condition)
     remediation = f"Inspect the full status: `{ref.kubectl('describe')}`"
     if under_way and not young and since:
         message += f"; unchanged since {since}"
-    if under_way and truth_of(said) == "Unknown" and not events:
+    if under_way and truth_of(status_condition) == "Unknown" and not events:
         message += reconciliation.naming_controller(snapshot, ref)
         remediation = reconciliation.advice(snapshot, ref)
     references = snapshot.derived(References).of.get(ref, ())
@@ -216,13 +231,13 @@ def _of_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequence[_
         CONDITION_FAILED,
         ref,
         message,
-        *(of_condition(ref, found.said) for found in failing[:_QUOTED_CONDITIONS]),
+        *(of_condition(ref, candidate.said) for candidate in failing[:_QUOTED_CONDITIONS]),
         *(of_event(ref, event) for event in events),
         reason=reason,
         remediation=remediation,
-        level=_level(snapshot, ref, said),
+        level=_choose_level(snapshot, ref, status_condition),
         related=(reference.target for reference in references if reference.role == "scale-target"),
-        latent=status.is_ready and not first.part.path and not polarity.is_bad_type(said),
+        latent=status.is_ready and not first.part.path and not polarity.is_bad_type(status_condition),
         young=young or is_old,
         since=since,
         # Flux tries again only after a change.
@@ -231,21 +246,25 @@ def _of_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequence[_
     )
 
 
-def _level(snapshot: Snapshot, ref: Ref, said: JsonObject) -> Level:
+def _choose_level(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) -> Level:
     """Return the severity. An unused, unconfigured object may be an optional feature, so only warn."""
-    if _is_advice(said):
+    if _is_warning_type(status_condition):
         return "warning"
-    if ref in snapshot.derived(References).to or polarity.has_failed_reason(said):
+    if ref in snapshot.derived(References).to or polarity.has_failed_reason(status_condition):
         return "problem"
-    unused_class = ref.kind == "GatewayClass" and snapshot.knows("Gateway") and truth_of(said) == "Unknown"
-    return "warning" if unused_class or _NOT_SET_UP.search(line(said.get("message"))) else "problem"
+    unused_class = (
+        ref.kind == "GatewayClass" and snapshot.knows("Gateway") and truth_of(status_condition) == "Unknown"
+    )
+    return (
+        "warning" if unused_class or _NOT_SET_UP.search(line(status_condition.get("message"))) else "problem"
+    )
 
 
-def _grace_seconds(snapshot: Snapshot, ref: Ref, said: JsonObject) -> float:
+def _grace_seconds(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) -> float:
     """Return the grace period, which is longer for backups and for objects with a timeout or dependencies."""
     item = snapshot.get(ref)
     spec = table(item, "spec")
-    if polarity.is_of_a_backup(said) or tasks.copies_data(ref):
+    if polarity.is_of_a_backup(status_condition) or tasks.copies_data(ref):
         return _BACKUP_GRACE_SECONDS
     timeout = duration(spec.get("timeout")).total_seconds()
     waits = ref in snapshot.derived(Pods).of or applied(snapshot, ref, item) or spec.get("dependsOn")

@@ -58,11 +58,11 @@ def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> 
     for part in status.parts:
         for key, state in part.states().items():
             if names_failure(state) or (not at_rest and (names_ill_state(state) or _WARNS.fullmatch(state))):
-                yield _of_state(ref, part, key, _level(status, part, key))
+                yield _report_state(ref, part, key, _choose_level(status, part, key))
     if not (status.works or at_rest):
-        yield from _waiting(snapshot, ref, status.top)
+        yield from _check_pending(snapshot, ref, status.top)
     if not status.works:
-        yield from _of_error(snapshot, ref, status.top)
+        yield from _check_error_fields(snapshot, ref, status.top)
 
 
 def is_quoted(word: str) -> bool:
@@ -70,7 +70,7 @@ def is_quoted(word: str) -> bool:
     return names_ill_state(word) or bool(_WARNS.fullmatch("_".join(words(word))) or _WAITS.fullmatch(word))
 
 
-def _level(status: Status, part: Part, key: str) -> Level:
+def _choose_level(status: Status, part: Part, key: str) -> Level:
     """Return the severity. A field that contradicts a healthy summary only warns, unless in `_MEASURED`."""
     if _WARNS.fullmatch(part.fields[key]):
         return "warning"
@@ -79,10 +79,10 @@ def _level(status: Status, part: Part, key: str) -> Level:
     return "problem" if measured or not contradicted else "warning"
 
 
-def _of_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
+def _report_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
     state = line(part.fields[key])
-    invalid = _joined(descriptions.values_at(part.fields, "validationErrors"))
-    text = invalid or _text(part) or (_texts_below(part) if part.path else "")
+    invalid = _join_messages(descriptions.values_at(part.fields, "validationErrors"))
+    text = invalid or _read_message(part) or (_read_nested_messages(part) if part.path else "")
     # "its health is Degraded" reads better than "its health.status is Degraded".
     field = ".".join(part.path if part.path and key == "status" else (*part.path, key))
     return Finding.of(
@@ -101,50 +101,50 @@ def _advice(ref: Ref) -> str:
     return f"Inspect the full status: `{ref.kubectl('describe')}`"
 
 
-def _text(part: Part, keys: Iterable[str] = _TEXT_KEYS) -> str:
+def _read_message(part: Part, keys: Iterable[str] = _TEXT_KEYS) -> str:
     """Return the first explanatory text in a status part. An error may be a mapping with a message."""
     texts = (table(part.fields, key).get("message") or part.fields.get(key) for key in keys)
     return line(next((text for text in texts if isinstance(text, str) and text), ""))
 
 
-def _texts_below(part: Part) -> str:
+def _read_nested_messages(part: Part) -> str:
     """Return the messages of a table of details, such as Ceph's ``details.OSD_FULL.message``."""
-    return _joined(descriptions.values_at(part.fields, "*.*.message"))
+    return _join_messages(descriptions.values_at(part.fields, "*.*.message"))
 
 
-def _joined(values: Iterable[object]) -> str:
+def _join_messages(values: Iterable[object]) -> str:
     texts = [*dict.fromkeys(value for value in values if isinstance(value, str) and value)]
     return line("; ".join(texts[:_QUOTED_TEXTS]))
 
 
-def _waiting(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
+def _check_pending(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
     """Report a pending object only if its status or an Event says what is blocking it."""
     events = snapshot.events(ref)[:1]
     for key in ("phase", "state"):
         state = top.states().get(key, "")
-        if not _WAITS.fullmatch(state) or not (_text(top) or events):
+        if not _WAITS.fullmatch(state) or not (_read_message(top) or events):
             continue
-        text = _text(top) or line(events[0].get("message"))
+        text = _read_message(top) or line(events[0].get("message"))
         yield Finding.of(
             STATUS_FAILED,
             ref,
             f"its {key} is {state}: {text}",
-            Evidence(f"status of {ref}", text) if _text(top) else of_event(ref, events[0]),
+            Evidence(f"status of {ref}", text) if _read_message(top) else of_event(ref, events[0]),
             reason=camel_case(state),
             remediation=_advice(ref),
             young=not events and _is_new(snapshot, ref),
         )
 
 
-def _of_error(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
-    if text := _text(top, _ERROR_KEYS):
+def _check_error_fields(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
+    if text := _read_message(top, _ERROR_KEYS):
         evidence = Evidence(f"status of {ref}", text)
         yield Finding.of(STATUS_FAILED, ref, text, evidence, reason="Error", remediation=_advice(ref))
     elif top.fields.get("healthy") is False:
         yield Finding.of(
             STATUS_FAILED,
             ref,
-            ": ".join(filter(None, ("its status says that it is not healthy", _text(top)))),
+            ": ".join(filter(None, ("its status says that it is not healthy", _read_message(top)))),
             reason="Unhealthy",
             remediation=_advice(ref),
             young=_is_new(snapshot, ref),
@@ -161,7 +161,7 @@ def known_failure(snapshot: Snapshot, ref: Ref) -> Finding | None:
     entry = descriptions.meaning(snapshot, item)
     if entry is None or entry.means not in {"problem", "warning"}:
         return None
-    text = _joined(value for path in entry.quote for value in descriptions.values_at(item, path))
+    text = _join_messages(value for path in entry.quote for value in descriptions.values_at(item, path))
     fields = (
         Evidence(f"{path} of {ref}", line(value))
         for path in entry.when

@@ -36,7 +36,7 @@ _SUCCEEDED = re.compile(r"(?i)succe(?:eded|ss|ssful)|completed?")
 _WORKING = re.compile(
     r"(?i)ready|running|healthy|available|active|attached|ok|green|bound|deployed|operational"
 )
-_DEEPEST = 4
+_MAX_DEPTH = 4
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,15 +48,17 @@ class Part:
 
     def conditions(self) -> list[JsonObject]:
         """Return the last condition of each type, from a list or a map. Some controllers append duplicates."""
-        written = self.fields.get("conditions")
-        every = tables(written) or [
-            {"type": name, **table(said)} for name, said in table(written).items() if table(said)
+        raw_conditions = self.fields.get("conditions")
+        all_conditions = tables(raw_conditions) or [
+            {"type": name, **table(condition)}
+            for name, condition in table(raw_conditions).items()
+            if table(condition)
         ]
-        return list({str(said.get("type")): said for said in every}.values())
+        return list({str(condition.get("type")): condition for condition in all_conditions}.values())
 
     def summary(self) -> JsonObject | None:
         """Return the Ready, Available or Healthy condition."""
-        by_type = {type_of(said): said for said in self.conditions()}
+        by_type = {type_of(condition): condition for condition in self.conditions()}
         return next((by_type[name] for name in SUMMARIES if name in by_type), None)
 
     def states(self) -> dict[str, str]:
@@ -101,9 +103,9 @@ class Status:
         fields: object = table(item, "status")
         for entry in descriptions.entries_for(snapshot, item):
             for path in entry.ignore:
-                fields = _without(fields, descriptions.steps(path)[1:])
+                fields = _remove_path(fields, descriptions.steps(path)[1:])
         if argocd.is_application(item) and argocd.Application(item).is_operation_overtaken:
-            fields = _without(fields, descriptions.steps("operationState"))
+            fields = _remove_path(fields, descriptions.steps("operationState"))
         self.top = Part((), table(fields))
         self.summary = self.top.summary()
         self.is_ready = self.summary is not None and truth_of(self.summary) == "True"
@@ -116,47 +118,53 @@ class Status:
             or any(self.top.fields.get(key) is True for key in ("ready", "readyToUse", "healthy"))
         )
         # The attempts that failed on the way to a success no longer matter.
-        self.parts = [self.top] if self.has_succeeded else [*_parts(self.top)]
+        self.parts = [self.top] if self.has_succeeded else [*_walk_parts(self.top)]
 
 
-def type_of(said: JsonObject) -> str:
+def type_of(condition: JsonObject) -> str:
     """Return the type of a condition as Kubernetes would spell it: "AppReady" for "example.org/app-ready"."""
-    return camel_case(str(said.get("type") or "").rpartition("/")[2])
+    return camel_case(str(condition.get("type") or "").rpartition("/")[2])
 
 
-def truth_of(said: JsonObject) -> str:
+def truth_of(condition: JsonObject) -> str:
     """Return "True", "False" or "Unknown". Argo CD's conditions have no status, and exist only while they hold."""
-    return str(said.get("status", "True")).title()
+    return str(condition.get("status", "True")).title()
 
 
-def _parts(part: Part) -> Iterator[Part]:
+def _walk_parts(part: Part) -> Iterator[Part]:
     yield part
-    for key, value in part.fields.items() if len(part.path) < _DEEPEST else ():
+    for key, value in part.fields.items() if len(part.path) < _MAX_DEPTH else ():
         if not isinstance(value, dict | list) or _NOT_THE_PRESENT.search(key):
             continue
-        listed = tables(cast("object", value))
-        for fields in listed or [table(cast("object", value))]:
+        members = tables(cast("object", value))
+        for fields in members or [table(cast("object", value))]:
             inner = Part((*part.path, key), fields)
             # Skip finished tasks in collections (history), and entries that describe other objects.
-            is_record = (listed or part.path) and inner.ended()
+            is_record = (members or part.path) and inner.ended()
             if fields and not is_record and not ("kind" in fields and "name" in fields):
-                yield from _parts(inner)
+                yield from _walk_parts(inner)
 
 
-def _without(node: object, steps: Sequence[tuple[str, str]]) -> object:
+def _remove_path(node: object, steps: Sequence[tuple[str, str]]) -> object:
     if isinstance(node, list):
-        return [_without(member, steps) for member in cast("list[Any]", node)]
+        return [_remove_path(member, steps) for member in cast("list[Any]", node)]
     if not isinstance(node, dict):
         return node
-    (pattern, condition_type), below = steps[0], steps[1:]
-    kept: JsonObject = {}
+    (pattern, condition_type), remaining_steps = steps[0], steps[1:]
+    filtered: JsonObject = {}
     for key, value in cast("JsonObject", node).items():
         if not fnmatchcase(key, pattern):
-            kept[key] = value
+            filtered[key] = value
         elif condition_type and isinstance(value, list):
-            kept[key] = [said for said in tables(cast("object", value)) if said.get("type") != condition_type]
+            filtered[key] = [
+                condition
+                for condition in tables(cast("object", value))
+                if condition.get("type") != condition_type
+            ]
         elif condition_type:
-            kept[key] = {name: said for name, said in table(value).items() if name != condition_type}
-        elif below:
-            kept[key] = _without(value, below)
-    return kept
+            filtered[key] = {
+                name: condition for name, condition in table(value).items() if name != condition_type
+            }
+        elif remaining_steps:
+            filtered[key] = _remove_path(value, remaining_steps)
+    return filtered

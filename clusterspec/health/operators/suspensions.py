@@ -14,7 +14,7 @@ from clusterspec.health.workloads.stalled_rollouts import PAUSED
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 # kubectl-patch, kubectl-rollout, flux; a dashboard passes on the name of the browser
-_MANAGER_OF_A_PERSON = re.compile(r"kubectl.*|flux|k9s|Mozilla")
+_INTERACTIVE_MANAGER = re.compile(r"kubectl.*|flux|k9s|Mozilla")
 _SWITCHES = {"suspend": SUSPENDED, "paused": PAUSED}
 
 
@@ -23,7 +23,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     for ref, item in snapshot.objects.items():
         for switch, rule in _SWITCHES.items():
             if write := _write_by_hand(item, switch):
-                yield _stopped(rule, ref, switch, write)
+                yield _report_suspension(rule, ref, switch, write)
 
 
 def is_suspended(item: JsonObject) -> bool:
@@ -39,7 +39,7 @@ def _write_by_hand(item: JsonObject, switch: str) -> JsonObject | None:
     ]
     # kubectl that applies a whole manifest owns other fields too.
     by_hand = all(
-        _MANAGER_OF_A_PERSON.fullmatch(str(write.get("manager"))) and _spec_fields(write) == [switch]
+        _INTERACTIVE_MANAGER.fullmatch(str(write.get("manager"))) and _spec_fields(write) == [switch]
         for write in writes
     )
     return writes[0] if writes and by_hand else None
@@ -47,11 +47,13 @@ def _write_by_hand(item: JsonObject, switch: str) -> JsonObject | None:
 
 def _spec_fields(write: JsonObject) -> list[str]:
     """Return the fields of the spec that a manager owns. A snapshot has them as "spec.path", the API as "f:path"."""
-    named = [name.removeprefix("spec.") for name in write.get("fields") or () if name.startswith("spec.")]
-    return named or [name[2:] for name in table(write, "fieldsV1", "f:spec") if name.startswith("f:")]
+    field_names = [
+        name.removeprefix("spec.") for name in write.get("fields") or () if name.startswith("spec.")
+    ]
+    return field_names or [name[2:] for name in table(write, "fieldsV1", "f:spec") if name.startswith("f:")]
 
 
-def _stopped(rule: Rule, ref: Ref, switch: str, write: JsonObject) -> Finding:
+def _report_suspension(rule: Rule, ref: Ref, switch: str, write: JsonObject) -> Finding:
     since = str(write.get("time") or "")
     effect = "it starts no Jobs" if ref.kind == "CronJob" else "changes to it are not applied"
     return Finding.of(

@@ -41,8 +41,12 @@ def copies_data(ref: Ref) -> bool:
 
 
 def _is_task(ref: Ref, item: JsonObject) -> bool:
-    named_so = _TASK_KIND.search(_plain_kind(ref)) or Part((), table(item, "status")).ended()
-    return bool(item and named_so) and ref.kind not in {"Job", "CronJob"} and not overdue.schedules_of(item)
+    looks_like_task = _TASK_KIND.search(_plain_kind(ref)) or Part((), table(item, "status")).ended()
+    return (
+        bool(item and looks_like_task)
+        and ref.kind not in {"Job", "CronJob"}
+        and not overdue.schedules_of(item)
+    )
 
 
 def is_history(snapshot: Snapshot, ref: Ref) -> bool:
@@ -52,48 +56,53 @@ def is_history(snapshot: Snapshot, ref: Ref) -> bool:
     task that is old.
     """
     item, parent = snapshot.get(ref), owner(snapshot, ref)
-    above = snapshot.get(parent) if parent else {}
-    if above.get("kind") == "Certificate" and not condition(above, "Issuing"):
-        return condition(above, "Ready").get("status") == "True"
-    if parent and _is_task(parent, above) and (_has_succeeded(snapshot, above) or _is_over(snapshot, parent)):
+    parent_item = snapshot.get(parent) if parent else {}
+    if parent_item.get("kind") == "Certificate" and not condition(parent_item, "Issuing"):
+        return condition(parent_item, "Ready").get("status") == "True"
+    if (
+        parent
+        and _is_task(parent, parent_item)
+        and (_has_succeeded(snapshot, parent_item) or _is_obsolete(snapshot, parent))
+    ):
         return True
-    return _is_task(ref, item) and _is_over(snapshot, ref)
+    return _is_task(ref, item) and _is_obsolete(snapshot, ref)
 
 
-def _is_over(snapshot: Snapshot, ref: Ref) -> bool:
+def _is_obsolete(snapshot: Snapshot, ref: Ref) -> bool:
     item = snapshot.get(ref)
     series = _series_of(snapshot, ref)
-    if series and snapshot.derived(_newest_of_series)[series] > _began(item):
+    if series and snapshot.derived(_newest_of_series)[series] > _read_start_time(item):
         return True
     scheduled = _schedule_label(item) or _NUMBERED_NAME.fullmatch(ref.name) or owner(snapshot, ref)
     # A task that is declared in Git is still wanted.
-    if scheduled or applier(item) or not _ended(item):
+    if scheduled or applier(item) or not _read_end_time(item):
         return False
-    replaced = snapshot.derived(_newest_success).get((ref.kind, ref.namespace), "") > _began(item)
-    return snapshot.age(_ended(item)) > (_REPLACED_SECONDS if replaced else _EXPIRY_SECONDS)
+    replaced = snapshot.derived(_newest_success).get((ref.kind, ref.namespace), "") > _read_start_time(item)
+    return snapshot.age(_read_end_time(item)) > (_REPLACED_SECONDS if replaced else _EXPIRY_SECONDS)
 
 
-def _began(item: JsonObject) -> str:
+def _read_start_time(item: JsonObject) -> str:
     """Return a task's start time, which can precede its creation: Velero recreates Backups from storage."""
     started = Part((), table(item, "status")).started()
     is_earlier = "1971" < started < created(item)  # Go writes the year 1 for no time
     return started if is_earlier else created(item)
 
 
-def _ended(item: JsonObject) -> str:
+def _read_end_time(item: JsonObject) -> str:
     """Return when a task ended; "" if its controller still tries, as for KEDA's ScaledJob, which is no single run."""
     status = Part((), table(item, "status"))
     summary = status.summary()
     if summary and summary.get("status") != "True":
         return status.ended()
-    changes = (str(said.get("lastTransitionTime") or "") for said in conditions(item))
+    changes = (str(task_condition.get("lastTransitionTime") or "") for task_condition in conditions(item))
     return status.ended() or max((*changes, created(item)))
 
 
 def _has_succeeded(snapshot: Snapshot, item: JsonObject) -> bool:
     ends = [condition(item, name) for name in ("Succeeded", "Complete", "Completed")]
     return Status(snapshot, item).has_succeeded or any(
-        said.get("status") == "True" and not has_failed_reason(said) for said in ends
+        task_condition.get("status") == "True" and not has_failed_reason(task_condition)
+        for task_condition in ends
     )
 
 
@@ -116,21 +125,21 @@ def _series_of(snapshot: Snapshot, ref: Ref) -> Hashable:
     return (ref.kind, ref.namespace, shared, source) if shared else None
 
 
-def _tasks(snapshot: Snapshot) -> dict[Ref, JsonObject]:
+def _collect_tasks(snapshot: Snapshot) -> dict[Ref, JsonObject]:
     return {ref: item for ref, item in snapshot.objects.items() if _is_task(ref, item)}
 
 
 def _newest_of_series(snapshot: Snapshot) -> dict[Hashable, str]:
     newest = defaultdict[Hashable, str](str)
-    for ref, item in snapshot.derived(_tasks).items():
+    for ref, item in snapshot.derived(_collect_tasks).items():
         series = _series_of(snapshot, ref)
-        newest[series] = max(newest[series], _began(item))
+        newest[series] = max(newest[series], _read_start_time(item))
     return newest
 
 
 def _newest_success(snapshot: Snapshot) -> dict[tuple[str, str], str]:
     newest = defaultdict[tuple[str, str], str](str)
-    for ref, item in snapshot.derived(_tasks).items():
+    for ref, item in snapshot.derived(_collect_tasks).items():
         if _has_succeeded(snapshot, item):
-            newest[ref.kind, ref.namespace] = max(newest[ref.kind, ref.namespace], _began(item))
+            newest[ref.kind, ref.namespace] = max(newest[ref.kind, ref.namespace], _read_start_time(item))
     return newest

@@ -51,42 +51,44 @@ class Coverage:
 
 def of(snapshot: Snapshot, check: Check) -> Coverage:
     """Return a scenario's coverage of a snapshot."""
-    seen = _of_objects(snapshot, check)
+    coverage = _measure_objects(snapshot, check)
     if check == "references":
         # This scenario is about all objects, so no recording lacks its subject.
         left_out = (
             NotJudged(part.count, counted(part.count, part.noun), part.why, tuple(dict.fromkeys(part.names)))
             for part in snapshot.left_out
         )
-        seen = replace(seen, gaps=(*left_out, *seen.gaps))
-    if snapshot.incomplete and seen.extent != "refused":
-        return replace(seen, extent="unknown", why=f"the recording is incomplete: {snapshot.incomplete}")
-    return seen
+        coverage = replace(coverage, gaps=(*left_out, *coverage.gaps))
+    if snapshot.incomplete and coverage.extent != "refused":
+        return replace(coverage, extent="unknown", why=f"the recording is incomplete: {snapshot.incomplete}")
+    return coverage
 
 
-def _of_objects(snapshot: Snapshot, check: Check) -> Coverage:
+def _measure_objects(snapshot: Snapshot, check: Check) -> Coverage:
     subject = scenario_of(check)
-    if unseen := _out_of_reach(snapshot, check, subject):
-        return unseen
-    objects = _objects(snapshot, subject)
+    if unavailable := _check_access(snapshot, check, subject):
+        return unavailable
+    objects = _select_objects(snapshot, subject)
     if not objects:
-        return _without_objects(snapshot, subject)
-    unread = tuple(_unread(snapshot, check, subject, objects))
-    starting = _starting(snapshot, check)
+        return _explain_no_objects(snapshot, subject)
+    unread = tuple(_list_unread_gaps(snapshot, check, subject, objects))
+    starting = _find_starting_objects(snapshot, check)
     logs = tuple(_unread_logs(snapshot)) if check == "workloads" else ()
-    gaps = (*unread, *_as_gap(check, starting), *logs)
+    gaps = (*unread, *_list_starting_gaps(check, starting), *logs)
     top = snapshot.derived(Pods).top
     judged = sum(top(ref) not in starting for ref in objects) if starting else len(objects)
-    if why := _why_undecided(snapshot, check, objects, starting):
+    if why := _explain_undecided(snapshot, check, objects, starting):
         return Coverage("unknown", why, judged, gaps)
     # A log alone is only a warning, so an unread one hides a problem only if warnings count.
-    if hiding := (*unread, *(logs if snapshot.expectations.strict else ())):
+    if significant_gaps := (*unread, *(logs if snapshot.expectations.strict else ())):
         lacks_needed_kind = any(kind in snapshot.unread for kind in subject.needs)
-        return Coverage("part", f"it was only partly checked: {hiding[0]}", judged, gaps, lacks_needed_kind)
+        return Coverage(
+            "part", f"it was only partly checked: {significant_gaps[0]}", judged, gaps, lacks_needed_kind
+        )
     return Coverage("all", "", judged, gaps)
 
 
-def _why_undecided(
+def _explain_undecided(
     snapshot: Snapshot, check: Check, objects: Sequence[Ref], starting: dict[Ref, None]
 ) -> str:
     if check == "services" and _lacks_all_pods(snapshot, objects):
@@ -95,14 +97,14 @@ def _why_undecided(
         return ""
     if snapshot.clock_inferred:
         state = _UNDER_WAY.get(check, "is not ready yet and may be within its grace period")
-        return f"{_some(starting)} {state}, and the file does not say when it was made"
+        return f"{_summarize_refs(starting)} {state}, and the file does not say when it was made"
     top = snapshot.derived(Pods).top
     if any(top(ref) not in starting and _shows_health(snapshot, check, ref) for ref in objects):
         return ""
     if check == "workloads":
-        return f"{_some(starting)} is still starting, and nothing else runs"
+        return f"{_summarize_refs(starting)} is still starting, and nothing else runs"
     state = "is still being deleted" if check == "terminating" else "is not ready yet"
-    return f"{_some(starting)} {state}, and there is nothing else without a finding"
+    return f"{_summarize_refs(starting)} {state}, and there is nothing else without a finding"
 
 
 def _shows_health(snapshot: Snapshot, check: Check, ref: Ref) -> bool:
@@ -123,7 +125,7 @@ def _forbidden_kinds(snapshot: Snapshot) -> list[str]:
     return sorted(kind for kind, why in snapshot.unread.items() if why.startswith("forbidden"))
 
 
-def _out_of_reach(snapshot: Snapshot, check: Check, subject: Scenario) -> Coverage | None:
+def _check_access(snapshot: Snapshot, check: Check, subject: Scenario) -> Coverage | None:
     if snapshot.namespace and subject.whole_cluster:
         return Coverage("refused", f"the check is limited to the namespace {snapshot.namespace}")
     forbidden = _forbidden_kinds(snapshot)
@@ -138,16 +140,18 @@ def _out_of_reach(snapshot: Snapshot, check: Check, subject: Scenario) -> Covera
     return None
 
 
-def _objects(snapshot: Snapshot, subject: Scenario) -> list[Ref]:
-    every = (
+def _select_objects(snapshot: Snapshot, subject: Scenario) -> list[Ref]:
+    candidates = (
         (ref for kind in subject.kinds for ref in snapshot.of(kind)) if subject.kinds else snapshot.objects
     )
     return [
-        ref for ref in every if snapshot.namespace in {"", ref.namespace} and subject.judges(snapshot, ref)
+        ref
+        for ref in candidates
+        if snapshot.namespace in {"", ref.namespace} and subject.judges(snapshot, ref)
     ]
 
 
-def _without_objects(snapshot: Snapshot, subject: Scenario) -> Coverage:
+def _explain_no_objects(snapshot: Snapshot, subject: Scenario) -> Coverage:
     unlisted = [kind for kind in subject.kinds if kind not in snapshot.complete]
     if unlisted and snapshot.clock_inferred:
         return Coverage("refused", f"the file has no {subject.noun}")
@@ -158,7 +162,7 @@ def _without_objects(snapshot: Snapshot, subject: Scenario) -> Coverage:
     return Coverage("none", f"there is no {subject.noun}")
 
 
-def _why_unknown(snapshot: Snapshot, kind: str) -> str:
+def _explain_unknown_kind(snapshot: Snapshot, kind: str) -> str:
     if kind in _forbidden_kinds(snapshot):
         return f"{_FORBIDDEN} the kind {kind}"
     if kind in snapshot.unread:
@@ -170,25 +174,25 @@ def _why_unknown(snapshot: Snapshot, kind: str) -> str:
     return f"the file lacks the kind {kind}"
 
 
-def _gap(noun: str, why: str, names: Sequence[object]) -> NotJudged:
-    kept = tuple(map(str, names[:_NAMES_KEPT]))
+def _build_gap(noun: str, why: str, names: Sequence[object]) -> NotJudged:
+    sample_names = tuple(map(str, names[:_NAMES_KEPT]))
     return NotJudged(
-        len(names), counted(len(names), noun), why, kept, is_about_objects=isinstance(names[0], Ref)
+        len(names), counted(len(names), noun), why, sample_names, is_about_objects=isinstance(names[0], Ref)
     )
 
 
-def _unread(
+def _list_unread_gaps(
     snapshot: Snapshot, check: Check, subject: Scenario, objects: Sequence[Ref]
 ) -> Iterator[NotJudged]:
     forbidden = [kind for kind in _forbidden_kinds(snapshot) if not subject.kinds or kind in subject.kinds]
     if forbidden:
-        yield _gap("kind", f"{_FORBIDDEN} {listed(forbidden)}", forbidden)
+        yield _build_gap("kind", f"{_FORBIDDEN} {listed(forbidden)}", forbidden)
     for kind in subject.needs:
         if lacking := [ref for ref in objects if not _is_known(snapshot, kind, ref.namespace)]:
-            yield _gap("object", _why_unknown(snapshot, kind), lacking)
+            yield _build_gap("object", _explain_unknown_kind(snapshot, kind), lacking)
     if check == "references":
         for kind, targets in sorted(snapshot.derived(_unknown_targets).items()):
-            yield _gap("reference", _why_unknown(snapshot, kind), targets)
+            yield _build_gap("reference", _explain_unknown_kind(snapshot, kind), targets)
 
 
 def _is_known(snapshot: Snapshot, kind: str, namespace: str) -> bool:
@@ -214,17 +218,17 @@ def _unknown_targets(snapshot: Snapshot) -> dict[str, list[Ref]]:
 def _lacks_all_pods(snapshot: Snapshot, services: Sequence[Ref]) -> bool:
     """Whether nothing is running and the file has no pod information for at least one Service."""
     selectors = ((ref.namespace, table(snapshot.get(ref), "spec", "selector")) for ref in services)
-    unseen = any(
+    unavailable = any(
         selector
         and not snapshot.knows("Pod", namespace)
         and not snapshot.derived(Pods).labelled(namespace, selector)
         for namespace, selector in selectors
     )
     workloads = (ref for kind in scenario_of("workloads").kinds for ref in snapshot.of(kind))
-    return unseen and not any(_shows_health(snapshot, "workloads", ref) for ref in workloads)
+    return unavailable and not any(_shows_health(snapshot, "workloads", ref) for ref in workloads)
 
 
-def _starting(snapshot: Snapshot, check: Check) -> dict[Ref, None]:
+def _find_starting_objects(snapshot: Snapshot, check: Check) -> dict[Ref, None]:
     """Return the objects that have a finding within its grace period, and no problem. A warning decides nothing."""
     problems = (
         finding for finding in walk.findings(snapshot) if finding.level == "problem" and not finding.suspect
@@ -234,16 +238,16 @@ def _starting(snapshot: Snapshot, check: Check) -> dict[Ref, None]:
     return dict.fromkeys(finding.object for finding in within_grace if finding.object not in judged)
 
 
-def _as_gap(check: Check, starting: dict[Ref, None]) -> Iterator[NotJudged]:
+def _list_starting_gaps(check: Check, starting: dict[Ref, None]) -> Iterator[NotJudged]:
     if starting and check == "workloads":
-        yield _gap("workload", "still starting", list(starting))
+        yield _build_gap("workload", "still starting", list(starting))
     elif starting and check == "terminating":
-        yield _gap("object", "being deleted, but within the grace period", list(starting))
+        yield _build_gap("object", "being deleted, but within the grace period", list(starting))
     elif starting:
-        yield _gap("object", "not ready yet, but within the grace period", list(starting))
+        yield _build_gap("object", "not ready yet, but within the grace period", list(starting))
 
 
-def _some(refs: dict[Ref, None]) -> str:
+def _summarize_refs(refs: dict[Ref, None]) -> str:
     first = next(iter(refs))
     return f"{first} (and {len(refs) - 1} more)" if len(refs) > 1 else str(first)
 
@@ -254,4 +258,4 @@ def _unread_logs(snapshot: Snapshot) -> Iterator[NotJudged]:
         if snapshot.namespace in {"", log.pod.namespace}:
             containers[log.why].append(f"{log.pod}, container {log.container}")
     for why, names in containers.items():
-        yield _gap("log", why, names)
+        yield _build_gap("log", why, names)

@@ -34,17 +34,17 @@ def availability(snapshot: Snapshot) -> Availability:
 def unhealthy(snapshot: Snapshot, findings: Mapping[Ref, Sequence[Finding]]) -> tuple[Unhealthy, ...]:
     """Return the given workloads with their pod counts and findings."""
     return tuple(
-        replace(_counted(snapshot, ref), troubles=tuple(map(_trouble, findings[ref])))
+        replace(_count_pods(snapshot, ref), troubles=tuple(map(_convert_finding, findings[ref])))
         for ref in sorted(findings, key=lambda ref: (ref.namespace, ref.name, ref.kind))
     )
 
 
-def _counted(snapshot: Snapshot, ref: Ref) -> Unhealthy:
+def _count_pods(snapshot: Snapshot, ref: Ref) -> Unhealthy:
     key = ref.kind, ref.namespace, ref.name
     return counted_pods(key, snapshot.get(ref)) if ref.kind in WORKLOADS else Unhealthy(*key)
 
 
-def _trouble(finding: Finding) -> Trouble:
+def _convert_finding(finding: Finding) -> Trouble:
     pod = next((ref.name for ref in finding.related if ref.kind == "Pod"), "")
     return Trouble(kind_of_trouble(finding.reason), finding.reason, pod, message=finding.message)
 

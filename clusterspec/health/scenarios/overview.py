@@ -25,16 +25,16 @@ def applications(snapshot: Snapshot, scenarios: Sequence[Scenario]) -> tuple[App
     states |= {
         (cause.object, cause.reason): "problem" for scenario in scenarios for cause in scenario.diagnosis
     }
-    return (*_websites(snapshot, states), *_workloads(snapshot, states))
+    return (*_list_websites(snapshot, states), *_list_workloads(snapshot, states))
 
 
-def _state(cause: Cause, states: States) -> str:
+def _look_up_state(cause: Cause, states: States) -> str:
     """Return the state of a cause. One accepted finding makes its whole chain accepted."""
     chain = (finding for finding in (cause.finding, *cause.symptoms) if finding)
     return next(filter(None, (states.get((str(finding.object), finding.reason)) for finding in chain)), "")
 
 
-def _path(cause: Cause) -> tuple[Hop, ...]:
+def _build_hops(cause: Cause) -> tuple[Hop, ...]:
     if cause.finding is None:
         return tuple(Hop(str(ref), "ok") for ref in cause.path)
     symptoms = {finding.object: finding.reason for finding in cause.symptoms}
@@ -48,30 +48,34 @@ def _path(cause: Cause) -> tuple[Hop, ...]:
     return tuple(map(hop, cause.path))
 
 
-def _with_cause(kind: str, name: str, namespace: str, state: str, detail: str, cause: Cause) -> Application:
+def _build_application(
+    kind: str, name: str, namespace: str, state: str, detail: str, cause: Cause
+) -> Application:
     root = cause.finding
-    named = (str(root.object), root.reason) if root else ("", "")
-    return Application(kind, name, namespace, state, detail, *named, path=_path(cause))
+    root_fields = (str(root.object), root.reason) if root else ("", "")
+    return Application(kind, name, namespace, state, detail, *root_fields, path=_build_hops(cause))
 
 
-def _websites(snapshot: Snapshot, states: States) -> Iterator[Application]:
+def _list_websites(snapshot: Snapshot, states: States) -> Iterator[Application]:
     pods = snapshot.derived(Pods)
     for host, causes in snapshot.derived(outages.websites).items():
-        cause = min(causes, key=lambda cause: _state(cause, states) != "problem")
+        cause = min(causes, key=lambda cause: _look_up_state(cause, states) != "problem")
         namespace = cause.path[1].namespace if len(cause.path) > 1 else ""
         if cause.finding is not None:
             down = (
                 "down" if host in snapshot.derived(outages.hosts_down).get(cause.finding, ()) else "failing"
             )
-            state = "accepted" if _state(cause, states) == "accepted" else down
-            yield _with_cause("Website", host, namespace, state, "", cause)
+            state = "accepted" if _look_up_state(cause, states) == "accepted" else down
+            yield _build_application("Website", host, namespace, state, "", cause)
         elif any(is_ready(pod) for _, pod in pods.alive(next(reversed(cause.path), cause.start))):
-            yield _with_cause("Website", host, namespace, "ok", "routes to a ready pod", cause)
+            yield _build_application("Website", host, namespace, "ok", "routes to a ready pod", cause)
         else:
-            yield _with_cause("Website", host, namespace, "unknown", "no ready backend pod was found", cause)
+            yield _build_application(
+                "Website", host, namespace, "unknown", "no ready backend pod was found", cause
+            )
 
 
-def _workloads(snapshot: Snapshot, states: States) -> Iterator[Application]:
+def _list_workloads(snapshot: Snapshot, states: States) -> Iterator[Application]:
     pods = snapshot.derived(Pods)
     causes: dict[Ref, list[Cause]] = {}
     for finding in walk.findings(snapshot):
@@ -86,11 +90,13 @@ def _workloads(snapshot: Snapshot, states: States) -> Iterator[Application]:
         ready = sum(is_ready(pod) for _, pod in pods.alive(ref))
         keeps_running = ref.kind not in {"CronJob", "Job"}
         detail = f"{ready} of {wanted} ready" if keeps_running else ""
-        by_state = {_state(cause, states): cause for cause in reversed(causes.get(ref, ()))}
-        if found := next((state for state in ("problem", "warning", "accepted") if state in by_state), ""):
+        by_state = {_look_up_state(cause, states): cause for cause in reversed(causes.get(ref, ()))}
+        if worst_state := next(
+            (state for state in ("problem", "warning", "accepted") if state in by_state), ""
+        ):
             problem = "down" if keeps_running and wanted and not ready else "failing"
-            state = problem if found == "problem" else found
-            yield _with_cause(ref.kind, ref.name, ref.namespace, state, detail, by_state[found])
+            state = problem if worst_state == "problem" else worst_state
+            yield _build_application(ref.kind, ref.name, ref.namespace, state, detail, by_state[worst_state])
         else:
             state = (
                 "starting"

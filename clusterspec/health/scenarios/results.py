@@ -47,11 +47,13 @@ def judge(
             chain = accept((*cause.symptoms, root), acceptances, today)
             accepted.update(chain.accepted)
             matched |= chain.matched
-            meant = root.rule is SCALED_TO_ZERO and f"{root.object.namespace}/{root.object.name}" in idle
-            if not chain.accepted and not meant:
+            is_intended = (
+                root.rule is SCALED_TO_ZERO and f"{root.object.namespace}/{root.object.name}" in idle
+            )
+            if not chain.accepted and not is_intended:
                 causes_by_root[chain.open[-1]].append(cause)
-    stated = [_stated(snapshot, root, causes) for root, causes in causes_by_root.items()]
-    problems, warnings = _by_level(stated, snapshot.expectations)
+    root_findings = [_summarize_root_cause(snapshot, root, causes) for root, causes in causes_by_root.items()]
+    problems, warnings = _split_by_level(root_findings, snapshot.expectations)
     return Sorted(
         problems,
         tuple(accepted.items()),
@@ -61,29 +63,29 @@ def judge(
 
 
 def sort(
-    found: Iterable[Finding], expectations: Expectations, acceptances: Sequence[Acceptance], today: date
+    findings: Iterable[Finding], expectations: Expectations, acceptances: Sequence[Acceptance], today: date
 ) -> Sorted[Finding]:
     """Drop disabled findings, and split the rest into problems, warnings and accepted findings."""
     enabled = (
         finding
-        for finding in found
+        for finding in findings
         if not expectations.is_disabled(
             finding.reason, finding.rule or catalogue.rule_of(finding.reason), finding.slug
         )
     )
     remaining = accept(enabled, acceptances, today)
-    problems, warnings = _by_level(remaining.open, expectations)
+    problems, warnings = _split_by_level(remaining.open, expectations)
     return replace(remaining, open=problems, warnings=warnings)
 
 
-def _by_level(
-    found: Sequence[Finding], expectations: Expectations
+def _split_by_level(
+    findings: Sequence[Finding], expectations: Expectations
 ) -> tuple[tuple[Finding, ...], tuple[Finding, ...]]:
     if expectations.strict:
-        return tuple(found), ()
+        return tuple(findings), ()
     return (
-        tuple(finding for finding in found if not finding.warning),
-        tuple(finding for finding in found if finding.warning),
+        tuple(finding for finding in findings if not finding.warning),
+        tuple(finding for finding in findings if finding.warning),
     )
 
 
@@ -96,19 +98,19 @@ def _is_confirmed(cause: Cause) -> bool:
     )
 
 
-def _stated(snapshot: Snapshot, root: Finding, causes: Sequence[Cause]) -> Finding:
+def _summarize_root_cause(snapshot: Snapshot, root: Finding, causes: Sequence[Cause]) -> Finding:
     symptoms = dict.fromkeys(symptom for cause in causes for symptom in reversed(cause.symptoms))
     # A full quota belongs to the finding that names it and is not listed as an effect.
     effects = [symptom for symptom in symptoms if symptom.rule is not QUOTA_NEARLY_FULL]
-    stated = replace(root, suspect=root.suspect or all(cause.certainty != "cause" for cause in causes))
-    further = [f"it causes: {effect}" for effect in effects[:_EFFECTS_SHOWN]]
+    root_finding = replace(root, suspect=root.suspect or all(cause.certainty != "cause" for cause in causes))
+    notes = [f"it causes: {effect}" for effect in effects[:_EFFECTS_SHOWN]]
     if len(effects) > _EFFECTS_SHOWN:
-        further.append(f"it causes {len(effects) - _EFFECTS_SHOWN} more findings")
+        notes.append(f"it causes {len(effects) - _EFFECTS_SHOWN} more findings")
     if causes[0].change:
-        further.append(f"just before: {causes[0].change}")
+        notes.append(f"just before: {causes[0].change}")
     confirmed = any(map(_is_confirmed, causes))
     return replace(
-        stated.quoting(*further),
+        root_finding.quoting(*notes),
         level="problem" if confirmed else "warning",
         latent=all(finding.latent for finding in (root, *effects)),
         since=next((finding.since for finding in (root, *effects) if finding.since), ""),

@@ -44,23 +44,23 @@ def reports(snapshot: Snapshot, check: Check, finding: Finding) -> bool:
 
 def on_request(snapshot: Snapshot, check: Check) -> list[Finding]:
     """Return a scenario's opt-in findings. They may be intended, so root cause analysis ignores them."""
-    known = snapshot.derived(_requested)
-    if check not in known:
-        known[check] = [
+    cache = snapshot.derived(_create_cache)
+    if check not in cache:
+        cache[check] = [
             replace(finding, check=check)
             for finding in (_ON_REQUEST[check](snapshot) if check in _ON_REQUEST else ())
             if snapshot.namespace in {"", finding.object.namespace}
             and not is_scratch(snapshot, finding.object)
             and not snapshot.expectations.is_disabled(finding.reason, finding.rule)
         ]
-    return known[check]
+    return cache[check]
 
 
-def _requested(_snapshot: Snapshot) -> dict[Check, list[Finding]]:
+def _create_cache(_snapshot: Snapshot) -> dict[Check, list[Finding]]:
     return {}
 
 
-def _about_subject(check: Check, wider: Check) -> Callable[[Snapshot, Finding], bool]:
+def _match_subject(check: Check, wider: Check) -> Callable[[Snapshot, Finding], bool]:
     """Return a filter for the broader scenario's findings about this scenario's objects."""
     return lambda snapshot, finding: (
         finding.check == wider and scenario_of(check).judges(snapshot, finding.object)
@@ -76,7 +76,7 @@ def _claim_is_deleted(_snapshot: Snapshot, finding: Finding) -> bool:
     return finding.rule is STUCK_TERMINATING and finding.object.kind == "PersistentVolumeClaim"
 
 
-def _lacked_by_template(*kinds: str) -> Callable[[Snapshot, Finding], bool]:
+def _match_missing_in_template(*kinds: str) -> Callable[[Snapshot, Finding], bool]:
     return lambda snapshot, finding: (
         finding.rule in {NOT_FOUND, KEY_NOT_FOUND}
         and finding.object.kind in kinds
@@ -93,13 +93,13 @@ def _several_certificates(snapshot: Snapshot) -> list[Finding]:
 _SHARED: Mapping[Check, Callable[[Snapshot, Finding], bool]] = {
     "nodes": _node_is_down,
     "node-conditions": lambda _, finding: finding.rule is NODE_UNHEALTHY,
-    "flux": _about_subject("flux", "workloads"),
-    "stores": _about_subject("stores", "conditions"),
+    "flux": _match_subject("flux", "workloads"),
+    "stores": _match_subject("stores", "conditions"),
     "claims": _claim_is_deleted,
-    "apis": _about_subject("apis", "conditions"),
+    "apis": _match_subject("apis", "conditions"),
     "memory": lambda _, finding: finding.rule is OOM_KILLED,
-    "next-pods": _lacked_by_template(*_IN_TEMPLATES),
-    "next-secrets": _lacked_by_template("Secret"),
+    "next-pods": _match_missing_in_template(*_IN_TEMPLATES),
+    "next-secrets": _match_missing_in_template("Secret"),
     "backups": concerns_a_backup,
     "renewal": lambda _, finding: finding.rule is NOT_RENEWED,
 }

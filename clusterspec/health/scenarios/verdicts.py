@@ -35,48 +35,58 @@ _WITHOUT_PROBLEMS: Mapping[coverage.Extent, Verdict] = {
 
 def scenarios(snapshot: Snapshot, acceptances: Sequence[Acceptance], today: date) -> tuple[Scenario, ...]:
     """Return the record of each scenario."""
-    return tuple(_decided(snapshot, check, acceptances, today) for check in SCENARIOS)
+    return tuple(_run_scenario(snapshot, check, acceptances, today) for check in SCENARIOS)
 
 
-def _decided(snapshot: Snapshot, check: Check, acceptances: Sequence[Acceptance], today: date) -> Scenario:
+def _run_scenario(
+    snapshot: Snapshot, check: Check, acceptances: Sequence[Acceptance], today: date
+) -> Scenario:
     subject = SCENARIOS[check]
     scenario = written()[subject.id]
-    seen = coverage.of(snapshot, check)
+    scenario_coverage = coverage.of(snapshot, check)
     if snapshot.namespace and subject.whole_cluster:
-        return replace(scenario, verdict=Verdict.UNSUPPORTED, reason=seen.why)
-    found = judge(snapshot, check, acceptances, today)
-    verdict = Verdict.FAIL if found.open else _WITHOUT_PROBLEMS[seen.extent]
-    error = "\n".join(map(str, found.open)) or seen.why
-    count = Observation(f"how many were judged, each a {subject.noun}", str(seen.judged), fact=seen.judged)
+        return replace(scenario, verdict=Verdict.UNSUPPORTED, reason=scenario_coverage.why)
+    findings = judge(snapshot, check, acceptances, today)
+    verdict = Verdict.FAIL if findings.open else _WITHOUT_PROBLEMS[scenario_coverage.extent]
+    error = "\n".join(map(str, findings.open)) or scenario_coverage.why
+    count = Observation(
+        f"how many were judged, each a {subject.noun}",
+        str(scenario_coverage.judged),
+        fact=scenario_coverage.judged,
+    )
     observations = (count, *table.overviews(snapshot, check))
     first, *further = (replace(step, verdict=verdict) for step in scenario.steps)
     steps = (replace(first, error=error, observed=first_line(error), observations=observations), *further)
-    decided = replace(scenario, verdict=verdict, reason=first_line(error), steps=steps, not_judged=seen.gaps)
-    return with_findings(decided, found)
+    decided = replace(
+        scenario, verdict=verdict, reason=first_line(error), steps=steps, not_judged=scenario_coverage.gaps
+    )
+    return with_findings(decided, findings)
 
 
-def with_findings(scenario: Scenario, found: Sorted[Finding]) -> Scenario:
+def with_findings(scenario: Scenario, findings: Sorted[Finding]) -> Scenario:
     """Return the record of a scenario with its problems, its warnings, and what is accepted."""
     return replace(
         scenario,
-        diagnosis=tuple(map(cause_of, found.open)),
-        causes=tuple(dict.fromkeys(finding.reason for finding in found.open)),
-        root=found.open[0].reason if found.open else "",
-        warnings=tuple(map(cause_of, found.warnings)),
-        accepted=tuple(cause_of(finding, why) for finding, why in found.accepted),
-        matched=tuple(sorted(found.matched)),
+        diagnosis=tuple(map(cause_of, findings.open)),
+        causes=tuple(dict.fromkeys(finding.reason for finding in findings.open)),
+        root=findings.open[0].reason if findings.open else "",
+        warnings=tuple(map(cause_of, findings.warnings)),
+        accepted=tuple(cause_of(finding, why) for finding, why in findings.accepted),
+        matched=tuple(sorted(findings.matched)),
     )
 
 
 @cache
 def written() -> Mapping[str, Scenario]:
     """Return the ``@health`` scenarios from the feature files, by id."""
-    found: dict[str, Scenario] = {}
+    scenarios_by_id: dict[str, Scenario] = {}
     for file in sorted(paths.FEATURES.glob("*/*.feature")):
         if f"@{_TAG}" in file.read_text(encoding="utf-8"):
-            every = of_feature(file.relative_to(paths.FEATURES).as_posix()).values()
-            found |= {scenario.id: scenario for scenario in every if _TAG in scenario.tags}
-    return found
+            feature_scenarios = of_feature(file.relative_to(paths.FEATURES).as_posix()).values()
+            scenarios_by_id |= {
+                scenario.id: scenario for scenario in feature_scenarios if _TAG in scenario.tags
+            }
+    return scenarios_by_id
 
 
 def of_feature(name: str) -> Mapping[str, Scenario]:
@@ -89,17 +99,17 @@ def of_feature(name: str) -> Mapping[str, Scenario]:
         "",
         chapter=file.parent.name,
         feature_file=file.relative_to(paths.ROOT).as_posix(),
-        feature_description=_dedented(feature["description"]),
+        feature_description=_strip_indentation(feature["description"]),
         tags=_tags(feature),
     )
-    return {scenario.id: scenario for scenario in _within(feature, inherited)}
+    return {scenario.id: scenario for scenario in _walk_scenarios(feature, inherited)}
 
 
-def _within(parent: Any, inherited: Scenario) -> Iterator[Scenario]:
+def _walk_scenarios(parent: Any, inherited: Scenario) -> Iterator[Scenario]:
     """Yield the scenarios of a feature or of a rule."""
     for child in parent["children"]:
         if rule := child.get("rule"):
-            yield from _within(
+            yield from _walk_scenarios(
                 rule, replace(inherited, rule=rule["name"], tags=(*inherited.tags, *_tags(rule)))
             )
         elif scenario := child.get("scenario"):
@@ -109,7 +119,7 @@ def _within(parent: Any, inherited: Scenario) -> Iterator[Scenario]:
                 inherited,
                 id="".join(ids).removeprefix("id:"),
                 name=scenario["name"],
-                description=_dedented(scenario["description"]),
+                description=_strip_indentation(scenario["description"]),
                 tags=tuple(sorted(tags - ids)),
                 line=scenario["location"]["line"],
                 steps=tuple(
@@ -125,5 +135,5 @@ def _tags(node: Any) -> tuple[str, ...]:
     return tuple(tag["name"].removeprefix("@") for tag in node["tags"])
 
 
-def _dedented(description: str) -> str:
+def _strip_indentation(description: str) -> str:
     return "\n".join(line.strip() for line in description.splitlines())

@@ -23,9 +23,9 @@ DOCUMENT_SUFFIXES = (".json", ".yaml", ".yml")
 _PACKED_SUFFIX = re.compile(r"\.(?:gz|bz2|xz)$")
 _LOG_BYTES = 2_000_000
 _HEAD_BYTES = 16_384
-_DEEPEST = 8
+_MAX_DEPTH = 8
 """Maximum nesting of archives and compression. A sos collection nests node reports and rotated logs."""
-_MOST_UNPACKED = 16
+_MAX_EXPANSION_FACTOR = 16
 """Inner archives may expand to this multiple of the size limit while log tails are read."""
 _BINARY = re.compile(rb"\0{4}")
 """Four NUL bytes, which do not occur in text, even in UTF-32."""
@@ -77,9 +77,9 @@ def unpack(path: Path, limit: int = LARGEST) -> Files:
 def read(path: Path, limit: int = LARGEST) -> dict[str, bytes]:
     """Return the content of all the files of `unpack`, by name; in a folder by path."""
     files = unpack(path, limit)
-    above = path.parent if path.is_dir() else None
+    parent = path.parent if path.is_dir() else None
     return {
-        (above / name).as_posix() if above else name: content
+        (parent / name).as_posix() if parent else name: content
         for name, content in (files.documents | files.texts).items()
     }
 
@@ -117,7 +117,7 @@ class _Reader:
             self._omissions.damaged(name, "cannot be opened")
 
         walked = os.walk(folder, onerror=refused)
-        for path in sorted(Path(above, name) for above, _, names in walked for name in names):
+        for path in sorted(Path(parent, name) for parent, _, names in walked for name in names):
             name = path.relative_to(folder.parent).as_posix()
             is_document = name.endswith(DOCUMENT_SUFFIXES)
             try:
@@ -141,7 +141,7 @@ class _Reader:
     def add(self, name: str, packed: Stream, depth: int) -> None:
         """Add a file. `depth` is the number of archive and compression layers around it."""
         stream = streams.unpacked(packed)
-        if stream is not packed and depth <= _DEEPEST:
+        if stream is not packed and depth <= _MAX_DEPTH:
             self.add(_PACKED_SUFFIX.sub("", name), stream, depth + 1)
             return
         head = packed.peek(_HEAD_BYTES)
@@ -163,7 +163,7 @@ class _Reader:
             self._omissions.add(Omitted.BEYOND_LIMIT, last)
 
     def _add_archive(self, name: str, stream: Stream, depth: int, *, is_tar: bool) -> None:
-        if depth > _DEEPEST or self._unpacked_bytes > self._limit * _MOST_UNPACKED:
+        if depth > _MAX_DEPTH or self._unpacked_bytes > self._limit * _MAX_EXPANSION_FACTOR:
             self._omissions.add(Omitted.BEYOND_LIMIT, name)
             self._omissions.damaged(name, "is nested too deeply or is too large")
         elif is_tar:
@@ -205,8 +205,11 @@ class _Reader:
                 self.add(name, stream, depth + 1)
 
     def _add_document(self, name: str, stream: Stream) -> None:
-        left = self._limit - self._document_bytes
-        if stream.size > left or len(content := stream.read(left + 1)) > left:
+        remaining_bytes = self._limit - self._document_bytes
+        if (
+            stream.size > remaining_bytes
+            or len(content := stream.read(remaining_bytes + 1)) > remaining_bytes
+        ):
             raise self._too_large()
         self._document_bytes += len(content)
         self.files.documents[name] = content
@@ -216,16 +219,16 @@ class _Reader:
     def _add_text(self, name: str, stream: Stream) -> None:
         stream.seek(max(stream.size - _LOG_BYTES - 1, 0))
         end = b""
-        while more := stream.read(streams.CHUNK):
-            end = end[-_LOG_BYTES:] + more
-            too_much = self._unpacked_bytes > self._limit * _MOST_UNPACKED
+        while chunk := stream.read(streams.CHUNK):
+            end = end[-_LOG_BYTES:] + chunk
+            too_much = self._unpacked_bytes > self._limit * _MAX_EXPANSION_FACTOR
             if not stream.size and (stream.tell() > self._limit or too_much):
                 self._omissions.add(Omitted.BEYOND_LIMIT, name)
                 return
         # A line that is cut may end in the middle of a secret.
-        kept = end_of(end[: end.rfind(b"\n") + 1] if stream.cut else end)
-        self._text_bytes += len(kept)
-        self.files.texts[name] = kept
+        tail = end_of(end[: end.rfind(b"\n") + 1] if stream.cut else end)
+        self._text_bytes += len(tail)
+        self.files.texts[name] = tail
 
     def _too_large(self) -> Unreadable:
         return Unreadable(f"it is larger than {self._limit // 2**20} MiB")

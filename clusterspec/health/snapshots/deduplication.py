@@ -41,6 +41,8 @@ def _share(mapping: JsonObject, sibling: JsonObject) -> None:
             _share(cast("JsonObject", value), cast("JsonObject", other))
         # Scrubbing visits a shared list once, but would scrub an env entry twice if two lists shared it.
         elif isinstance(value, list) and isinstance(other, list) and key != "env":
-            for element, its_twin in zip(cast("list[Any]", value), cast("list[Any]", other), strict=False):
-                if isinstance(element, dict) and isinstance(its_twin, dict):
-                    _share(cast("JsonObject", element), cast("JsonObject", its_twin))
+            for element, sibling_element in zip(
+                cast("list[Any]", value), cast("list[Any]", other), strict=False
+            ):
+                if isinstance(element, dict) and isinstance(sibling_element, dict):
+                    _share(cast("JsonObject", element), cast("JsonObject", sibling_element))

@@ -19,7 +19,7 @@ from clusterspec.jsonobjects import table
 
 ALWAYS_WITH_STATUS = frozenset({*WORKLOADS, "Job", "Node", "PersistentVolumeClaim", "Pod"})
 ENDS_EARLY = "ends early"
-_AROUND = re.compile(r"(?m)^(?:Warning: |[EIW]\d{4} \d|```|\$ |Cluster info dumped to |No resources found).*")
+_NOISE = re.compile(r"(?m)^(?:Warning: |[EIW]\d{4} \d|```|\$ |Cluster info dumped to |No resources found).*")
 """Terminal or chat noise: kubectl messages, code fences and prompts. Inside objects it is indented."""
 _ERROR = re.compile(
     r"(?m)^(?:[Ee]rror: |Error from server|Unable to connect to the server|The connection to the server |\^C).*"
@@ -33,7 +33,7 @@ _JSON_START = re.compile(r'\{\s*(?:["}]|\Z)|\[[\[\s]*(?:["{\]]|\Z)')
 _JSON_FRAGMENT = re.compile(r'"[^"\n]*": |[}\]],?\s*$')
 _JSON_ITEMS = re.compile(r'"items"\s*:\s*\[')
 _JSON_COMMA = re.compile(r"\s*,?\s*")
-_MOST_ERRORS = 20
+_MAX_ERRORS = 20
 """Limits recovery attempts, because each JSON error rescans the preceding text."""
 _TOP_LEVEL = re.compile(r"(?m)^(?:---(?=\s|\Z)|([a-z]\w*):(?=\s))")
 _FOREIGN_LINE = re.compile(r"(?m)^(?![\s#]|-(?:\s|\Z)|[a-z]\w*:(?:\s|\Z)).+")
@@ -80,7 +80,7 @@ def parse(text: str, *, cut: bool = False) -> Parsed:
         text, parsed.foreign_lines = _ERROR.subn("", text)
         if not all(map(_NOTHING_LOST.search, errors)):
             parsed.damage = "contains a kubectl error"
-    text = _AROUND.sub("", text)
+    text = _NOISE.sub("", text)
     first = _FIRST_SYNTAX.search(text)
     if first and first["json"]:
         _parse_json(text, parsed)
@@ -99,7 +99,7 @@ def of_json(text: str) -> Iterator[Any]:
 
 def _parse_json(text: str, parsed: Parsed) -> None:
     decoder, end, errors = json.JSONDecoder(object_hook=Siblings()), 0, 0
-    while (visible := _VISIBLE.search(text, end)) and errors < _MOST_ERRORS:
+    while (visible := _VISIBLE.search(text, end)) and errors < _MAX_ERRORS:
         start = visible.start()
         if not _JSON_START.match(text, start):
             end = _end_of_line(text, start)
@@ -112,7 +112,7 @@ def _parse_json(text: str, parsed: Parsed) -> None:
         except json.JSONDecodeError as error:
             errors, end = errors + 1, _end_of_line(text, error.pos)
             parsed.broken(error.lineno, at_end=not _VISIBLE.search(text, end))
-            parsed.documents += _whole_json_items(text, start, error.pos, decoder)
+            parsed.documents += _recover_json_items(text, start, error.pos, decoder)
             continue
         # After an error, what is indented may be a part of an object, such as a PVC template.
         if not parsed.line or text[start - 1] == "\n" or table(document, "metadata").get("uid"):
@@ -123,7 +123,7 @@ def _end_of_line(text: str, start: int) -> int:
     return text.find("\n", start) + 1 or len(text)
 
 
-def _whole_json_items(text: str, start: int, stop: int, decoder: json.JSONDecoder) -> list[Partial]:
+def _recover_json_items(text: str, start: int, stop: int, decoder: json.JSONDecoder) -> list[Partial]:
     """Recover the intact items of the list between `start` and `stop`; [] if it is not a list."""
     if text[start] == "[":
         listing, end = Partial(items=[]), start + 1
@@ -145,17 +145,17 @@ def _parse_yaml(text: str, parsed: Parsed, *, cut: bool) -> None:
     lines_before = 0
     for chunk, is_last in _yaml_documents(text):
         try:
-            document = _without_foreign_lines(chunk, parsed)
+            document = _load_ignoring_noise(chunk, parsed)
         except Unreadable:
             raise
         except (ValueError, yaml.YAMLError) as error:
             line = getattr(getattr(error, "problem_mark", None), "line", 0)
             parsed.broken(lines_before + line + 1, at_end=is_last and line >= chunk.rstrip().count("\n"))
-            document = _whole_yaml_items(chunk)
+            document = _recover_yaml_items(chunk)
         else:
-            if is_last and (cut or _is_cut(document, chunk)):
+            if is_last and (cut or _is_truncated(document, chunk)):
                 parsed.damage = parsed.damage or ENDS_EARLY
-                document = _whole_yaml_items(chunk)
+                document = _recover_yaml_items(chunk)
         parsed.documents += [document] if document else []
         lines_before += chunk.count("\n")
 
@@ -171,7 +171,7 @@ def _yaml_documents(text: str) -> Iterator[tuple[str, bool]]:
     yield text[start:], True
 
 
-def _loaded(text: str) -> Any:
+def _load_yaml(text: str) -> Any:
     # kubectl writes no aliases, and a few of them can stand for gigabytes.
     if _ALIAS.search(text) and any(
         isinstance(event, yaml.AliasEvent) for event in cast("Any", yaml).parse(text, _Loader)
@@ -180,10 +180,10 @@ def _loaded(text: str) -> Any:
     return yaml.load(text, _Loader)  # noqa: S506 - a SafeLoader
 
 
-def _without_foreign_lines(text: str, parsed: Parsed) -> Any:
+def _load_ignoring_noise(text: str, parsed: Parsed) -> Any:
     """Load a YAML document, ignoring unrelated lines before, inside and after it."""
     try:
-        return _loaded(text)
+        return _load_yaml(text)
     except yaml.YAMLError:
         if not (foreign := _FOREIGN_LINE.search(text)):
             raise
@@ -191,12 +191,12 @@ def _without_foreign_lines(text: str, parsed: Parsed) -> Any:
         text, count = _FOREIGN_LINE.subn("", text)
     else:
         text, count = text[: foreign.start()], len(text[foreign.start() :].strip().splitlines())
-    document = _loaded(text)
+    document = _load_yaml(text)
     parsed.foreign_lines += count
     return document
 
 
-def _is_cut(document: Any, text: str) -> bool:
+def _is_truncated(document: Any, text: str) -> bool:
     """Whether valid YAML is truncated. kubectl sorts keys, so a list's kind and a status come last."""
     last = table(document)
     if isinstance(items := last.get("items"), list) or "items" in last:
@@ -210,18 +210,20 @@ def _is_cut(document: Any, text: str) -> bool:
     return bool(stored) and str(last.get("kind")) in ALWAYS_WITH_STATUS and "status" not in last
 
 
-def _whole_yaml_items(text: str) -> Partial | None:
+def _recover_yaml_items(text: str) -> Partial | None:
     """Recover the intact items of a damaged YAML list; None if the text is not a list."""
     if not (opening := _YAML_ITEMS.search(text)):
         return None
     closing = _TOP_LEVEL.search(text, opening.end())
     listing = Partial()
     with suppress(ValueError, yaml.YAMLError):
-        listing.update(table(_loaded(text[: opening.start()] + (text[closing.start() :] if closing else ""))))
+        listing.update(
+            table(_load_yaml(text[: opening.start()] + (text[closing.start() :] if closing else "")))
+        )
     item_start = re.compile(rf"(?m)^{opening[1]}-(?:\s|\Z)")
     starts = item_start.finditer(text, opening.end(), closing.start() if closing else len(text))
     listing["items"] = []
-    for start, end in pairwise([found.start() for found in (*starts, closing) if found]):
+    for start, end in pairwise([match.start() for match in (*starts, closing) if match]):
         with suppress(ValueError, yaml.YAMLError):
-            listing["items"] += _loaded(text[start:end])
+            listing["items"] += _load_yaml(text[start:end])
     return listing

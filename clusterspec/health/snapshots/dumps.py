@@ -69,24 +69,24 @@ def read(files: Files) -> Contents:
     """Parse the documents. A single plain JSON file is removed from `files` to free its memory early."""
     contents = Contents()
     if [*files.documents] == [""] and not files.cut and is_plain_json(files.documents[""]):
-        text = _decoded(files.documents.pop(""))
+        text = _decode_text(files.documents.pop(""))
         try:
-            contents.documents = [("", document) for document in _as_meant("", text, [*of_json(text)])]
+            contents.documents = [("", document) for document in _repair_nulls("", text, [*of_json(text)])]
         except ValueError:
-            _add(contents, "", text, cut=False)
+            _parse_file(contents, "", text, cut=False)
         return contents
     for name, content in files.documents.items():
         # A bundle has most custom resources in both forms.
         twin = name.endswith(".yaml") and f"{name.removesuffix('.yaml')}.json" in files.documents
         if not (twin and stored_objects.RESOURCES in name):
-            _add(contents, name, _decoded(content), cut=name in files.cut)
+            _parse_file(contents, name, _decode_text(content), cut=name in files.cut)
     return contents
 
 
-def _add(contents: Contents, name: str, text: str, *, cut: bool) -> None:
+def _parse_file(contents: Contents, name: str, text: str, *, cut: bool) -> None:
     if _START in text:
         contents.dumps.add(name)
-    text, dumped, ends_in_log = _without_logs(text)
+    text, dumped, ends_in_log = _split_logs(text)
     contents.logs.update(dumped)
     try:
         parsed = documents.parse(text, cut=cut and not ends_in_log)
@@ -99,16 +99,16 @@ def _add(contents: Contents, name: str, text: str, *, cut: bool) -> None:
         parsed.damage = parsed.damage or ("ends within a log" if ends_in_log else documents.ENDS_EARLY)
     if parsed.line:
         contents.errors[name] = f"{name or 'it'} is neither JSON nor YAML (line {parsed.line})"
-    contents.documents += [(name, document) for document in _as_meant(name, text, parsed.documents)]
-    kind, folder, below = stored_objects.place_in_bundle(name)
+    contents.documents += [(name, document) for document in _repair_nulls(name, text, parsed.documents)]
+    kind, folder, rest_of_name = stored_objects.place_in_bundle(name)
     if name in contents.errors and (kind or folder == "custom-resources"):
-        contents.unread[kind.name if kind else below.partition("/")[0]] = contents.errors[name]
+        contents.unread[kind.name if kind else rest_of_name.partition("/")[0]] = contents.errors[name]
     contents.parsed[name] = parsed
     if not name or cut or name in contents.dumps or _STORED.search(text):
         contents.essential.add(name)
 
 
-def _decoded(content: bytes) -> str:
+def _decode_text(content: bytes) -> str:
     """Decode leniently: logs can contain any bytes, and truncation can split a character."""
     with suppress(userfiles.Unreadable):
         return userfiles.decoded(content)
@@ -119,11 +119,11 @@ def _decoded(content: bytes) -> str:
     return content.decode("utf-8-sig", "replace").replace("\r\n", "\n")
 
 
-def _without_logs(text: str) -> tuple[str, dict[Run, str], bool]:
+def _split_logs(text: str) -> tuple[str, dict[Run, str], bool]:
     """Return a dump with empty lines in place of its logs, these logs, and whether one of them lacks its end."""
     starts = [*_DUMPED_LOG.finditer(text)] if _START in text else []
     rest: list[str] = []
-    found: dict[Run, str] = {}
+    logs_by_run: dict[Run, str] = {}
     position, cut = 0, False
     for number, start in enumerate(starts, 1):
         limit = starts[number].start() if number < len(starts) else len(text)
@@ -132,24 +132,24 @@ def _without_logs(text: str) -> tuple[str, dict[Run, str], bool]:
         # A line that is cut may end in the middle of a secret.
         log = text[start.end() : end.start() if end else text.rfind("\n", 0, limit) + 1]
         if not log.startswith(_NO_LOG) and (end or log):
-            found[Run(Ref("Pod", start[2], start[3]), start[1])] = log
+            logs_by_run[Run(Ref("Pod", start[2], start[3]), start[1])] = log
         limit = end.end() if end else limit
         rest += (text[position : start.start()], "\n" * text.count("\n", start.start(), limit))
         position = limit
     last_line = text[max(text.rfind("\n") + 1, position) :]
     if last_line and _START.startswith(last_line[: len(_START)]):
-        return "".join((*rest, text[position : -len(last_line)])), found, True
-    return "".join((*rest, text[position:])), found, cut
+        return "".join((*rest, text[position : -len(last_line)])), logs_by_run, True
+    return "".join((*rest, text[position:])), logs_by_run, cut
 
 
-def _as_meant(name: str, text: str, found: list[Any]) -> list[Any]:
+def _repair_nulls(name: str, text: str, parsed_documents: list[Any]) -> list[Any]:
     """Restore the empty strings and nulls that the Harvester and Longhorn collector writes as "null"."""
     has_null = '"null"' in text or "'null'" in text
     if has_null and (
         _OF_SUPPORT_BUNDLE_KIT.search(name) or _NEVER_NULL.search(text) or not _EMPTY.search(text)
     ):
-        _empty_nulls(found)
-    return found
+        _empty_nulls(parsed_documents)
+    return parsed_documents
 
 
 def _empty_nulls(value: Any) -> None:
@@ -175,7 +175,7 @@ def sort(files: Files, contents: Contents) -> tuple[list[stored_objects.Listing]
         else LogPaths(())
     )
     # A program may log objects, and these are not the cluster's.
-    printed = {
+    logs_with_objects = {
         name: archives.end_of(content)
         for name, content in files.documents.items()
         if not name.endswith(archives.DOCUMENT_SUFFIXES)
@@ -183,7 +183,7 @@ def sort(files: Files, contents: Contents) -> tuple[list[stored_objects.Listing]
         and names_a_log(name)
         and paths.match(name)
     }
-    listings = [listing for listing in listings if listing.file not in printed]
+    listings = [listing for listing in listings if listing.file not in logs_with_objects]
     for listing in listings:
         for reason, name in listing.left_out:
             omissions.add(reason, name)
@@ -191,7 +191,7 @@ def sort(files: Files, contents: Contents) -> tuple[list[stored_objects.Listing]
         listing.file for listing in listings if listing.items or listing.whole or listing.left_out
     }
     for name, parsed in contents.parsed.items():
-        if name in printed:
+        if name in logs_with_objects:
             continue
         if parsed.damage and name in contents.essential:
             omissions.damaged(name, parsed.damage)
@@ -199,33 +199,39 @@ def sort(files: Files, contents: Contents) -> tuple[list[stored_objects.Listing]
             omissions.add(Omitted.FOREIGN_LINE, *[name] * parsed.foreign_lines)
         if name not in used or (name in contents.errors and name not in contents.essential):
             omissions.add(Omitted.DAMAGED if name in contents.errors else Omitted.NO_OBJECTS, name)
-    return listings, _logs_of_files(files.texts | printed, paths, omissions) | contents.logs
+    return listings, _match_log_files(files.texts | logs_with_objects, paths, omissions) | contents.logs
 
 
-def _logs_of_files(texts: Mapping[str, bytes], paths: LogPaths, omissions: Omissions) -> dict[Run, str]:
+def _match_log_files(texts: Mapping[str, bytes], paths: LogPaths, omissions: Omissions) -> dict[Run, str]:
     matches: list[tuple[Match, str, str]] = []
     for name, content in texts.items():
         match = paths.match(name)
-        if match and not (text := _decoded(content)).startswith(_NO_LOG):
+        if match and not (text := _decode_text(content)).startswith(_NO_LOG):
             matches.append((match, name, text))
             continue
         omissions.add(Omitted.STRAY_LOG if names_a_log(name) else Omitted.NO_OBJECTS, name)
         # sosreport keeps only the end of long output.
         if _END_OF_LIST.search(content[-200:]) and not names_a_log(name):
             omissions.damaged(name, "lacks its beginning")
-    found: dict[Run, str] = {}
+    logs_by_run: dict[Run, str] = {}
     # Of two files of one run, one may be an empty first attempt, or have only the last lines.
-    for match, name, text in sorted(matches, key=lambda one: (not one[2], one[0].doubt[0], -len(one[2]))):
-        if match.run in found and text and text != found[match.run]:
+    for match, name, text in sorted(
+        matches, key=lambda candidate: (not candidate[2], candidate[0].doubt[0], -len(candidate[2]))
+    ):
+        if match.run in logs_by_run and text and text != logs_by_run[match.run]:
             omissions.add(Omitted.STRAY_LOG, name)
-        found.setdefault(match.run, text)
-    return found
+        logs_by_run.setdefault(match.run, text)
+    return logs_by_run
 
 
 def why_empty(files: Files, contents: Contents) -> str:
     """Return why a recording has no object."""
     alone = len(contents.parsed) + len(files.texts) == 1
-    if errors := [why for name, why in contents.errors.items() if alone or name in contents.essential]:
+    if errors := [
+        error_message
+        for name, error_message in contents.errors.items()
+        if alone or name in contents.essential
+    ]:
         return errors[0] + HINT
     if incomplete := files.omissions.incomplete:
         return f"it is damaged or incomplete, and has no intact object: {incomplete}"
@@ -240,9 +246,9 @@ def is_plain_json(content: bytes) -> bool:
 def parse(files: Mapping[str, bytes]) -> Contents:
     """Return the documents in files of JSON and YAML. Raises `Unreadable`, also if one has lost objects."""
     contents = read(Files({name: content for name, content in files.items() if not name.endswith(".log")}))
-    for name, why in contents.errors.items():
-        if name in contents.essential and why not in contents.unread.values():
-            raise Unreadable(why + HINT)
+    for name, error_message in contents.errors.items():
+        if name in contents.essential and error_message not in contents.unread.values():
+            raise Unreadable(error_message + HINT)
     return contents
 
 
@@ -254,7 +260,7 @@ def objects(documents: Iterable[tuple[str, Any]]) -> tuple[list[JsonObject], dic
 
 def logs(files: Mapping[str, bytes], items: Iterable[JsonObject]) -> dict[Run, str]:
     """Return the logs of these pods: from a dump, and from files whose paths name them."""
-    dumped = {name: _without_logs(_decoded(content))[1] for name, content in files.items()}
+    dumped = {name: _split_logs(_decode_text(content))[1] for name, content in files.items()}
     others = {name: content for name, content in files.items() if not dumped[name]}
-    found = _logs_of_files(others, LogPaths(items), Omissions())
-    return found | {run: log for of_file in dumped.values() for run, log in of_file.items()}
+    logs_by_run = _match_log_files(others, LogPaths(items), Omissions())
+    return logs_by_run | {run: log for file_logs in dumped.values() for run, log in file_logs.items()}

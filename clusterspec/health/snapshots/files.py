@@ -57,7 +57,7 @@ def of_objects(
     namespaces in which there is an object of it.
     """
     scrubber = Scrubber()
-    snapshot = _scrubbed(scrubber, copy.deepcopy(list(items)), taken, complete)
+    snapshot = _scrub_objects(scrubber, copy.deepcopy(list(items)), taken, complete)
     snapshot.logs = scrubber.finish(logs)
     return snapshot
 
@@ -77,7 +77,7 @@ def _with_logs(
 ) -> tuple[Snapshot, list[Run]]:
     """Return the snapshot, and the logs that were not chosen."""
     scrubber = Scrubber()
-    objects = _scrubbed(scrubber, items, taken, complete)
+    objects = _scrub_objects(scrubber, items, taken, complete)
     source = FileLogs(objects, logs)
     excerpts, unread_logs = log_excerpts.gather(objects, source, logs.keys())
     # Copying the snapshot discards cached results that were derived without the logs.
@@ -86,15 +86,17 @@ def _with_logs(
     return snapshot, source.unused()
 
 
-def _scrubbed(
+def _scrub_objects(
     scrubber: Scrubber,
     items: list[JsonObject],
     taken: datetime | None,
     complete: Mapping[str, Iterable[str]] | None,
 ) -> Snapshot:
     """Return a snapshot without free-form values. `Scrubber.finish` redacts the messages later."""
-    items = [_as_core(item) for item in items]
-    now = taken or max(filter(None, map(moment, _times(items))), default=datetime.now(UTC)).astimezone(UTC)
+    items = [_convert_to_core_event(item) for item in items]
+    now = taken or max(
+        filter(None, map(moment, _list_timestamps(items))), default=datetime.now(UTC)
+    ).astimezone(UTC)
     items = [item for item in items if item["kind"] != "Event" or item.get("type") != "Normal"]
     if complete is None:
         guessed = defaultdict[str, set[str]](set)
@@ -106,18 +108,18 @@ def _scrubbed(
     return Snapshot(items, now, complete, clock_inferred=taken is None)
 
 
-def _as_core(item: JsonObject) -> JsonObject:
+def _convert_to_core_event(item: JsonObject) -> JsonObject:
     if item["kind"] != "Event" or "regarding" not in item:
         return item
-    said = {
+    core_fields = {
         "involvedObject": item["regarding"],
         "message": item.get("note", ""),
         "count": item.get("deprecatedCount"),
     }
-    return {**item, **said, "apiVersion": "v1", "lastTimestamp": item.get("deprecatedLastTimestamp")}
+    return {**item, **core_fields, "apiVersion": "v1", "lastTimestamp": item.get("deprecatedLastTimestamp")}
 
 
-def _times(items: Iterable[JsonObject]) -> Iterator[object]:
+def _list_timestamps(items: Iterable[JsonObject]) -> Iterator[object]:
     for item in items:
         yield last_seen(item) if item["kind"] == "Event" else created(item)
         yield table(item, "spec").get("renewTime")
@@ -137,9 +139,9 @@ def to_json(snapshot: Snapshot) -> JsonObject:
         "kind": _KIND,
         "taken": snapshot.taken.isoformat(),
         "namespace": snapshot.namespace,
-        "complete": {kind: sorted(places) for kind, places in sorted(snapshot.complete.items())},
+        "complete": {kind: sorted(namespaces) for kind, namespaces in sorted(snapshot.complete.items())},
         "unread": snapshot.unread,
-        "items": [*map(_with_keys, snapshot.objects.values()), *snapshot.warnings],
+        "items": [*map(_add_key_lists, snapshot.objects.values()), *snapshot.warnings],
         "logs": [
             {"pod": str(log.pod), "container": log.container, "previous": log.previous, "text": log.text}
             | ({"errors": log.errors} if log.errors else {})
@@ -192,17 +194,19 @@ def _without_redacted_data(item: JsonObject) -> JsonObject:
     """Restore the keys of `data`, which run evidence redacts as a whole, from the saved key lists."""
     if item.get("kind") == "Pod":
         return item
-    found = {
+    restored = {
         key: _without_redacted_data(table(value)) if table(value) else value
         for key, value in item.items()
         if key != "data" or not (isinstance(value, str) and value.startswith("[redacted: "))
     }
-    if keys := table(found.pop(_KEYS, None)):
-        found.setdefault("data", dict.fromkeys(keys["filled"], REDACTED) | dict.fromkeys(keys["empty"], ""))
-    return found
+    if keys := table(restored.pop(_KEYS, None)):
+        restored.setdefault(
+            "data", dict.fromkeys(keys["filled"], REDACTED) | dict.fromkeys(keys["empty"], "")
+        )
+    return restored
 
 
-def _with_keys(item: JsonObject) -> JsonObject:
+def _add_key_lists(item: JsonObject) -> JsonObject:
     if item["kind"] not in {"Secret", "ConfigMap"} or "data" not in item:
         return item
     data = table(item, "data")
@@ -222,7 +226,7 @@ def load(path: Path) -> Snapshot:
     Raises `Unreadable`.
     """
     try:
-        return _of_files(archives.unpack(path, LARGEST))
+        return _load_files(archives.unpack(path, LARGEST))
     except Unreadable:
         raise
     except OSError as error:
@@ -233,16 +237,16 @@ def load(path: Path) -> Snapshot:
         raise Unreadable(f"it contains a malformed object ({type(error).__name__})") from None
 
 
-def _of_files(files: archives.Files) -> Snapshot:
+def _load_files(files: archives.Files) -> Snapshot:
     omissions, names = files.omissions, [*files.documents, *files.texts]
     contents = dumps.read(files)
-    if own := [pair for pair in contents.documents if table(pair[1]).get("kind") == _KIND]:
-        if len(own) > 1:
-            raise Unreadable(f"it has {len(own)} snapshots: name one")
-        omissions.add(Omitted.BESIDE_SNAPSHOT, *(name for name in names if name != own[0][0]))
-        if (parsed := contents.parsed.get(own[0][0])) and parsed.damage:
-            omissions.damaged(own[0][0], parsed.damage)
-        return _of_own(own[0][1], omissions)
+    if snapshot_documents := [pair for pair in contents.documents if table(pair[1]).get("kind") == _KIND]:
+        if len(snapshot_documents) > 1:
+            raise Unreadable(f"it has {len(snapshot_documents)} snapshots: name one")
+        omissions.add(Omitted.BESIDE_SNAPSHOT, *(name for name in names if name != snapshot_documents[0][0]))
+        if (parsed := contents.parsed.get(snapshot_documents[0][0])) and parsed.damage:
+            omissions.damaged(snapshot_documents[0][0], parsed.damage)
+        return _load_saved_snapshot(snapshot_documents[0][1], omissions)
     listings, logs = dumps.sort(files, contents)
     if not (items := [item for listing in listings for item in listing.items]):
         raise Unreadable(dumps.why_empty(files, contents))
@@ -255,7 +259,7 @@ def _of_files(files: archives.Files) -> Snapshot:
     stored_objects.drop_manifests(listings, omissions)
     field_types.normalize_objects(item for listing in listings for item in listing.items)
     complete = stored_objects.complete(listings, incomplete=bool(omissions.incomplete))
-    known = {kind: places for kind, places in complete.items() if kind not in contents.unread}
+    known = {kind: namespaces for kind, namespaces in complete.items() if kind not in contents.unread}
     snapshot, unused = _with_logs(stored_objects.each_once(listings), logs, None, known)
     omissions.add(Omitted.OTHER_LOG, *(f"{run.pod}, container {run.container}" for run in unused))
     snapshot.unread = contents.unread
@@ -263,7 +267,7 @@ def _of_files(files: archives.Files) -> Snapshot:
     return snapshot
 
 
-def _of_own(document: JsonObject, omissions: Omissions) -> Snapshot:
+def _load_saved_snapshot(document: JsonObject, omissions: Omissions) -> Snapshot:
     if isinstance(document, Partial):
         document = {"namespace": "", "unread": {}, "logs": [], **document, "complete": {}}
     field_types.normalize_objects(FORMAT.current(document)["items"])

@@ -34,7 +34,7 @@ def without_assigned(text: str) -> str:
 
 def of_field(value: str) -> str:
     """Remove credentials, query strings and header values from a field, keeping its host and path."""
-    value = _LOGIN.sub(_unless_secret, _QUERY.sub("", value))
+    value = _LOGIN.sub(_strip_credentials, _QUERY.sub("", value))
     return shapes.redacted(_MATCHED.sub(rf"\g<keep>{REDACTED}", value))
 
 
@@ -45,7 +45,7 @@ def without_long_tokens(text: str) -> str:
 
 def of_git(text: str) -> str:
     """Return a commit's subject, or another text from Git, without secrets. The ids of commits stay."""
-    component = found[0] if (found := _COMPONENT.match(text)) else ""
+    component = match[0] if (match := _COMPONENT.match(text)) else ""
     rest = without_assigned(of_field(text[len(component) :]))
     if _ABOUT_A_SECRET.search(text):
         for token in sorted(tokens.repeated_in(rest, [rest], ()), key=len, reverse=True):
@@ -60,6 +60,6 @@ def is_token(word: str) -> bool:
     return any(tokens.repeated_in(word, [word], ()))
 
 
-def _unless_secret(login: re.Match[str]) -> str:
+def _strip_credentials(login: re.Match[str]) -> str:
     """Drop a URL's user info if it has a password or token. Keep plain names such as `git@`."""
     return "" if login["password"] or without_long_tokens(login["user"]) != login["user"] else login[0]

@@ -78,23 +78,23 @@ def taken_from(item: JsonObject) -> list[tuple[JsonObject, str, str | list[str]]
     """Remove the allowlisted fields before scrubbing, and return each as (mapping, key, value)."""
     if argocd.is_application(item):
         argocd.number_settings(item)
-    return [(holder, key, holder.pop(key)) for holder, key in _places(item) if key in holder]
+    return [(holder, key, holder.pop(key)) for holder, key in _locate_fields(item) if key in holder]
 
 
-def _places(item: JsonObject) -> list[tuple[JsonObject, str]]:
+def _locate_fields(item: JsonObject) -> list[tuple[JsonObject, str]]:
     group = str(item.get("apiVersion")).rpartition("/")[0]
     return [
         (holder, key)
         for kept in _KEPT
         if kept.group == group and item["kind"] in kept.kinds and kept.name in {"", item["metadata"]["name"]}
         for path in kept.paths
-        for holder, key in _at(item, _keys(path))
-        if _fits(holder[key], kept.only)
+        for holder, key in _resolve_path(item, _split_path(path))
+        if _is_allowed(holder[key], kept.only)
     ]
 
 
 @cache
-def _keys(path: str) -> list[str]:
+def _split_path(path: str) -> list[str]:
     """Split a path at its dots. A backslash escapes a dot."""
     return [key.replace("\\", "") for key in re.split(r"(?<!\\)\.", path)]
 
@@ -108,18 +108,18 @@ def without_login(address: str) -> str:
     )
 
 
-def _at(node: JsonObject, keys: Sequence[str]) -> Iterator[tuple[JsonObject, str]]:
+def _resolve_path(node: JsonObject, keys: Sequence[str]) -> Iterator[tuple[JsonObject, str]]:
     first, *rest = keys
     if not rest:
         yield from [(node, first)] if first in node else ()
         return
     if first == "**":
-        yield from _at(node, rest)
+        yield from _resolve_path(node, rest)
     for key in node.keys() - _FREE if first == "**" else node.keys() & {first}:
         for inner in tables(node[key]) or [table(node, key)]:
-            yield from _at(inner, keys if first == "**" else rest)
+            yield from _resolve_path(inner, keys if first == "**" else rest)
 
 
-def _fits(value: object, only: re.Pattern[str] | None) -> bool:
+def _is_allowed(value: object, only: re.Pattern[str] | None) -> bool:
     texts = cast("list[object]", value) if isinstance(value, list) else [value]
     return all(isinstance(text, str) and (only is None or only.fullmatch(text)) for text in texts)

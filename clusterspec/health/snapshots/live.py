@@ -29,7 +29,7 @@ Secrets = Literal["none", "names", "keys"]
 """How much of Secrets to read. "names" transfers no values; "keys" transfers and discards them."""
 
 _TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1"
-_SILENT = frozenset(
+_IGNORED_KINDS = frozenset(
     {
         "ComponentStatus",
         "ControllerRevision",
@@ -47,7 +47,7 @@ _SILENT = frozenset(
     }
 )
 """Kinds that can be very numerous and are irrelevant to health."""
-_SILENT_GROUPS = (
+_IGNORED_GROUPS = (
     "metrics.k8s.io",
     "events.k8s.io",
     "aquasecurity.github.io",
@@ -92,20 +92,20 @@ def _take(
 ) -> Snapshot:
     optional = api.unrecorded()
     served, now = listable(api)
-    wanted = [kind for kind in served if _tells(kind) and (kind.kind != "Secret" or secrets != "none")]
-    answers = _lists(api, wanted, namespace, keys=secrets == "keys")
+    wanted = [kind for kind in served if _is_relevant(kind) and (kind.kind != "Secret" or secrets != "none")]
+    responses = _list_kinds(api, wanted, namespace, keys=secrets == "keys")
     items: list[JsonObject] = []
     complete: dict[str, set[str]] = {}
     unread: dict[str, str] = {}
     for kind in wanted:
-        answer = answers[kind]
-        if isinstance(answer, CannotObserve):
-            unread[kind.name] = answer.because
+        response = responses[kind]
+        if isinstance(response, CannotObserve):
+            unread[kind.name] = response.because
             continue
         complete[kind.name] = {namespace if namespace and kind.namespaced else EVERYWHERE}
         if kind.kind == _DEFINITION:
-            answer = [_definition(optional, kind, item, served) for item in answer]
-        items += ({**item, "kind": kind.kind, "apiVersion": kind.version} for item in answer)
+            response = [_fetch_unserved_crd(optional, kind, item, served) for item in response]
+        items += ({**item, "kind": kind.kind, "apiVersion": kind.version} for item in response)
     # Another group may have a kind of the same name.
     complete = {kind: where for kind, where in complete.items() if kind not in unread}
     if before_scrubbing:
@@ -128,19 +128,19 @@ def _take(
     )
 
 
-def _lists(
+def _list_kinds(
     api: Api, kinds: Sequence[Served], namespace: str, *, keys: bool
 ) -> dict[Served, list[JsonObject] | CannotObserve]:
     """List all kinds: pods first, since they are required, and Secrets last, since they need namespaces."""
-    answers: dict[Served, list[JsonObject] | CannotObserve] = {}
+    responses: dict[Served, list[JsonObject] | CannotObserve] = {}
 
     def listed(kind: Served) -> list[JsonObject] | CannotObserve:
-        path, only = kind.collection(namespace), _SELECTORS.get(kind.name, {})
+        path, selectors = kind.collection(namespace), _SELECTORS.get(kind.name, {})
         try:
             if kind.name == "Secret":
-                return _secrets(api.unrecorded(), path) if keys else _names_of_secrets(api, namespaces())
+                return _list_secrets(api.unrecorded(), path) if keys else _names_of_secrets(api, namespaces())
             # A subclass may narrow `list` for scenarios.
-            return Api.list(api, f"the {kind.plural}", path, metadata=kind.kind == _DEFINITION, **only)
+            return Api.list(api, f"the {kind.plural}", path, metadata=kind.kind == _DEFINITION, **selectors)
         except CannotObserve as error:
             if kind.name == "Pod":
                 raise
@@ -149,17 +149,19 @@ def _lists(
     def namespaces() -> list[str]:
         if namespace:
             return [namespace]
-        found = next((answer for kind, answer in answers.items() if kind.name == "Namespace"), None)
-        if found is None:
+        namespace_list = next(
+            (response for kind, response in responses.items() if kind.name == "Namespace"), None
+        )
+        if namespace_list is None:
             raise CannotObserve("the namespaces", api.vantage.name, "the API does not list namespaces")
-        if isinstance(found, CannotObserve):
-            raise found
-        return list(map(name_of, found))
+        if isinstance(namespace_list, CannotObserve):
+            raise namespace_list
+        return list(map(name_of, namespace_list))
 
     for turn in range(3):
-        together = [kind for kind in kinds if {"Pod": 0, "Secret": 2}.get(kind.name, 1) == turn]
-        answers |= at_once(listed, together, most=objects.AT_ONCE)
-    return answers
+        batch = [kind for kind in kinds if {"Pod": 0, "Secret": 2}.get(kind.name, 1) == turn]
+        responses |= at_once(listed, batch, most=objects.AT_ONCE)
+    return responses
 
 
 def drop_termination_messages(items: Sequence[JsonObject]) -> None:
@@ -171,11 +173,11 @@ def drop_termination_messages(items: Sequence[JsonObject]) -> None:
                     end.pop("message", None)
 
 
-def _tells(kind: Served) -> bool:
-    return kind.kind not in _SILENT and not kind.group.endswith(_SILENT_GROUPS)
+def _is_relevant(kind: Served) -> bool:
+    return kind.kind not in _IGNORED_KINDS and not kind.group.endswith(_IGNORED_GROUPS)
 
 
-def _definition(api: Api, kind: Served, item: JsonObject, served: list[Served]) -> JsonObject:
+def _fetch_unserved_crd(api: Api, kind: Served, item: JsonObject, served: list[Served]) -> JsonObject:
     """Fetch a full CRD only if its kind is not served. All schemas together are tens of megabytes."""
     name = item["metadata"]["name"]
     if all(f"{other.plural}.{other.group}" != name for other in served):
@@ -184,15 +186,17 @@ def _definition(api: Api, kind: Served, item: JsonObject, served: list[Served]) 
     return item
 
 
-def _secrets(api: Api, path: str) -> list[JsonObject]:
-    found = Api.list(api, "the secrets", path, metadata=False, **_SELECTORS["Secret"])
-    return [{"data": {}, **secret} for secret in found]
+def _list_secrets(api: Api, path: str) -> list[JsonObject]:
+    secrets = Api.list(api, "the secrets", path, metadata=False, **_SELECTORS["Secret"])
+    return [{"data": {}, **secret} for secret in secrets]
 
 
 def _names_of_secrets(api: Api, namespaces: Sequence[str]) -> list[JsonObject]:
     """List Secret names as tables, since metadata can leak values. Tables omit namespaces, so query each."""
-    found = at_once(partial(_table_of_secrets, api.unrecorded()), namespaces, most=objects.AT_ONCE)
-    return [secret for secrets in found.values() for secret in secrets]
+    secrets_by_namespace = at_once(
+        partial(_table_of_secrets, api.unrecorded()), namespaces, most=objects.AT_ONCE
+    )
+    return [secret for secrets in secrets_by_namespace.values() for secret in secrets]
 
 
 def _table_of_secrets(api: Api, namespace: str) -> list[JsonObject]:

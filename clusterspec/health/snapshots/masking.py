@@ -16,7 +16,7 @@ from clusterspec.redaction.redactor import STRONG, Redactor
 
 _WORD = re.compile(r"\w(?:[\w.-]*\w)?")
 _MARK_OR_WORD = re.compile(rf"\[redacted[^\]\n]{{0,300}}\]|{_WORD.pattern}")
-_OF_EVERY_LOG = re.compile(rf"(?i){TELLING}")
+_COMMON_LOG_WORD = re.compile(rf"(?i){TELLING}")
 _LONGEST_WORD = 15
 
 
@@ -27,35 +27,35 @@ class Mask:
     """
 
     def __init__(self, secrets: Mapping[str, str], names: Collection[str], kept: Collection[str]) -> None:
-        named = "\n".join(names)
+        joined_names = "\n".join(names)
         words = {
             value
             for value in secrets
             if _WORD.fullmatch(value)
-            and (value in named or (len(value) <= _LONGEST_WORD and not is_token(value)))
+            and (value in joined_names or (len(value) <= _LONGEST_WORD and not is_token(value)))
         }
         self._redactor = Redactor((name, value) for value, name in secrets.items() if value not in words)
         # Redacting a word in "password authentication failed" would reveal that it is the password.
-        words = {word for word in words if not _OF_EVERY_LOG.fullmatch(word)}
+        words = {word for word in words if not _COMMON_LOG_WORD.fullmatch(word)}
         encoded = (b64encode(word.encode()).decode() for word in words if len(word) >= STRONG)
         self._encoded = _any_of([rf"{re.escape(form.rstrip('='))}=*" for form in encoded])
         self._secret = _any_of(
             [re.escape(word) if len(word) >= STRONG else rf"\b{re.escape(word)}\b" for word in words]
         )
-        seen = set(_WORD.findall("\n".join((named, *kept)))) if words else set[str]()
+        public_words = set(_WORD.findall("\n".join((joined_names, *kept)))) if words else set[str]()
         self._public = _any_of(
-            [rf"(?<![^\W_]){re.escape(word)}(?![^\W_])" for word in seen if self._secret.search(word)]
+            [rf"(?<![^\W_]){re.escape(word)}(?![^\W_])" for word in public_words if self._secret.search(word)]
         )
 
     def text(self, text: str) -> str:
         """Return the text with secrets redacted."""
         text = self._encoded.sub(REDACTED, self._redactor.text(text))
         if self._secret.search(text):
-            text = _MARK_OR_WORD.sub(self._word, text)
+            text = _MARK_OR_WORD.sub(self._redact_word, text)
         return without_assigned(text)
 
-    def _word(self, found: re.Match[str]) -> str:
-        word = found[0]
+    def _redact_word(self, match: re.Match[str]) -> str:
+        word = match[0]
         if word.startswith("[") or not self._secret.search(word):
             return word
         return REDACTED if self._secret.search(self._public.sub(" ", word)) else word

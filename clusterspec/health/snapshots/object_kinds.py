@@ -101,11 +101,11 @@ def called(name: str) -> Kind | None:
 
 def named_by(path: str) -> list[Kind]:
     """Return the kinds that a path names, from its end: "config/pod/shop/web.json", "core_v1_pods.json"."""
-    found: list[Kind] = []
+    kinds: list[Kind] = []
     for component in reversed(path.lower().split("/")):
         names = (component.partition(".")[0], *reversed(_WORD.findall(component)))
-        found += filter(None, map(called, names))
-    return found
+        kinds += filter(None, map(called, names))
+    return kinds
 
 
 def of(item: JsonObject, path: str) -> Kind | None:
@@ -120,7 +120,11 @@ def of(item: JsonObject, path: str) -> Kind | None:
         groups = {_group(str(item["apiVersion"]))}
     candidates = (*(kind for kind in _KINDS if kind.telling), *named_by(path))
     return next(
-        (kind for kind in candidates if (not groups or _group(kind.version) in groups) and _fits(item, kind)),
+        (
+            kind
+            for kind in candidates
+            if (not groups or _group(kind.version) in groups) and _has_fields(item, kind)
+        ),
         None,
     )
 
@@ -129,10 +133,10 @@ def _group(version: str) -> str:
     return version.rpartition("/")[0]
 
 
-def _fits(item: JsonObject, kind: Kind) -> bool:
+def _has_fields(item: JsonObject, kind: Kind) -> bool:
     if not kind.fields:
         return item.keys().isdisjoint(("spec", "status"))
     if kind.name in {"Namespace", "Node"} and table(item, "metadata").get("namespace"):
         return False
     paths = (path.split(".") for path in kind.fields.split())
-    return all(last in table(item, *above) for *above, last in paths)
+    return all(last in table(item, *parent_keys) for *parent_keys, last in paths)

@@ -59,17 +59,19 @@ class Omissions:
             return ""
         name = min(self._damage, key=len)
         more = f" (and {len(self._damage) - 1:,} more)" if name and len(self._damage) > 1 else ""
-        return f"{_shown(name) or 'it'} {self._damage[name]}{more}"
+        return f"{_sanitize_name(name) or 'it'} {self._damage[name]}{more}"
 
     @property
     def left_out(self) -> tuple[LeftOut, ...]:
         """The skipped parts, most important first."""
         return tuple(
-            LeftOut(*reason.value, len(names), tuple(_shown(name) for name in names[:_NAMES_KEPT] if name))
+            LeftOut(
+                *reason.value, len(names), tuple(_sanitize_name(name) for name in names[:_NAMES_KEPT] if name)
+            )
             for reason in Omitted
             if (names := self._names.get(reason))
         )
 
 
-def _shown(name: str) -> str:
+def _sanitize_name(name: str) -> str:
     return first_line(clean(name.encode(errors="replace").decode()))

@@ -75,7 +75,7 @@ _DROPPED = frozenset(
         "images",
     }
 )
-_OF_REQUESTS = frozenset({"headers", "queryParams", "set", "add"})
+_HEADER_LISTS = frozenset({"headers", "queryParams", "set", "add"})
 """The lists of a Gateway's route whose entries are the names and values of headers or parameters."""
 _PLAIN = re.compile(r"(?!.*://)[\w./:-]*")
 _KEY_OF_DATA = re.compile(r"[^\n=]{0,253}")
@@ -122,36 +122,40 @@ class Scrubber:
             siblings(item)
         for item in items:
             kept = kept_fields.taken_from(item)
-            self._object(item)
+            self._scrub_object(item)
             for holder, key, value in kept:
-                holder[key] = self._address(value) if isinstance(value, str) else [*map(self._address, value)]
+                holder[key] = (
+                    self._scrub_address(value)
+                    if isinstance(value, str)
+                    else [*map(self._scrub_address, value)]
+                )
 
     def finish(self, logs: Iterable[Log] = ()) -> tuple[Log, ...]:
         """Redact the messages in the objects; return the redacted logs."""
         logs = tuple(logs)
         logged = "\n".join(f"{log.text}\n{log.errors}" for log in logs)
         self._drop_unconfirmed_hosts(logged)
-        whole = "\n".join({*(place[key] for place, key in self._texts), logged})
-        for token in tokens.repeated_in(whole, self._settings, (*self._names, *self._public)):
+        full_text = "\n".join({*(holder[key] for holder, key in self._texts), logged})
+        for token in tokens.repeated_in(full_text, self._settings, (*self._names, *self._public)):
             self._values.setdefault(token, "a setting")
         # Mask only values that occur: computing all encodings of thousands of values would take seconds.
         secrets = {
             value: name
             for value, name in self._values.items()
-            if value not in self._names and (value in whole or _encoded(value) in whole)
+            if value not in self._names and (value in full_text or _encode_base64_prefix(value) in full_text)
         }
         mask = Mask(secrets, {*self._names, *self._public}, self._kept.values())
-        queries = sorted((query for query in self._queries if query in whole), key=len, reverse=True)
+        queries = sorted((query for query in self._queries if query in full_text), key=len, reverse=True)
 
         def redacted(text: str) -> str:
             for query in queries:
                 text = re.sub(rf"(?<=[\w/]){re.escape(query)}(?![\w=&])", "", text)
             return mask.text(text)
 
-        done: dict[str, str] = {}
-        for place, key in self._texts:
-            text = place[key]
-            place[key] = done.get(text) or done.setdefault(text, redacted(text))
+        cache: dict[str, str] = {}
+        for holder, key in self._texts:
+            text = holder[key]
+            holder[key] = cache.get(text) or cache.setdefault(text, redacted(text))
         return tuple(replace(log, text=redacted(log.text), errors=redacted(log.errors)) for log in logs)
 
     def _drop_unconfirmed_hosts(self, logged: str) -> None:
@@ -162,35 +166,35 @@ class Scrubber:
             if not any(host.partition(".")[0] in unresolved for host in hosts):
                 holder[key] = without
 
-    def _object(self, item: JsonObject) -> None:
+    def _scrub_object(self, item: JsonObject) -> None:
         metadata, version = item["metadata"], str(item.get("apiVersion") or "v1")
-        managers = [_manager(entry) for entry in metadata.pop("managedFields", None) or ()]
+        managers = [_summarize_managed_fields(entry) for entry in metadata.pop("managedFields", None) or ()]
         if item["kind"] in {"Secret", "ConfigMap"} and version == "v1":
-            self._data(item)
+            self._scrub_data(item)
         for container in containers(template(item)) if item["kind"] in {"Deployment", "StatefulSet"} else ():
             if settings := data_paths.unmounted(container):
                 container[data_paths.FIELD] = settings
         self._public.update(str(container.get("image")) for container in containers(template(item)))
-        foreign = not _BUILT_IN.fullmatch(version)
-        of_backups = backup_tools.kept_values(item)
+        is_custom = not _BUILT_IN.fullmatch(version)
+        backup_values = backup_tools.kept_values(item)
         self._walk(metadata, free=False, prose=False)
         rest = {key: item[key] for key in item.keys() - {"apiVersion", "kind", "metadata", "status"}}
         if item["kind"] == "Event":
             self._walk(item, free=False, prose=False)
-        elif foreign or item["kind"] not in {"Secret", "ConfigMap"}:
-            self._walk(rest, free=foreign, prose=False)
+        elif is_custom or item["kind"] not in {"Secret", "ConfigMap"}:
+            self._walk(rest, free=is_custom, prose=False)
             item.update(rest)
             for key in _DROPPED & item.keys():
                 del item[key]
-        backup_tools.put_back(item, of_backups)
+        backup_tools.put_back(item, backup_values)
         if isinstance(item.get("status"), dict):
-            self._walk(item["status"], free=False, prose=foreign)
+            self._walk(item["status"], free=False, prose=is_custom)
         elif "status" in item:
             del item["status"]
         if managers and item["kind"] not in {"Pod", "Event"}:
             metadata["managedFields"] = managers
 
-    def _data(self, item: JsonObject) -> None:
+    def _scrub_data(self, item: JsonObject) -> None:
         if item["kind"] == "ConfigMap":
             if size := counts.notable_size(item):
                 item[counts.SIZE_FIELD] = size
@@ -198,43 +202,45 @@ class Scrubber:
                 item[corefile.FIELD] = refused
             item["data"] = dict(part(item, "data"))
             for key in item["data"]:
-                self._variable(item["data"], key, key)
+                self._scrub_variable(item["data"], key, key)
             item["data"].update(dict.fromkeys(item.pop("binaryData", None) or (), REDACTED))
             return
         if "data" not in item and "stringData" not in item:
             return
-        plain = {key: _decoded(str(value or "")) for key, value in part(item, "data").items()}
+        plain = {key: _decode_base64(str(value or "")) for key, value in part(item, "data").items()}
         plain.update((key, str(value)) for key, value in part(item, "stringData").items())
         item.pop("stringData", None)
         for key, value in plain.items():
-            self._learn(key, value, secret=True)
+            self._remember_secret(key, value, secret=True)
         if validity := public_facts(plain.get("tls.crt", "")):
             item["status"] = validity
-        if found := flaws(plain):
-            item[FIELD] = found
+        if value_flaws := flaws(plain):
+            item[FIELD] = value_flaws
         if wrong := port_variables.wrong_ports(
             self._directory, item["metadata"].get("namespace") or "", plain
         ):
             item[port_variables.FIELD] = {key: str(service) for key, service in wrong.items()}
         item["data"] = {key: value and REDACTED for key, value in plain.items()}
 
-    def _learn(self, name: str, value: str, *, secret: bool) -> None:
+    def _remember_secret(self, name: str, value: str, *, secret: bool) -> None:
         self._values.update(dict.fromkeys(_PASSWORD_IN_URL.findall(value[:_LONGEST_VALUE]), name))
-        telling = _SECRET_NAME.search(name) and "://" not in value and not _HARMLESS.fullmatch(value)
+        has_sensitive_name = (
+            _SECRET_NAME.search(name) and "://" not in value and not _HARMLESS.fullmatch(value)
+        )
         public = _PUBLIC_KEY.search(name) or value.startswith((REDACTED, "/", "-----BEGIN CERT", "$("))
         if (
-            (secret or telling)
+            (secret or has_sensitive_name)
             and not public
-            and (_SHORTEST_PASSWORD if telling else STRONG) <= len(value) <= _LONGEST_VALUE
+            and (_SHORTEST_PASSWORD if has_sensitive_name else STRONG) <= len(value) <= _LONGEST_VALUE
         ):
             self._values[value.strip()] = name
         if len(value) >= STRONG and not value.startswith((REDACTED, "-----BEGIN")):
             self._settings.add(value)
 
-    def _variable(self, holder: JsonObject, key: str, name: str) -> None:
+    def _scrub_variable(self, holder: JsonObject, key: str, name: str) -> None:
         """Scrub an environment variable or ConfigMap value, keeping its host even if no such Service exists."""
         value = str(holder[key])
-        holder[key] = reduced = self._setting(name, value)
+        holder[key] = reduced = self._scrub_setting(name, value)
         bare = () if _SECRET_NAME.search(name) else bare_addresses(name, value)
         if bare and reduced.startswith(REDACTED) and "//" not in reduced:
             holder[key] = " ".join((reduced, *(_url(host, port) for host, port in bare)))
@@ -243,41 +249,41 @@ class Scrubber:
             else:
                 self._unconfirmed.append((holder, key, reduced, [host for host, _ in bare]))
 
-    def _setting(self, name: str, value: str) -> str:
-        self._learn(name, value, secret=False)
+    def _scrub_setting(self, name: str, value: str) -> str:
+        self._remember_secret(name, value, secret=False)
         if _SECRET_NAME.search(name) and "://" not in value:
             return value and REDACTED
         if value not in self._reduced:
-            named = addresses(value, self._services)
-            self._public.update(host for host, _ in named)
-            hosts = (_url(host, port) for host, port in named)
+            endpoints = addresses(value, self._services)
+            self._public.update(host for host, _ in endpoints)
+            hosts = (_url(host, port) for host, port in endpoints)
             kept = " ".join((REDACTED, *hosts, *(f":{port}" for port in listening(value))))
             self._reduced[value] = value if _HARMLESS.fullmatch(value) else kept
         return self._reduced[value]
 
-    def _field(self, value: str) -> str:
+    def _scrub_field(self, value: str) -> str:
         """Redact the secrets in a kept field, and remember them because messages may repeat them."""
         kept = value if _PLAIN.fullmatch(value) else free_text.of_field(value)
         if kept != value:
-            self._learn("a setting", value, secret=False)
+            self._remember_secret("a setting", value, secret=False)
         return kept
 
-    def _address(self, value: str) -> str:
-        return kept_fields.without_login(self._field(value))
+    def _scrub_address(self, value: str) -> str:
+        return kept_fields.without_login(self._scrub_field(value))
 
-    def _request(self, request: JsonObject) -> None:
+    def _scrub_request(self, request: JsonObject) -> None:
         """Remove the query string of a probe or hook, and remember it because Events and logs repeat it."""
-        whole = str(request["path"])
-        path = re.split(r"[?#;]", whole, maxsplit=1)[0]
+        full_text = str(request["path"])
+        path = re.split(r"[?#;]", full_text, maxsplit=1)[0]
         request["path"] = free_text.without_long_tokens(path)
-        if request["path"] != whole:
-            self._settings.add(whole)
-        if query := whole[len(path) :]:
+        if request["path"] != full_text:
+            self._settings.add(full_text)
+        if query := full_text[len(path) :]:
             self._queries.add(query)
             for name, value in parse_qsl(query[1:]):
-                self._learn(name, value, secret=False)
+                self._remember_secret(name, value, secret=False)
 
-    def _words(self, words: Iterable[object], *, program: bool) -> Iterator[str]:
+    def _scrub_command(self, words: Iterable[object], *, program: bool) -> Iterator[str]:
         """Scrub a command line, keeping the program and the option names."""
         before, texts = "", [str(word) for word in words]
         self._values.update(dict.fromkeys(tokens.after_password_option(" ".join(texts)), "-p"))
@@ -285,38 +291,40 @@ class Scrubber:
             if program and not number and _PROGRAM.fullmatch(word):
                 yield word
             elif option := _OPTION.match(word):
-                yield option[0] + self._setting(option[0].rstrip("="), word[option.end() :])
+                yield option[0] + self._scrub_setting(option[0].rstrip("="), word[option.end() :])
             else:
-                yield self._setting(before if before.startswith("--") and "=" not in before else "", word)
+                yield self._scrub_setting(
+                    before if before.startswith("--") and "=" not in before else "", word
+                )
             before = word
 
     def _walk(self, node: JsonObject, *, free: bool, prose: bool) -> None:
         """Scrub a mapping recursively. `free` marks user-defined values, `prose` controller-written text."""
         for key, value in tuple(node.items()):
             if isinstance(value, str):
-                node[key] = self._string(node, key, free=free, prose=prose)
+                node[key] = self._scrub_string(node, key, free=free, prose=prose)
             elif key in _DROPPED and not (key == "values" and "operator" in node):
                 del node[key]
             elif isinstance(value, dict):
-                self._mapping(key, cast("JsonObject", value), free=free, prose=prose)
+                self._scrub_mapping(key, cast("JsonObject", value), free=free, prose=prose)
             elif isinstance(value, list):
-                node[key] = self._list(key, cast("list[Any]", value), free=free, prose=prose)
+                node[key] = self._scrub_list(key, cast("list[Any]", value), free=free, prose=prose)
 
-    def _string(self, node: JsonObject, key: str, *, free: bool, prose: bool) -> str:
+    def _scrub_string(self, node: JsonObject, key: str, *, free: bool, prose: bool) -> str:
         value: str = node[key]
         # Beside a remoteRef, a secretKey is the name of a key.
         if key == "secretKey" and "remoteRef" in node:
             return value
         if free and (not _KEPT_FIELD.fullmatch(key) or _is_a_secret(node, key)):
-            return self._setting(key, value)
+            return self._scrub_setting(key, value)
         if prose and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):
             return REDACTED
         if key in _TEXTS or "://" in value or (prose and not value.isalnum() and value[-1:] != "Z"):
             self._texts.append((node, key))
-            return value if key in _TEXTS else self._field(value)
-        return self._kept.get(value) or self._kept.setdefault(value, self._field(value))
+            return value if key in _TEXTS else self._scrub_field(value)
+        return self._kept.get(value) or self._kept.setdefault(value, self._scrub_field(value))
 
-    def _mapping(self, key: str, value: JsonObject, *, free: bool, prose: bool) -> None:
+    def _scrub_mapping(self, key: str, value: JsonObject, *, free: bool, prose: bool) -> None:
         if key == "annotations":
             value.pop("kubectl.kubernetes.io/last-applied-configuration", None)
             for name, text in value.items():
@@ -327,39 +335,39 @@ class Scrubber:
                     or names_volumes
                     or (NAMES_A_SECRET.fullmatch(name) and _OBJECT.fullmatch(str(text)))
                 ):
-                    value[name] = self._field(str(text))
+                    value[name] = self._scrub_field(str(text))
                     self._texts.append((value, name))
                 else:
-                    value[name] = self._setting(name, str(text))
+                    value[name] = self._scrub_setting(name, str(text))
         elif key in {"data", "env", "config"} and (free or prose):
-            value.update({name: self._setting(name, str(setting)) for name, setting in value.items()})
+            value.update({name: self._scrub_setting(name, str(setting)) for name, setting in value.items()})
         elif key not in {"labels", "matchLabels", "nodeSelector"}:
             if key == "httpGet" and value.get("path"):
-                self._request(value)
+                self._scrub_request(value)
             self._walk(value, free=free, prose=prose)
 
-    def _list(self, key: str, values: list[Any], *, free: bool, prose: bool) -> list[Any]:
+    def _scrub_list(self, key: str, values: list[Any], *, free: bool, prose: bool) -> list[Any]:
         if id(values) in self._walked:
             return values
         if key in _OFTEN_SHARED:
             self._walked[id(values)] = values
         if key in {"args", "command"}:
-            values[:] = self._words(values, program=key == "command")
+            values[:] = self._scrub_command(values, program=key == "command")
             return values
         for number, element in enumerate(values):
             if isinstance(element, dict):
                 entry = cast("JsonObject", element)
-                is_setting = key == "env" or key in _OF_REQUESTS or free or prose
+                is_setting = key == "env" or key in _HEADER_LISTS or free or prose
                 if is_setting and isinstance(entry.get("value"), str):
-                    self._variable(entry, "value", str(entry.get("name", "")))
+                    self._scrub_variable(entry, "value", str(entry.get("name", "")))
                 self._walk(entry, free=free, prose=prose)
             elif isinstance(element, list):
-                values[number] = self._list(key, cast("list[Any]", element), free=free, prose=prose)
+                values[number] = self._scrub_list(key, cast("list[Any]", element), free=free, prose=prose)
             elif isinstance(element, str) and prose and key == "validationErrors":
                 self._texts.append((values, number))
             elif isinstance(element, str):
                 is_kept = not (free or prose) or key == "values" or _KEPT_FIELD.fullmatch(key)
-                values[number] = self._field(element) if is_kept else self._setting(key, element)
+                values[number] = self._scrub_field(element) if is_kept else self._scrub_setting(key, element)
         return values
 
 
@@ -376,24 +384,24 @@ def _url(host: str, port: int) -> str:
     return f"//{host}:{port}" if port else f"//{host}"
 
 
-def _manager(entry: JsonObject) -> JsonObject:
+def _summarize_managed_fields(entry: JsonObject) -> JsonObject:
     """Reduce a managedFields entry to its manager, time and top two levels of fields."""
     fields = [
         f"{top[2:]}.{inner[2:]}"
-        for top, below in part(entry, "fieldsV1").items()
-        for inner in cast("JsonObject", below or {})
+        for top, children in part(entry, "fieldsV1").items()
+        for inner in cast("JsonObject", children or {})
         if inner.startswith("f:") and top != "f:status"
     ]
     kept = {key: entry[key] for key in ("manager", "time", "subresource", "fields") if key in entry}
     return {"fields": fields, **kept}
 
 
-def _decoded(value: str) -> str:
+def _decode_base64(value: str) -> str:
     try:
         return base64.b64decode(value, validate=True).decode(errors="replace")
     except ValueError:
         return value
 
 
-def _encoded(value: str) -> str:
+def _encode_base64_prefix(value: str) -> str:
     return base64.b64encode(value.encode(errors="replace")).decode()[:-4] or value

@@ -40,16 +40,16 @@ class Listing:
 
 def place_in_bundle(name: str) -> tuple[object_kinds.Kind | None, str, str]:
     """Return the kind of a bundle's file, its folder, and the rest of its name: mostly a namespace."""
-    folder, _, below = name.partition(RESOURCES)[2].rpartition(".")[0].partition("/")
-    return object_kinds.called(folder), folder, below
+    folder, _, namespace = name.partition(RESOURCES)[2].rpartition(".")[0].partition("/")
+    return object_kinds.called(folder), folder, namespace
 
 
 def listings(documents: Iterable[tuple[str, Any]]) -> list[Listing]:
     """Return the objects in each document, with their kinds."""
-    return [_listing(name, document) for name, document in documents]
+    return [_build_listing(name, document) for name, document in documents]
 
 
-def _listing(name: str, document: Any) -> Listing:
+def _build_listing(name: str, document: Any) -> Listing:
     top = table(document)
     # A custom resource may have a field of this name.
     has_items = "items" in top and not (table(top, "metadata").get("name") and "spec" in top)
@@ -68,28 +68,28 @@ def _listing(name: str, document: Any) -> Listing:
             if has_items and item:
                 listing.left_out.append((Omitted.WITHOUT_NAME, name))
             continue
-        own = {"kind": item.get("kind") or kind, "apiVersion": item.get("apiVersion") or version}
-        if not own["kind"] and (guess := object_kinds.of(item, name)):
-            own, listing.guessed = {"kind": guess.name, "apiVersion": guess.version}, True
-        if own["kind"]:
-            listing.items.append({**item, **own})
+        type_meta = {"kind": item.get("kind") or kind, "apiVersion": item.get("apiVersion") or version}
+        if not type_meta["kind"] and (guess := object_kinds.of(item, name)):
+            type_meta, listing.guessed = {"kind": guess.name, "apiVersion": guess.version}, True
+        if type_meta["kind"]:
+            listing.items.append({**item, **type_meta})
         else:
             listing.whole = False
-            place = f" in {name}" if name else ""
-            listing.left_out.append((Omitted.WITHOUT_KIND, f"{item['metadata']['name']}{place}"))
+            location = f" in {name}" if name else ""
+            listing.left_out.append((Omitted.WITHOUT_KIND, f"{item['metadata']['name']}{location}"))
     return listing
 
 
-def _is_stamped(item: JsonObject) -> bool:
+def _has_server_metadata(item: JsonObject) -> bool:
     # OpenShift gives the manifest of a static pod a uid.
     has_uid = item["metadata"].get("uid") and (item["kind"] != "Pod" or item.get("status"))
     return bool(created(item) or has_uid or (item["kind"] == "Event" and last_seen(item)))
 
 
-def _says_something(value: Any) -> bool:
+def _has_content(value: Any) -> bool:
     """Whether a status has any non-zero value. Manifest generators write only zeros and empty strings."""
     if isinstance(value, dict):
-        return any(map(_says_something, cast("JsonObject", value).values()))
+        return any(map(_has_content, cast("JsonObject", value).values()))
     return bool(value)
 
 
@@ -97,18 +97,21 @@ def _has_status(item: JsonObject) -> bool:
     status = item.get("status")
     # Zero replicas are a state too, unless a generator has left its mark.
     at_zero = status and item["kind"] in ALWAYS_WITH_STATUS and "creationTimestamp" not in item["metadata"]
-    return bool(at_zero) or _says_something(status)
+    return bool(at_zero) or _has_content(status)
 
 
 def are_manifests(items: Collection[JsonObject]) -> bool:
     """Whether the objects are manifests rather than live objects, which have a status or creation time."""
-    if any(_has_status(item) or (item.get("status") and _is_stamped(item) and _runs(item)) for item in items):
+    if any(
+        _has_status(item) or (item.get("status") and _has_server_metadata(item) and _always_has_status(item))
+        for item in items
+    ):
         return False
-    never_stored = not any(map(_is_stamped, items))
-    return any(_runs(item) or (never_stored and "spec" in item) for item in items)
+    never_stored = not any(map(_has_server_metadata, items))
+    return any(_always_has_status(item) or (never_stored and "spec" in item) for item in items)
 
 
-def _runs(item: JsonObject) -> bool:
+def _always_has_status(item: JsonObject) -> bool:
     return item["kind"] in ALWAYS_WITH_STATUS
 
 
@@ -117,18 +120,20 @@ def drop_manifests(every: Collection[Listing], omissions: Omissions) -> None:
 
     Hand-edited dumps have no UIDs or times at all. In those, only a workload without a status is a manifest.
     """
-    unstamped = [(listing, item) for listing in every for item in listing.items if not _is_stamped(item)]
+    unstamped = [
+        (listing, item) for listing in every for item in listing.items if not _has_server_metadata(item)
+    ]
     if not unstamped:
         return
-    shortened = [listing.file for listing, item in unstamped if _says_something(item.get("status"))]
-    stamped = [item for listing in every for item in listing.items if _is_stamped(item)]
+    shortened = [listing.file for listing, item in unstamped if _has_content(item.get("status"))]
+    stamped = [item for listing in every for item in listing.items if _has_server_metadata(item)]
     all_by_hand = not stamped or len(shortened) >= max(sum(map(_has_status, stamped)), 1)
     by_hand, manifests = set(shortened), set[int]()
     for listing, item in unstamped:
         if all_by_hand or listing.file in by_hand:
-            is_manifest = _runs(item) and not _has_status(item)
+            is_manifest = _always_has_status(item) and not _has_status(item)
         else:
-            is_manifest = not _says_something(item.get("status"))
+            is_manifest = not _has_content(item.get("status"))
         if is_manifest:
             manifests.add(id(item))
             omissions.add(Omitted.MANIFEST, str(ref_of(item)))
@@ -140,13 +145,13 @@ def drop_manifests(every: Collection[Listing], omissions: Omissions) -> None:
 
 def each_once(every: Iterable[Listing]) -> list[JsonObject]:
     """Return the objects without duplicates, keeping the newest version of each."""
-    found: dict[object, JsonObject] = {}
+    newest: dict[object, JsonObject] = {}
     for item in (item for listing in every for item in listing.items):
         metadata = item["metadata"]
         key = (ref_of(item), item["apiVersion"], metadata["uid"]) if metadata.get("uid") else id(item)
-        if key not in found or _version(found[key]) <= _version(item):
-            found[key] = item
-    return [*found.values()]
+        if key not in newest or _version(newest[key]) <= _version(item):
+            newest[key] = item
+    return [*newest.values()]
 
 
 def _version(item: JsonObject) -> tuple[int, str]:
@@ -159,15 +164,15 @@ def stated(every: Collection[Listing]) -> dict[str, set[str]]:
     complete = defaultdict[str, set[str]](set)
     namespaces = {item["metadata"].get("namespace") for listing in every for item in listing.items}
     for listing in (listing for listing in every if listing.whole):
-        of_bundle, _, below = place_in_bundle(listing.file)
-        if of_bundle and listing.kind:
-            complete[listing.kind].add(below or EVERYWHERE)
+        bundle_kind, _, namespace = place_in_bundle(listing.file)
+        if bundle_kind and listing.kind:
+            complete[listing.kind].add(namespace or EVERYWHERE)
         elif not listing.items:
-            named = object_kinds.named_by(listing.file.rpartition("/")[2])
-            kind = listing.kind or next((kind.name for kind in named), "")
-            places = [field for field in _FIELD.findall(listing.file) if field in namespaces]
-            if kind and places:
-                complete[kind].add(places[-1])
+            path_kinds = object_kinds.named_by(listing.file.rpartition("/")[2])
+            kind = listing.kind or next((kind.name for kind in path_kinds), "")
+            kind_namespaces = [field for field in _FIELD.findall(listing.file) if field in namespaces]
+            if kind and kind_namespaces:
+                complete[kind].add(kind_namespaces[-1])
     return complete
 
 
@@ -179,21 +184,25 @@ def complete(every: Collection[Listing], *, incomplete: bool) -> Mapping[str, se
         listing.is_list or listing.guessed for listing in with_objects
     )
     by_place = stated(every)
-    found = defaultdict[str, set[str]](set, {kind: set(places) for kind, places in by_place.items()})
+    namespaces_by_kind = defaultdict[str, set[str]](
+        set, {kind: set(kind_namespaces) for kind, kind_namespaces in by_place.items()}
+    )
     for listing in with_objects:
         for ref in map(ref_of, listing.items):
             single = not listing.is_list and not incomplete and (ref.kind == "Node" or not has_selection)
             if listing.whole or single:
-                found["Event" if ref.kind.startswith("Event.events.") else ref.kind].add(
+                namespaces_by_kind["Event" if ref.kind.startswith("Event.events.") else ref.kind].add(
                     ref.namespace or EVERYWHERE
                 )
     if not by_place and not incomplete:
-        spread(found)
-    return found
+        spread(namespaces_by_kind)
+    return namespaces_by_kind
 
 
 def spread(complete: Mapping[str, set[str]]) -> None:
     """Mark kinds seen in several namespaces as complete in all, since one kubectl call covers them all."""
-    namespaces = {place for places in complete.values() for place in places} - {EVERYWHERE}
-    for places in complete.values():
-        places.update(namespaces if len(places) > 1 else ())
+    namespaces = {location for kind_namespaces in complete.values() for location in kind_namespaces} - {
+        EVERYWHERE
+    }
+    for kind_namespaces in complete.values():
+        kind_namespaces.update(namespaces if len(kind_namespaces) > 1 else ())

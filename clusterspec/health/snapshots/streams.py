@@ -45,8 +45,8 @@ class Stream:
 
     def peek(self, count: int) -> bytes:
         """Return the next bytes without consuming them."""
-        while len(self._ahead) < count and (more := self._more(count - len(self._ahead))):
-            self._ahead += more
+        while len(self._ahead) < count and (chunk := self._read_chunk(count - len(self._ahead))):
+            self._ahead += chunk
         return self._ahead[:count]
 
     def read(self, count: int) -> bytes:
@@ -54,8 +54,8 @@ class Stream:
         content = io.BytesIO()
         content.write(self._ahead[:count])
         self._ahead = self._ahead[count:]
-        while content.tell() < count and (more := self._more(count - content.tell())):
-            content.write(more)
+        while content.tell() < count and (chunk := self._read_chunk(count - content.tell())):
+            content.write(chunk)
         self._position += content.tell()
         self.last = content.getvalue() if count <= tarfile.BLOCKSIZE else b""
         return content.getvalue()
@@ -71,7 +71,7 @@ class Stream:
         while self._position < position and self.read(min(CHUNK, position - self._position)):
             pass
 
-    def _more(self, count: int) -> bytes:
+    def _read_chunk(self, count: int) -> bytes:
         try:
             # Unlike read, read1 does not lose what it has unpacked before an error.
             return b"" if self.cut else self._source.read1(min(count, CHUNK))

@@ -32,13 +32,17 @@ def repeated_in(text: str, settings: Iterable[str], public: Iterable[str]) -> It
 
     public: the names of objects and hosts, which may have random parts too.
     """
-    known = {part for name in public for part in _PART.findall(name)}
-    words = {word for word in set(_WORD.findall(text)) if _is_token(word, known)}
+    public_parts = {part for name in public for part in _PART.findall(name)}
+    words = {word for word in set(_WORD.findall(text)) if _is_token(word, public_parts)}
     for setting in settings if words else ():
-        own = _WORD.findall(setting[:_SETTING_CHARACTERS])
-        yield from words.intersection(own)
+        setting_words = _WORD.findall(setting[:_SETTING_CHARACTERS])
+        yield from words.intersection(setting_words)
         # A complete value also matches inside a longer word, and may contain word separators.
-        if _SCALAR.fullmatch(setting) and any(_is_token(word, known) for word in own) and setting in text:
+        if (
+            _SCALAR.fullmatch(setting)
+            and any(_is_token(word, public_parts) for word in setting_words)
+            and setting in text
+        ):
             yield setting
 
 
@@ -51,8 +55,8 @@ def after_password_option(command: str) -> list[str]:
     ]
 
 
-def _is_token(word: str, known: Collection[str]) -> bool:
-    parts = [part for part in _PART.findall(word) if part not in known]
+def _is_token(word: str, public_parts: Collection[str]) -> bool:
+    parts = [part for part in _PART.findall(word) if part not in public_parts]
     if parts and (_GROUPS.fullmatch(word) or _SYMBOL_INSIDE.search(word)) and re.search(r"\d", word):
         return True
     return any(len(part) >= STRONG and _is_random(part) for part in parts)
