@@ -1,1 +1,1 @@
-"""Reads the objects of Kubernetes and of its common controllers: one reader for each thing."""
+"""Typed accessors for Kubernetes objects and the resources of common controllers."""

@@ -1,6 +1,6 @@
 """Reads the Applications and ApplicationSets of Argo CD.
 
-What is written when is that of Argo CD 3.1: `autoSync` in controller/appcontroller.go, and controller/{state,sync}.go.
+Status handling follows Argo CD 3.1: `autoSync` in controller/appcontroller.go, and controller/{state,sync}.go.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from clusterspec.kube.gitops import HEADS, AppliedObject, Stage, commit_of
 
 GROUP = "argoproj.io"
 KINDS = ("Application", f"Application.{GROUP}")
-"""As a `Ref` has it: with its group if another product has an Application of the same name."""
+"""The `Ref` kinds of an Application. The group is added if another product's Application collides."""
 SET = "ApplicationSet"
 MARKS = (f"argocd.{GROUP}/instance", f"argocd.{GROUP}/tracking-id")
 """The label and the annotation by which an object names its Application."""
@@ -36,7 +36,7 @@ def resources(item: JsonObject) -> list[AppliedObject]:
 
 
 def number_settings(item: JsonObject) -> None:
-    """Before an Application loses its values, number the sources in its status alike where they are equal."""
+    """Number the source settings in the status, so that they can still be compared after scrubbing."""
     application = Application(item)
     for entry in filter(None, (application.compared_to, application.result, *application.syncs)):
         entry[_SETTINGS] = application.settings(entry)
@@ -46,8 +46,8 @@ def number_settings(item: JsonObject) -> None:
 class Source:
     """A source of an Application at one revision.
 
-    url: as written, perhaps with a login. target: the branch, tag or version that it follows. chart: "" for one in Git.
-    revision: a commit, or the version of a chart; "" for none. fields: all of it.
+    `url` may contain credentials. `target` is the tracked branch, tag or version. `chart` is "" for a Git source.
+    `revision` is a commit, a chart version or "". `fields` is the raw source.
     """
 
     url: str
@@ -66,17 +66,17 @@ class Application:
 
     @property
     def compared(self) -> list[Source]:
-        """Its sources, at the revisions that the cluster was last compared with. A comparison that fails has none."""
+        """The sources at the last compared revisions. A failed comparison has no revisions."""
         return _sources(table(self.item, "spec"), self._sync)
 
     @property
     def applied(self) -> list[Source]:
-        """Its sources, at the last revisions that have succeeded. A comparison counts if nothing differs."""
+        """The sources at the last successful revisions. A comparison without differences counts as success."""
         return self._unless_synced(next(iter(self.syncs), dict[str, object]()))
 
     @property
     def attempted(self) -> list[Source]:
-        """Its sources, at the last revisions that it has tried."""
+        """The sources at the last attempted revisions."""
         return self._unless_synced(self.result)
 
     @property
@@ -86,7 +86,7 @@ class Application:
 
     @property
     def syncs(self) -> list[JsonObject]:
-        """The entries of its history, the latest first. A dry or a partial sync makes none."""
+        """The history entries, newest first. Dry runs and partial syncs add no entry."""
         return tables(table(self.item, "status").get("history"))[::-1]
 
     @property
@@ -96,12 +96,12 @@ class Application:
 
     @property
     def compared_at(self) -> str:
-        """When it last asked for the newest revision; "" if it never has."""
+        """The time of the last refresh; "" if there was none."""
         return str(table(self.item, "status").get("reconciledAt") or "")
 
     @property
     def result(self) -> JsonObject:
-        """What its last operation has done."""
+        """The sync result of the last operation."""
         return table(self.operation, "syncResult")
 
     @property
@@ -116,46 +116,46 @@ class Application:
 
     @property
     def differing(self) -> list[AppliedObject]:
-        """The objects that it declares otherwise than they are."""
+        """The objects whose live state differs from their manifests."""
         return [_object(entry) for entry in self._out_of_sync if not entry.get("requiresPruning")]
 
     @property
     def left_over(self) -> list[AppliedObject]:
-        """The objects that it no longer declares, unless they are meant to stay."""
+        """The objects that are no longer declared and require pruning."""
         entries = () if self._is_synced else self._out_of_sync
         return [_object(entry) for entry in entries if entry.get("requiresPruning")]
 
     @property
     def comparison_error(self) -> JsonObject:
-        """The condition by which it says that it could not make its manifests; {} if it could."""
+        """The ComparisonError condition if manifest generation failed; otherwise {}."""
         return {} if any(map(commit_of, _revisions(self._sync))) else condition(self.item, "ComparisonError")
 
     @property
     def is_automated(self) -> bool:
-        """Whether it syncs by itself."""
+        """Whether automated sync is enabled."""
         automated = table(self.item, "spec", "syncPolicy").get("automated")
         return automated is not None and table(automated).get("enabled") is not False
 
     @property
     def heals(self) -> bool:
-        """Whether it syncs the same revision again when an object differs."""
+        """Whether selfHeal is enabled."""
         return self._does("selfHeal")
 
     @property
     def attempts_to_heal(self) -> int:
-        """How often it has done so in a row."""
+        """The number of consecutive self-heal attempts."""
         count = self._asked.get("autoHealAttemptsCount")
         return count if isinstance(count, int) else 0
 
     @property
     def has_synced_all(self) -> bool:
-        """Whether its last whole sync, with the hooks, was of what it has last compared."""
+        """Whether the last full sync, including hooks, applied the last compared revision."""
         is_whole = self._phase == "Succeeded" and not self._was_not_whole
         return any(map(self._is_of_comparison, (*self.syncs[:1], *([self.result] if is_whole else ()))))
 
     @property
     def is_operation_overtaken(self) -> bool:
-        """Whether it has nothing to apply, and so will start no operation in place of one that has failed.
+        """Whether a failed operation is obsolete: nothing is left to sync, so no new operation will replace it.
 
         A hook is never compared, so the failure of one counts until the revision or the settings change.
         """
@@ -175,14 +175,14 @@ class Application:
         return [_without_defaults(_declared(one)) for one in every].index(_without_defaults(_declared(entry)))
 
     def stage(self, *, lags: bool) -> tuple[Stage, str]:
-        """Return how far it has come, and why. lags: it has not looked at the revision in question."""
+        """Return the sync stage and its reason. `lags` means that the revision has not been compared yet."""
         errors = [said["type"] for said in conditions(self.item) if str(said.get("type")).endswith("Error")]
         skips = table(self.item, "metadata", "annotations").get(f"argocd.{GROUP}/skip-reconcile")
         if str(skips).lower() in _TRUE:
             return "held", "it has the annotation skip-reconcile"
         if self._is_syncing:
             return "syncing", "it is syncing"
-        # This one keeps it from looking at any revision.
+        # An invalid spec prevents Argo CD from comparing any revision.
         if "InvalidSpecError" in errors:
             return "failed", "it fails with InvalidSpecError"
         if not self._sync.get("status") or self._has_new_settings:
@@ -201,9 +201,9 @@ class Application:
         if self._only_prunes and not self._does("prune"):
             return "applied", ""
         if is_tried and self._was_not_whole and not self.heals:
-            return "held", "its last sync was a dry run or partial, and it starts no other by itself"
+            return "held", "its last sync was a dry run or partial, and Argo CD will not sync again automatically"
         if not self.is_automated:
-            return "held", "it is OutOfSync, and syncs only by hand"
+            return "held", "it is OutOfSync, and automated sync is disabled"
         return "under way", "it has not been synced yet"
 
     def _unless_synced(self, status: JsonObject) -> list[Source]:
@@ -213,7 +213,7 @@ class Application:
         return _revisions(entry) == _revisions(self._sync) and self._has_same_settings(entry)
 
     def _has_same_settings(self, entry: JsonObject) -> bool:
-        """The values of a chart may change while its revision stays."""
+        """Whether an entry has the compared settings. Chart values can change without a new revision."""
         known = all(any(_declared(one)) for one in (entry, self.compared_to))
         return not known or self.settings(entry) == self.settings(self.compared_to)
 
@@ -255,13 +255,13 @@ class Application:
 
     @property
     def _was_not_whole(self) -> bool:
-        """If an operation is started by kubectl, the status keeps these fields of earlier ones too."""
+        """Whether the sync was partial or a dry run. One started with kubectl inherits these fields."""
         return bool(self._asked.get("dryRun") or self._asked.get("resources"))
 
 
 @dataclass(frozen=True, slots=True)
 class GitGenerator:
-    """A generator that makes an Application of each folder, or each file, that fits its patterns."""
+    """A generator that creates an Application for each directory or file that matches its patterns."""
 
     url: str
     target: str
@@ -271,7 +271,7 @@ class GitGenerator:
 
 
 def git_generators(node: JsonObject) -> Iterator[GitGenerator]:
-    """Yield those in the spec of an ApplicationSet, also from within a matrix or a merge."""
+    """Yield the Git generators of an ApplicationSet spec, including those in a matrix or merge."""
     for generator in tables(node.get("generators")):
         if git := table(generator, "git"):
             patterns = tables(git.get("directories")) or tables(git.get("files"))
@@ -295,12 +295,12 @@ def _has_failed(result: JsonObject) -> bool:
 
 
 def _declared(spec: JsonObject) -> list[JsonObject]:
-    """With `sources`, Argo CD ignores `source`, and writes `revisions` in the same order."""
+    """Return the declared sources. `sources` overrides `source` and has the same order as `revisions`."""
     return tables(spec.get("sources")) or [table(spec, "source")]
 
 
 def _without_defaults(node: object, *, is_value: bool = False) -> object:
-    """Argo CD leaves out what is empty when it copies a source; of a chart's values, only the nulls."""
+    """Drop empty values, as Argo CD does when it copies a source. In chart values, drop only nulls."""
     if isinstance(node, list):
         return [_without_defaults(member, is_value=is_value) for member in cast("list[Any]", node)]
     if not isinstance(node, dict):

@@ -1,4 +1,4 @@
-"""What the status of any object says of itself."""
+"""Reads the status conditions of any object."""
 
 from __future__ import annotations
 
@@ -18,6 +18,6 @@ def condition(item: JsonObject, name: str) -> JsonObject:
 
 
 def is_observed(item: JsonObject) -> bool:
-    """Whether its controller has written the status for its latest specification."""
+    """Whether an object's status reflects its latest generation."""
     observed = table(item, "status").get("observedGeneration") or 0
     return observed >= (table(item, "metadata").get("generation") or 0)

@@ -1,4 +1,4 @@
-"""The fields that readers of many kinds need: names, labels, and the values of Secrets and ConfigMaps."""
+"""Accessors for common fields: names, labels, and the values of Secrets and ConfigMaps."""
 
 from __future__ import annotations
 

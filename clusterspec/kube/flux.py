@@ -1,6 +1,6 @@
-"""Reads the objects of Flux.
+"""Typed accessors for Flux resources.
 
-The order in which a status is written is that of kustomize-controller 1.9.
+Assumptions about the order of status updates follow kustomize-controller 1.9.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ _RELEASE_SPACE = f"helm.{GROUP}/namespace"
 _ORIGIN = "org.opencontainers.image.revision"
 _LEAST_SEPARATORS = 3
 _LEAST_OF_INTERVAL = 0.95
-"""The controllers vary each interval by 5 %."""
+"""Flux controllers add up to 5% of jitter to each interval."""
 _NEVER_TOUCHED = (("reconcile", "disabled"), ("ssa", "ignore"))
 _EXEMPTIONS = {
     "apply": _NEVER_TOUCHED,
@@ -38,7 +38,7 @@ _EXEMPTIONS = {
 
 
 def exemption(item: JsonObject, action: Literal["apply", "update", "prune"]) -> str:
-    """Return the label or annotation by which a Kustomization leaves an object alone, such as "ssa: Ignore"."""
+    """Return the label or annotation that exempts an object from the action, such as "ssa: Ignore"."""
     marks = (table(item, "metadata", "labels"), table(item, "metadata", "annotations"))
     written = (
         (key, value, str(one.get(f"kustomize.{GROUP}/{key}")))
@@ -75,12 +75,12 @@ def inventory_entry(written: str) -> AppliedObject:
 
 
 def is_source(item: JsonObject) -> bool:
-    """Whether source-controller's group has this object."""
+    """Whether an object belongs to source-controller's API group."""
     return str(item.get("apiVersion")).startswith(f"source.{GROUP}/")
 
 
 def is_watched(item: JsonObject) -> bool:
-    """Whether each write of a ConfigMap or a Secret wakes those that take values from it."""
+    """Whether changing a ConfigMap or Secret triggers reconciliation of the resources that use it."""
     return table(item, "metadata", "labels").get("reconcile.fluxcd.io/watch") == "Enabled"
 
 
@@ -96,13 +96,13 @@ def branch(spec: JsonObject) -> str:
 
 @dataclass(frozen=True, slots=True, repr=False)
 class Resource:
-    """An object that a controller of Flux reconciles. item: empty if it is not known."""
+    """A Flux resource. `item` is empty if the object is unknown."""
 
     item: JsonObject
 
     @property
     def is_suspended(self) -> bool:
-        """Whether its controller leaves it alone."""
+        """Whether reconciliation is suspended."""
         return bool(table(self.item, "spec").get("suspend"))
 
     @property
@@ -112,7 +112,7 @@ class Resource:
 
     @property
     def ready(self) -> JsonObject:
-        """Its condition Ready, which may be of an earlier specification; empty if it has none."""
+        """The Ready condition, which may describe an earlier generation; empty if there is none."""
         return condition(self.item, "Ready")
 
     @property
@@ -129,17 +129,17 @@ class Resource:
 
     @property
     def last_request(self) -> str:
-        """The latest request to reconcile that it has served, as a Receiver sends it."""
+        """The last handled reconcile request, such as one from a Receiver."""
         return field(self.item, "status", "lastHandledReconcileAt")
 
     @property
     def has_seen_its_spec(self) -> bool:
-        """Whether its condition Ready is about its latest specification."""
+        """Whether the Ready condition describes the latest generation."""
         return self.ready.get("observedGeneration") in {table(self.item, "metadata").get("generation"), None}
 
     @property
     def reconciled(self) -> datetime | None:
-        """When its last reconciliation has ended; None during one."""
+        """When the last reconciliation ended; None while one is in progress."""
         return (
             _time(field(self.ready, "lastTransitionTime"))
             if self.ready.get("status") in {"True", "False"}
@@ -148,16 +148,16 @@ class Resource:
 
     @property
     def is_stalled(self) -> bool:
-        """Whether it is not tried again until its specification changes."""
+        """Whether Flux has stopped retrying until the spec changes."""
         return condition(self.item, "Stalled").get("status") == "True" and self.has_seen_its_spec
 
     @property
     def waits_for_dependency(self) -> bool:
-        """Whether it has not begun, because another one is not Ready."""
+        """Whether reconciliation is waiting for a dependency to become Ready."""
         return self.has_failed and self.ready.get("reason") == "DependencyNotReady"
 
     def neighbour(self, named: JsonObject, kind: str = "") -> Ref:
-        """Return the object of a reference in its specification. kind: unless that has one."""
+        """Resolve a reference in the spec. `kind` is the default if the reference has none."""
         namespace = field(named, "namespace") or field(self.item, "metadata", "namespace")
         return Ref(field(named, "kind") or kind, namespace, field(named, "name"))
 
@@ -169,28 +169,28 @@ class Source(Resource):
 
     @property
     def url(self) -> str:
-        """As written, perhaps with a login."""
+        """The source URL, which may contain credentials."""
         return field(self.item, "spec", "url")
 
     @property
     def branch(self) -> str:
-        """That which it follows; "" unless it is a GitRepository."""
+        """The tracked branch; "" unless this is a GitRepository."""
         return branch(table(self.item, "spec")) if self.item.get("kind") == "GitRepository" else ""
 
     @property
     def reference(self) -> str:
-        """What it follows, as a text that is equal for equal references."""
+        """The tracked Git or OCI reference as a normalized string."""
         named = sorted(table(self.item, "spec", "ref").items())
         return f"branch {self.branch}" if self.branch else ", ".join(f"{key} {value}" for key, value in named)
 
     @property
     def digest(self) -> str:
-        """Of what it has fetched."""
+        """The digest of the current artifact."""
         return field(self.item, "status", "artifact", "digest")
 
     @property
     def revision(self) -> str:
-        """Of what it has fetched; "" for nothing yet."""
+        """The revision of the current artifact; "" if nothing was fetched yet."""
         return field(self.item, "status", "artifact", "revision")
 
     @property
@@ -200,18 +200,18 @@ class Source(Resource):
 
     @property
     def artifact(self) -> str:
-        """The URL inside the cluster of what it has fetched."""
+        """The in-cluster URL of the current artifact."""
         return field(self.item, "status", "artifact", "url")
 
     @property
     def fetched(self) -> datetime | None:
-        """When it has fetched that."""
+        """When the artifact was last updated."""
         return _time(field(self.item, "status", "artifact", "lastUpdateTime"))
 
 
 @dataclass(frozen=True, slots=True)
 class Reconciliation:
-    """An entry of a Kustomization's history. origin: as of a `Source`. last: when it was last reconciled."""
+    """A Kustomization history entry. See `Source.origin`; `last` is the last reconciliation time."""
 
     revision: str
     origin: str
@@ -230,7 +230,7 @@ class Kustomization(Resource):
 
     @property
     def path(self) -> str:
-        """Its folder in that source, as written."""
+        """The value of `spec.path`."""
         return field(self.item, "spec", "path")
 
     @property
@@ -241,7 +241,7 @@ class Kustomization(Resource):
 
     @property
     def components(self) -> list[str]:
-        """The folders in its source that it adds to its own."""
+        """The paths of the kustomize components, relative to the source root."""
         named: list[object] = table(self.item, "spec").get("components") or []
         return [posixpath.join(self.path, str(folder)) for folder in named]
 
@@ -252,13 +252,13 @@ class Kustomization(Resource):
 
     @property
     def duration(self) -> timedelta:
-        """How long that has taken; no time before Flux 2.7."""
+        """The duration of the last reconciliation; zero before Flux 2.7."""
         latest = tables(table(self.item, "status").get("history"))[:1]
         return next((duration(entry.get("lastReconciledDuration")) for entry in latest), timedelta())
 
     @property
     def due(self) -> datetime | None:
-        """The earliest time at which it looks again by itself, after a success."""
+        """The earliest time of the next scheduled reconciliation; None unless the last one succeeded."""
         return (
             self.reconciled + self.interval * _LEAST_OF_INTERVAL
             if self.reconciled and self.is_ready
@@ -266,7 +266,7 @@ class Kustomization(Resource):
         )
 
     def is_overtaken(self, source: Source) -> bool:
-        """Whether its failure is about an earlier revision than its source has now."""
+        """Whether the reported failure concerns an older revision than the source's current one."""
         if not (self.has_failed and source.revision) or self.is_stalled or self.waits_for_dependency:
             return False
         if self.ready.get("reason") != "ArtifactFailed":
@@ -280,7 +280,7 @@ class Kustomization(Resource):
 
     @property
     def applied_origin(self) -> str:
-        """The revision from which the OCI artifact was built that it has applied; "" for another source."""
+        """The revision that the applied OCI artifact was built from; "" for other sources."""
         return field(self.item, "status", "lastAppliedOriginRevision")
 
     @property
@@ -301,14 +301,14 @@ class Kustomization(Resource):
         ]
 
     def stage(self, revision: str) -> tuple[Stage, str]:
-        """Return how far it has come with the revision of its source, and why. revision: "" if that is not known."""
+        """Return the stage of applying the source's `revision` ("" if unknown), and the reason."""
         item, ready = self.item, self.ready
         reason = ready.get("reason") if self.has_failed else None
         is_seen = is_observed(item)
         is_current = is_seen or ready.get("observedGeneration") == item["metadata"].get("generation")
         is_attempted = is_current and self.attempted == revision
         checks_health = condition(item, "Healthy").get("status") == "Unknown" or reason == "HealthCheckFailed"
-        # Without the right to list sources, its own word is all that there is.
+        # Without permission to list sources, rely on the Kustomization's own status.
         is_applied = (self.applied == revision and self.attempted in {revision, ""}) or (
             not revision and ready.get("status") == "True"
         )
@@ -319,8 +319,8 @@ class Kustomization(Resource):
         if reason == "DependencyNotReady":
             return "waiting", "it waits for a Kustomization that it depends on"
         if is_attempted and checks_health:
-            return "checking", "it waits for the health of its objects"
-        # A path or a source that does not exist ends the attempt before its revision is noted.
+            return "checking", "it is waiting for its health checks"
+        # If the path or source is missing, Flux fails before it records the attempted revision.
         ends_early = reason == "ArtifactFailed" or condition(item, "Stalled").get("status") == "True"
         if reason and (is_attempted or (is_current and ends_early)):
             return "failed", f"it fails with {reason}"
@@ -334,7 +334,7 @@ class Kustomization(Resource):
 
 @dataclass(frozen=True, slots=True)
 class Release:
-    """An entry of a HelmRelease's history. status: Helm's. chart: "NAME@VERSION". values: their digest."""
+    """A HelmRelease history entry. `chart` is "NAME@VERSION"; `values` is the digest of the values."""
 
     number: int
     status: str
@@ -355,7 +355,7 @@ class HelmRelease(Resource):
 
     @property
     def chart(self) -> Ref:
-        """The source that it names, or the HelmChart that is made of its template."""
+        """The source in `chartRef`, or the HelmChart generated from the chart template."""
         if named := table(self.item, "spec", "chartRef"):
             return self.neighbour(named)
         source, metadata = (
@@ -383,7 +383,7 @@ class HelmRelease(Resource):
         ]
 
     def has_tried(self, chart: Source) -> bool:
-        """Whether its last attempt was with what a source has now. The revision of a HelmChart is its version."""
+        """Whether the last attempt used the source's current revision, which for a HelmChart is its version."""
         digest = field(self.item, "status", "lastAttemptedRevisionDigest")
         version = field(self.item, "status", "lastAttemptedRevision")
         return (

@@ -1,4 +1,4 @@
-"""Reads the sources of Flux that are made of others, and the ArtifactGenerators of its source-watcher 2."""
+"""Reads Flux sources that are built from other sources, and source-watcher 2 ArtifactGenerators."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ class Derived(flux.Source):
 
     @property
     def includes(self) -> list[Include]:
-        """What a GitRepository adds to its own files."""
+        """The other repositories that a GitRepository includes."""
         every = [
             (entry, table(entry, "repository")) for entry in tables(table(self.item, "spec").get("include"))
         ]
@@ -53,7 +53,7 @@ class Derived(flux.Source):
 
     @property
     def revisions_read(self) -> set[str]:
-        """Those of the sources that a GitRepository has included, or that a HelmChart has last looked at."""
+        """The upstream revisions that a GitRepository included or that a HelmChart last observed."""
         included = tables(table(self.item, "status").get("includedArtifacts"))
         return {
             flux.field(self.item, "status", "observedSourceArtifactRevision"),
@@ -70,7 +70,7 @@ class Derived(flux.Source):
 
     @property
     def needs_new_version(self) -> bool:
-        """Whether it is a HelmChart that is packed anew only for another version of the chart."""
+        """Whether this is a HelmChart that is rebuilt only when the chart version changes."""
         return (
             self.item.get("kind") == "HelmChart"
             and flux.field(self.item, "spec", "reconcileStrategy") != "Revision"
@@ -78,7 +78,7 @@ class Derived(flux.Source):
 
 
 class Operation(NamedTuple):
-    """pattern: a path or a glob in the source. to: a path in the artifact, as written."""
+    """A copy operation. `pattern` is a path or glob in the source; `to` is a path in the artifact."""
 
     source: Ref
     pattern: str
@@ -93,19 +93,19 @@ class Generator(flux.Resource):
 
     @property
     def is_suspended(self) -> bool:
-        """It has no field for that, but an annotation."""
+        """Whether reconciliation is disabled. ArtifactGenerators use an annotation for this."""
         return (
             str(table(self.item, "metadata", "annotations").get(f"{GROUP}/reconcile")).lower() == "disabled"
         )
 
     @property
     def sources(self) -> dict[str, Ref]:
-        """By their aliases."""
+        """The input sources, by alias."""
         named = tables(table(self.item, "spec").get("sources"))
         return {str(entry.get("alias")): self.neighbour(entry) for entry in named}
 
     def operations(self, artifact: flux.Source) -> Iterator[Operation]:
-        """Yield those that fill one of its artifacts, whose labels have the captures of a `pathPattern`."""
+        """Yield an artifact's copy operations, substituting `pathPattern` captures from its labels."""
         metadata = table(artifact.item, "metadata")
 
         def filled(written: object) -> str:
@@ -121,11 +121,11 @@ class Generator(flux.Resource):
                     yield Operation(source, pattern, to, tuple(map(filled, copy.get("exclude") or ())))
 
     def has_generated(self, artifact: flux.Source, objects: Mapping[Ref, JsonObject]) -> bool:
-        """Whether one of its artifacts is made of what its sources among these objects have now."""
+        """Whether an artifact was generated from the current revisions of its sources in `objects`."""
         inputs = {alias: flux.Source(objects.get(ref, {})) for alias, ref in self.sources.items()}
         if self._has_read(inputs):
             return True
-        # It writes that digest last, and not at all if another of its artifacts fails.
+        # The controller writes the sources digest last, and not at all if another artifact fails.
         commit, commits = commit_of(artifact.origin), [commit_of(one.origin) for one in inputs.values()]
         if commit and (commit not in commits or len(commits) == 1):
             return commit in commits

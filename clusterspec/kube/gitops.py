@@ -1,4 +1,4 @@
-"""What Flux and Argo CD have in common: revisions, the stages of applying one, and the objects that were applied."""
+"""Concepts shared by Flux and Argo CD: revisions, sync stages and applied objects."""
 
 from __future__ import annotations
 
@@ -7,9 +7,14 @@ from dataclasses import dataclass
 from typing import Literal
 
 Stage = Literal["applied", "checking", "syncing", "under way", "waiting", "behind", "failed", "held"]
-"""checking: it has applied all, and waits for their health. syncing: an Application applies them wave by wave.
-waiting: for another Kustomization. behind: it has not looked at the revision, and will at its own interval.
-held: it is suspended, syncs only by hand, or depends on one that cannot become ready."""
+"""The progress of a Kustomization or an Application with a revision.
+
+checking: everything is applied, and health checks are running.
+syncing: an Application is applying its sync waves.
+waiting: a Kustomization is waiting for a dependency.
+behind: the revision will be picked up at the next interval.
+held: the object is suspended, is synced manually, or has a dependency that cannot become ready.
+"""
 HEADS = "refs/heads/"
 
 # main@sha1:0a1b…, or sha256:0a1b… of a bucket
@@ -36,7 +41,7 @@ class Revision:
 
     @classmethod
     def read(cls, written: object) -> Revision:
-        """Return that of a field in a status, which may be missing."""
+        """Parse a revision from a status field, which may be missing."""
         text = str(written or "")
         if not (found := _WITH_ALGORITHM.fullmatch(text) or _PLAIN.fullmatch(text)):
             return cls()
@@ -46,13 +51,13 @@ class Revision:
 
 
 def commit_of(revision: object) -> str:
-    """Return the commit in a revision; "" if it has none, as that of a chart or of an OCI artifact."""
+    """Return the commit hash in a revision; "" for a chart version or an OCI digest."""
     found = Revision.read(revision)
     return found.digest if found.algorithm == "sha1" and _COMMIT.fullmatch(found.digest) else ""
 
 
 def repository(url: object) -> str:
-    """Return "HOST/PATH" of an address, which is the same by HTTPS and by SSH, and has no login."""
+    """Normalize an HTTPS or SSH repository URL to "HOST/PATH", without credentials."""
     found = _ADDRESS.match(str(url or "").strip().lower())
     path = found["path"].strip("/").removesuffix(".git") if found else ""
     return f"{found['host']}/{path}" if found else ""

@@ -1,4 +1,4 @@
-"""The objects of a cluster at one moment, by kind and name: the one view from which they are read."""
+"""An index of a cluster's objects at one point in time, by kind and name."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.kube.fields import is_ours, occupies_node
 
 T = TypeVar("T")
 EVERYWHERE = "*"
-"""Among the namespaces in which a kind is complete: all of them."""
+"""The namespace wildcard in `Objects.complete`."""
 _HOMES: Mapping[str, str] = {
     kind: group
     for group, kinds in {
@@ -34,7 +34,7 @@ _HOMES: Mapping[str, str] = {
     }.items()
     for kind in kinds.split()
 }
-"""The group that may use the plain name of a kind. Longhorn has a Node, Knative a Service, k3s a HelmChart."""
+"""The API group that owns each unqualified kind. Longhorn also has a Node, and Knative a Service."""
 
 
 def kind_of(kind: str, api_version: str | None) -> str:
@@ -44,19 +44,19 @@ def kind_of(kind: str, api_version: str | None) -> str:
 
 
 def ref_of(item: JsonObject) -> Ref:
-    """Return the name of an object that has its kind."""
+    """Return the `Ref` of an object, which must have a `kind` field."""
     metadata = part(item, "metadata")
     kind = kind_of(item["kind"], item.get("apiVersion"))
     return Ref(kind, metadata.get("namespace") or "", metadata["name"])
 
 
 class Objects:
-    """They may have their values, also those of Secrets. Only a `health.Snapshot`, which has none, can be saved.
+    """Cluster objects that may contain secrets. Only the scrubbed `health.Snapshot` can be saved.
 
     Attributes:
-        taken: when; ages are counted from here.
-        namespace: the only one that was looked at; "" for all.
-        complete: for each kind, the namespaces in which it has all its objects. Elsewhere an absent one is unknown.
+        taken: the time of the listing, from which ages are calculated.
+        namespace: the namespace that was read; "" for all.
+        complete: for each kind, the fully listed namespaces. Elsewhere, a missing object may still exist.
         unread: why the API did not list a kind.
 
     """
@@ -96,7 +96,7 @@ class Objects:
         return self._kinds.get((kind, namespace), {})
 
     def all(self, kind: str, namespace: str | None = None) -> list[JsonObject]:
-        """As `of`, without their names."""
+        """Return the objects of a kind as a list."""
         return list(self.of(kind, namespace).values())
 
     def knows(self, kind: str, namespace: str = EVERYWHERE) -> bool:
@@ -108,7 +108,7 @@ class Objects:
         return ref not in self.objects and self.knows(ref.kind, ref.namespace)
 
     def derived(self, derive: Callable[[Self], T]) -> T:
-        """Return the result of a pure function of the objects, which is called only once."""
+        """Return `derive(self)`, cached. `derive` must be a pure function."""
         if derive not in self._derived:
             self._derived[derive] = derive(self)
         return cast("T", self._derived[derive])

@@ -1,4 +1,4 @@
-"""The ports at which the programs of Kubernetes listen by default."""
+"""The default ports of Kubernetes components."""
 
 API_PORT = 6443
 KUBELET_PORT = 10250

@@ -1,4 +1,4 @@
-"""Quantities of resources."""
+"""Parses Kubernetes resource quantities."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import kubernetes.utils
 
 
 def quantity(written: object) -> float:
-    """Return a quantity such as "500m" or "2Gi" as a number; nothing is 0."""
+    """Return a quantity such as "500m" or "2Gi" as a number; a missing value is 0."""
     return _parsed_quantity(str(written or 0))
 
 

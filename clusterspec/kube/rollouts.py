@@ -1,4 +1,4 @@
-"""Reads how far a workload has come with its latest template."""
+"""Reads the rollout progress of a workload."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ _TEMPLATE_GENERATION = "deprecated.daemonset.template.generation"
 
 @dataclass(frozen=True, slots=True, repr=False)
 class RolloutStatus:
-    """A workload, counted in pods. kind: the items of a list have none."""
+    """The pod counts of a workload. `kind` is separate because list items have no kind field."""
 
     kind: str
     item: JsonObject
 
     @property
     def desired(self) -> int:
-        """How many pods it should have; for a DaemonSet, the number of its nodes."""
+        """The desired number of pods; for a DaemonSet, the number of eligible nodes."""
         if self.kind == "DaemonSet":
             return table(self.item, "status").get("desiredNumberScheduled", 0)
         replicas = table(self.item, "spec").get("replicas")
@@ -30,27 +30,27 @@ class RolloutStatus:
 
     @property
     def existing(self) -> int:
-        """How many it has."""
+        """The number of existing pods."""
         return self._count("replicas", "currentNumberScheduled")
 
     @property
     def ready(self) -> int:
-        """How many are ready, of any template."""
+        """The number of ready pods of any revision."""
         return self._count("readyReplicas", "numberReady")
 
     @property
     def updated(self) -> int:
-        """How many have the latest template."""
+        """The number of pods with the latest template."""
         return self._count("updatedReplicas", "updatedNumberScheduled")
 
     @property
     def old(self) -> int:
-        """How many have an earlier template, whether or not they will be replaced; a node without a pod counts too."""
+        """The number of outdated pods. For a DaemonSet, this includes nodes without a pod."""
         return max((self.desired if self.kind == "DaemonSet" else self.existing) - self.updated, 0)
 
     @property
     def remaining(self) -> int:
-        """How many its controller will still replace or create by itself."""
+        """The number of pods that the controller will still replace or create automatically."""
         if self.is_paused or self.waits_for_deletion:
             return 0
         wanted = self.desired if self.kind == "DaemonSet" else max(self.desired, self.existing)
@@ -58,7 +58,7 @@ class RolloutStatus:
 
     @property
     def is_observed(self) -> bool:
-        """Whether these numbers are of its latest specification."""
+        """Whether the status reflects the latest generation."""
         return is_observed(self.item)
 
     @property
@@ -68,13 +68,13 @@ class RolloutStatus:
 
     @property
     def has_foreign_status(self) -> bool:
-        """Whether its status was written by no controller of Kubernetes, and so does not tell of a rollout."""
+        """Whether the status was not written by a Kubernetes controller, so it does not describe a rollout."""
         status = table(self.item, "status")
         return "observedGeneration" not in status and any(status.values())
 
     @property
     def is_paused(self) -> bool:
-        """Whether it is a Deployment that ignores new templates."""
+        """Whether the rollout is paused."""
         return bool(table(self.item, "spec").get("paused"))
 
     @property
@@ -104,15 +104,15 @@ class RolloutStatus:
 
     @property
     def revision(self) -> str:
-        """That of its latest template; "" if it does not say."""
+        """The revision of the latest pod template; "" if unknown."""
         annotations, status = table(self.item, "metadata", "annotations"), table(self.item, "status")
         if self.kind in {"Deployment", "DaemonSet"}:
-            # The generation of a DaemonSet also rises with a change beside its template.
+            # A DaemonSet's metadata.generation also increases with changes outside the pod template.
             return str(annotations.get(_REVISION if self.kind == "Deployment" else _TEMPLATE_GENERATION, ""))
         return str(status.get("currentPodHash" if self.kind == "Rollout" else "updateRevision") or "")
 
     def revision_of(self, pod: JsonObject, replica_set: JsonObject | None = None) -> str:
-        """Return that of one of its pods; "" if it does not say. A Deployment's pod has it by its ReplicaSet."""
+        """Return a pod's template revision, or "". For a Deployment, it comes from the ReplicaSet."""
         if self.kind == "Deployment":
             return str(table(replica_set, "metadata", "annotations").get(_REVISION, ""))
         by_kind = {"DaemonSet": "pod-template-generation", "Rollout": "rollouts-pod-template-hash"}
@@ -133,7 +133,7 @@ class RolloutStatus:
         return table(self.item, "status").get(of_daemon_set if self.kind == "DaemonSet" else field) or 0
 
     def _in_nodes(self, amount: object) -> int:
-        """Read 2 or "25%"; a DaemonSet rounds up."""
+        """Convert a count or a percentage such as "25%" to nodes, rounding up as DaemonSets do."""
         number = str(amount).removesuffix("%")
         if not number.isdecimal():
             return 0

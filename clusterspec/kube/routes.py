@@ -28,7 +28,7 @@ class Backend:
 
 @dataclass(frozen=True, slots=True)
 class IngressPath:
-    """One path of an Ingress. host: "" for any. type: its pathType. backend: None if that is no Service."""
+    """One Ingress path. `host` is "" for any, `type` is the pathType, `backend` is None unless a Service."""
 
     host: str
     path: str = "/"
@@ -37,7 +37,7 @@ class IngressPath:
 
     @property
     def match(self) -> Match:
-        """How its type has it compared; a controller may take it for a pattern nevertheless."""
+        """The match mode of the pathType. Some controllers treat the path as a pattern regardless."""
         return _MATCHES.get(self.type, "prefix")
 
 
@@ -45,7 +45,7 @@ class IngressPath:
 class Tls:
     """The TLS of an Ingress or an IngressRoute.
 
-    hosts: none for all of the route's. secret: "" for the controller's default certificate.
+    hosts: empty for all of the route's hosts. secret: "" for the controller's default certificate.
     """
 
     hosts: tuple[str, ...]
@@ -56,7 +56,7 @@ class Tls:
 class PathMatch:
     """One way in which a request matches a rule.
 
-    conditional: it also asks for a header, a method, a query or a client address. host: only Traefik's rules have one.
+    conditional: it also requires a header, a method, a query or a client address. host: only Traefik's rules have one.
     """
 
     path: str = "/"
@@ -67,10 +67,10 @@ class PathMatch:
 
 @dataclass(frozen=True, slots=True)
 class RouteRule:
-    """A rule of a route of Gateway API, or of an IngressRoute.
+    """A rule of a Gateway API route or an IngressRoute.
 
-    backends: the Services that get requests. forwards: it names a backend of any kind. filters: those of Gateway API,
-    also of its backends; or the references to Traefik's middlewares.
+    `backends` are the Services that receive requests. `forwards` means that the rule has a backend of any kind.
+    `filters` are the Gateway API filters of the rule and its backends, or Traefik middleware references.
     """
 
     name: str
@@ -81,12 +81,12 @@ class RouteRule:
 
 
 def covers(pattern: str, host: str) -> bool:
-    """Whether a name of an Ingress or a certificate stands for a host: its wildcard matches one label."""
+    """Whether an Ingress or certificate hostname matches a host. A wildcard matches one label."""
     return pattern == host or (pattern.startswith("*.") and host.partition(".")[2] == pattern[2:])
 
 
 def includes(pattern: str, host: str) -> bool:
-    """Whether a host name of Gateway API stands for a host: its wildcard matches several labels, and "" all."""
+    """Whether a Gateway API hostname matches a host. A wildcard matches several labels; "" matches all."""
     return pattern in {"", host} or (pattern.startswith("*.") and host.endswith(pattern[1:]))
 
 
@@ -109,7 +109,7 @@ def published(item: JsonObject) -> list[str]:
 
 
 def declared_class(item: JsonObject) -> str:
-    """Return the class in the field of an Ingress, which unlike the annotation needs an IngressClass."""
+    """Return `spec.ingressClassName`, which unlike the annotation requires an IngressClass."""
     return str(table(item, "spec").get("ingressClassName") or "")
 
 
@@ -130,7 +130,7 @@ def issuer(item: JsonObject) -> str:
 
 
 def tls(item: JsonObject) -> list[Tls]:
-    """Return the entries of an Ingress, or the one of an IngressRoute."""
+    """Return the TLS entries of an Ingress or an IngressRoute."""
     written = table(item, "spec").get("tls")
     entries = tables(written) or tables([written])
     return [
@@ -202,7 +202,7 @@ def ingress_route_rules(item: JsonObject) -> Iterator[RouteRule]:
 
 
 def parents(route: Ref, item: JsonObject) -> Iterator[tuple[Ref, JsonObject]]:
-    """Yield the Gateways and ListenerSets that a route names, each with its reference. A mesh's Service is none."""
+    """Yield a route's parent Gateways and ListenerSets with their parentRefs, skipping mesh Services."""
     for reference in tables(table(item, "spec").get("parentRefs")):
         if (kind := reference.get("kind") or "Gateway") in _PARENT_KINDS:
             namespace = str(reference.get("namespace") or route.namespace)
@@ -215,7 +215,7 @@ def declared_listeners(parent: JsonObject) -> list[JsonObject]:
 
 
 def is_named_by(reference: JsonObject, declared: JsonObject) -> bool:
-    """Whether a parentRef means a listener."""
+    """Whether a parentRef selects a listener."""
     by_name = reference.get("sectionName") in (None, "", declared.get("name"))
     return by_name and reference.get("port") in (None, declared.get("port"))
 

@@ -1,4 +1,4 @@
-"""Selectors of labels and fields: as objects have them, and as a request for a list has them."""
+"""Evaluates label and field selectors, both in objects and in list query strings."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def meets(requirement: JsonObject, labels: Mapping[str, str]) -> bool:
 
 
 def of_request(labels: str, fields: str) -> Callable[[JsonObject], bool] | None:
-    """Return the test for `labelSelector` and `fieldSelector`; None unless they only compare, or ask for a label."""
+    """Return a predicate for `labelSelector` and `fieldSelector`; None beyond =, != and existence tests."""
     by_label, by_field = _requirements(labels), _requirements(fields)
     if by_label is None or by_field is None:
         return None

@@ -1,4 +1,4 @@
-"""The hosts and paths of a rule of Traefik, such as Host(`wiki.example.org`) && PathPrefix(`/api`)."""
+"""Parses hosts and paths from a Traefik rule such as Host(`wiki.example.org`) && PathPrefix(`/api`)."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ class Alternative:
 
 
 def alternatives(rule: str) -> Iterator[Alternative]:
-    """Yield those that name a host. A rule that cannot be read has none."""
+    """Yield the alternatives of a rule that name a host. An invalid rule yields nothing."""
     try:
         found = _either(deque(_TOKEN.findall(rule)))
     except (IndexError, RecursionError):
@@ -66,7 +66,7 @@ def _both(tokens: deque[str]) -> list[_Terms]:
 def _operand(tokens: deque[str]) -> list[_Terms]:
     token = tokens.popleft()
     if token == _NEGATED:
-        # What a rule excludes is no host or path of it.
+        # A negated matcher contributes no host or path.
         _operand(tokens)
         return [((_NEGATED, ""),)]
     if token == "(":  # noqa: S105 - a token of the grammar
