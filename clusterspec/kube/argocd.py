@@ -32,7 +32,7 @@ def is_application(item: JsonObject) -> bool:
 
 def resources(item: JsonObject) -> list[AppliedObject]:
     """Return what an Application manages."""
-    return [*map(_object, Application(item).resources)]
+    return [*map(_parse_resource, Application(item).resources)]
 
 
 def number_settings(item: JsonObject) -> None:
@@ -72,12 +72,12 @@ class Application:
     @property
     def applied(self) -> list[Source]:
         """The sources at the last successful revisions. A comparison without differences counts as success."""
-        return self._unless_synced(next(iter(self.syncs), dict[str, object]()))
+        return self._select_sources(next(iter(self.syncs), dict[str, object]()))
 
     @property
     def attempted(self) -> list[Source]:
         """The sources at the last attempted revisions."""
-        return self._unless_synced(self.result)
+        return self._select_sources(self.result)
 
     @property
     def history(self) -> list[Source]:
@@ -117,13 +117,13 @@ class Application:
     @property
     def differing(self) -> list[AppliedObject]:
         """The objects whose live state differs from their manifests."""
-        return [_object(entry) for entry in self._out_of_sync if not entry.get("requiresPruning")]
+        return [_parse_resource(entry) for entry in self._out_of_sync if not entry.get("requiresPruning")]
 
     @property
     def left_over(self) -> list[AppliedObject]:
         """The objects that are no longer declared and require pruning."""
         entries = () if self._is_synced else self._out_of_sync
-        return [_object(entry) for entry in entries if entry.get("requiresPruning")]
+        return [_parse_resource(entry) for entry in entries if entry.get("requiresPruning")]
 
     @property
     def comparison_error(self) -> JsonObject:
@@ -139,19 +139,19 @@ class Application:
     @property
     def heals(self) -> bool:
         """Whether selfHeal is enabled."""
-        return self._does("selfHeal")
+        return self._has_sync_option("selfHeal")
 
     @property
     def attempts_to_heal(self) -> int:
         """The number of consecutive self-heal attempts."""
-        count = self._asked.get("autoHealAttemptsCount")
+        count = self._sync_request.get("autoHealAttemptsCount")
         return count if isinstance(count, int) else 0
 
     @property
     def has_synced_all(self) -> bool:
         """Whether the last full sync, including hooks, applied the last compared revision."""
-        is_whole = self._phase == "Succeeded" and not self._was_not_whole
-        return any(map(self._is_of_comparison, (*self.syncs[:1], *([self.result] if is_whole else ()))))
+        is_whole = self._phase == "Succeeded" and not self._was_partial
+        return any(map(self._matches_comparison, (*self.syncs[:1], *([self.result] if is_whole else ()))))
 
     @property
     def is_operation_overtaken(self) -> bool:
@@ -161,8 +161,10 @@ class Application:
         """
         if self._is_syncing or not (self._is_synced or self._only_prunes):
             return False
-        tried = _revisions(self.result) if self.result else _revisions(self._asked)
-        if any(tried) and (tried != _revisions(self._sync) or not self._has_same_settings(self.result)):
+        attempted_revisions = _revisions(self.result) if self.result else _revisions(self._sync_request)
+        if any(attempted_revisions) and (
+            attempted_revisions != _revisions(self._sync) or not self._has_same_settings(self.result)
+        ):
             return True
         failed = [entry for entry in tables(self.result.get("resources")) if _has_failed(entry)]
         return bool(failed) and not any(entry.get("hookType") for entry in failed)
@@ -171,12 +173,18 @@ class Application:
         """Return a number that is equal for entries of the status with equal sources; 0 for those of the spec."""
         if isinstance(number := entry.get(_SETTINGS), int):
             return number
-        every = (table(self.item, "spec"), self.compared_to, self.result, *self.syncs, entry)
-        return [_without_defaults(_declared(one)) for one in every].index(_without_defaults(_declared(entry)))
+        sections = (table(self.item, "spec"), self.compared_to, self.result, *self.syncs, entry)
+        return [_without_defaults(_list_declared_sources(section)) for section in sections].index(
+            _without_defaults(_list_declared_sources(entry))
+        )
 
     def stage(self, *, lags: bool) -> tuple[Stage, str]:
         """Return the sync stage and its reason. `lags` means that the revision has not been compared yet."""
-        errors = [said["type"] for said in conditions(self.item) if str(said.get("type")).endswith("Error")]
+        errors = [
+            app_condition["type"]
+            for app_condition in conditions(self.item)
+            if str(app_condition.get("type")).endswith("Error")
+        ]
         skips = table(self.item, "metadata", "annotations").get(f"argocd.{GROUP}/skip-reconcile")
         if str(skips).lower() in _TRUE:
             return "held", "it has the annotation skip-reconcile"
@@ -192,37 +200,42 @@ class Application:
         return ("failed", f"it fails with {errors[0]}") if errors else self._stage_of_sync()
 
     def _stage_of_sync(self) -> tuple[Stage, str]:
-        is_tried = self._is_of_comparison(self.result)
+        is_tried = self._matches_comparison(self.result)
         if is_tried and self._phase in {"Failed", "Error"} and not self.is_operation_overtaken:
             return "failed", "its sync has failed"
         # Argo CD syncs a revision once. What differs after a whole sync was changed by others, or awaits pruning.
         if self._is_synced or self.has_synced_all:
             return "applied", ""
-        if self._only_prunes and not self._does("prune"):
+        if self._only_prunes and not self._has_sync_option("prune"):
             return "applied", ""
-        if is_tried and self._was_not_whole and not self.heals:
-            return "held", "its last sync was a dry run or partial, and Argo CD will not sync again automatically"
+        if is_tried and self._was_partial and not self.heals:
+            return (
+                "held",
+                "its last sync was a dry run or partial, and Argo CD will not sync again automatically",
+            )
         if not self.is_automated:
             return "held", "it is OutOfSync, and automated sync is disabled"
         return "under way", "it has not been synced yet"
 
-    def _unless_synced(self, status: JsonObject) -> list[Source]:
+    def _select_sources(self, status: JsonObject) -> list[Source]:
         return self.compared if self._is_synced else _sources(table(self.item, "spec"), status)
 
-    def _is_of_comparison(self, entry: JsonObject) -> bool:
+    def _matches_comparison(self, entry: JsonObject) -> bool:
         return _revisions(entry) == _revisions(self._sync) and self._has_same_settings(entry)
 
     def _has_same_settings(self, entry: JsonObject) -> bool:
         """Whether an entry has the compared settings. Chart values can change without a new revision."""
-        known = all(any(_declared(one)) for one in (entry, self.compared_to))
+        known = all(any(_list_declared_sources(section)) for section in (entry, self.compared_to))
         return not known or self.settings(entry) == self.settings(self.compared_to)
 
-    def _does(self, switch: str) -> bool:
+    def _has_sync_option(self, switch: str) -> bool:
         return self.is_automated and table(self.item, "spec", "syncPolicy", "automated").get(switch) is True
 
     @property
     def _has_new_settings(self) -> bool:
-        known = all(any(_declared(one)) for one in (table(self.item, "spec"), self.compared_to))
+        known = all(
+            any(_list_declared_sources(section)) for section in (table(self.item, "spec"), self.compared_to)
+        )
         return known and self.settings(self.compared_to) != 0
 
     @property
@@ -250,13 +263,13 @@ class Application:
         return bool(self.item.get("operation")) or self._phase in {"Running", "Terminating"}
 
     @property
-    def _asked(self) -> JsonObject:
+    def _sync_request(self) -> JsonObject:
         return table(self.operation, "operation", "sync")
 
     @property
-    def _was_not_whole(self) -> bool:
+    def _was_partial(self) -> bool:
         """Whether the sync was partial or a dry run. One started with kubectl inherits these fields."""
-        return bool(self._asked.get("dryRun") or self._asked.get("resources"))
+        return bool(self._sync_request.get("dryRun") or self._sync_request.get("resources"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -286,7 +299,7 @@ def git_generators(node: JsonObject) -> Iterator[GitGenerator]:
             yield from git_generators(table(generator, nesting))
 
 
-def _object(entry: JsonObject) -> AppliedObject:
+def _parse_resource(entry: JsonObject) -> AppliedObject:
     return AppliedObject(*(str(entry.get(key) or "") for key in ("kind", "group", "namespace", "name")))
 
 
@@ -294,7 +307,7 @@ def _has_failed(result: JsonObject) -> bool:
     return result.get("status") == "SyncFailed" or result.get("hookPhase") in {"Failed", "Error"}
 
 
-def _declared(spec: JsonObject) -> list[JsonObject]:
+def _list_declared_sources(spec: JsonObject) -> list[JsonObject]:
     """Return the declared sources. `sources` overrides `source` and has the same order as `revisions`."""
     return tables(spec.get("sources")) or [table(spec, "source")]
 
@@ -312,8 +325,8 @@ def _without_defaults(node: object, *, is_value: bool = False) -> object:
     return {key: value for key, value in inner.items() if value or (is_value and value is not None)}
 
 
-def _target(written: object) -> str:
-    return str(written or DEFAULT_BRANCH).removeprefix(HEADS)
+def _target(revision: object) -> str:
+    return str(revision or DEFAULT_BRANCH).removeprefix(HEADS)
 
 
 def _sources(spec: JsonObject, status: JsonObject) -> list[Source]:
@@ -326,7 +339,7 @@ def _sources(spec: JsonObject, status: JsonObject) -> list[Source]:
             revision=revision or "",
             fields=source,
         )
-        for source, revision in zip_longest(_declared(spec), _revisions(status))
+        for source, revision in zip_longest(_list_declared_sources(spec), _revisions(status))
         if source is not None
     ]
 

@@ -26,8 +26,8 @@ RELEASE = f"helm.{GROUP}/name"
 APPLIERS = ("HelmRelease", "Kustomization")
 _RELEASE_SPACE = f"helm.{GROUP}/namespace"
 _ORIGIN = "org.opencontainers.image.revision"
-_LEAST_SEPARATORS = 3
-_LEAST_OF_INTERVAL = 0.95
+_MIN_SEPARATORS = 3
+_MIN_INTERVAL_FACTOR = 0.95
 """Flux controllers add up to 5% of jitter to each interval."""
 _NEVER_TOUCHED = (("reconcile", "disabled"), ("ssa", "ignore"))
 _EXEMPTIONS = {
@@ -40,12 +40,12 @@ _EXEMPTIONS = {
 def exemption(item: JsonObject, action: Literal["apply", "update", "prune"]) -> str:
     """Return the label or annotation that exempts an object from the action, such as "ssa: Ignore"."""
     marks = (table(item, "metadata", "labels"), table(item, "metadata", "annotations"))
-    written = (
-        (key, value, str(one.get(f"kustomize.{GROUP}/{key}")))
-        for one in marks
+    candidates = (
+        (key, value, str(mapping.get(f"kustomize.{GROUP}/{key}")))
+        for mapping in marks
         for key, value in _EXEMPTIONS[action]
     )
-    return next((f"{key}: {said}" for key, value, said in written if said.lower() == value), "")
+    return next((f"{key}: {actual}" for key, value, actual in candidates if actual.lower() == value), "")
 
 
 def kustomization_of(labels: Mapping[str, str]) -> Ref | None:
@@ -64,12 +64,12 @@ def applier(item: JsonObject) -> Ref | None:
 def inventory(item: JsonObject) -> list[AppliedObject]:
     """Return what a Kustomization or a HelmRelease has applied."""
     ids = (str(entry.get("id")) for entry in tables(table(item, "status", "inventory").get("entries")))
-    return [inventory_entry(written) for written in ids if written.count("_") >= _LEAST_SEPARATORS]
+    return [inventory_entry(entry_id) for entry_id in ids if entry_id.count("_") >= _MIN_SEPARATORS]
 
 
-def inventory_entry(written: str) -> AppliedObject:
+def inventory_entry(timestamp: str) -> AppliedObject:
     """Read an id such as shop_web_apps_Deployment, which has "__" for a colon of the name."""
-    namespace, _, rest = written.partition("_")
+    namespace, _, rest = timestamp.partition("_")
     name, group, kind = rest.rsplit("_", 2)
     return AppliedObject(kind, group, namespace, name.replace("__", ":"))
 
@@ -141,7 +141,7 @@ class Resource:
     def reconciled(self) -> datetime | None:
         """When the last reconciliation ended; None while one is in progress."""
         return (
-            _time(field(self.ready, "lastTransitionTime"))
+            _parse_time(field(self.ready, "lastTransitionTime"))
             if self.ready.get("status") in {"True", "False"}
             else None
         )
@@ -156,10 +156,10 @@ class Resource:
         """Whether reconciliation is waiting for a dependency to become Ready."""
         return self.has_failed and self.ready.get("reason") == "DependencyNotReady"
 
-    def neighbour(self, named: JsonObject, kind: str = "") -> Ref:
+    def neighbour(self, entries: JsonObject, kind: str = "") -> Ref:
         """Resolve a reference in the spec. `kind` is the default if the reference has none."""
-        namespace = field(named, "namespace") or field(self.item, "metadata", "namespace")
-        return Ref(field(named, "kind") or kind, namespace, field(named, "name"))
+        namespace = field(entries, "namespace") or field(self.item, "metadata", "namespace")
+        return Ref(field(entries, "kind") or kind, namespace, field(entries, "name"))
 
 
 class Source(Resource):
@@ -180,8 +180,10 @@ class Source(Resource):
     @property
     def reference(self) -> str:
         """The tracked Git or OCI reference as a normalized string."""
-        named = sorted(table(self.item, "spec", "ref").items())
-        return f"branch {self.branch}" if self.branch else ", ".join(f"{key} {value}" for key, value in named)
+        entries = sorted(table(self.item, "spec", "ref").items())
+        return (
+            f"branch {self.branch}" if self.branch else ", ".join(f"{key} {value}" for key, value in entries)
+        )
 
     @property
     def digest(self) -> str:
@@ -206,7 +208,7 @@ class Source(Resource):
     @property
     def fetched(self) -> datetime | None:
         """When the artifact was last updated."""
-        return _time(field(self.item, "status", "artifact", "lastUpdateTime"))
+        return _parse_time(field(self.item, "status", "artifact", "lastUpdateTime"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -236,14 +238,14 @@ class Kustomization(Resource):
     @property
     def dependencies(self) -> list[Ref]:
         """The Kustomizations that must be Ready before it."""
-        named = tables(table(self.item, "spec").get("dependsOn"))
-        return [self.neighbour(entry, "Kustomization") for entry in named]
+        entries = tables(table(self.item, "spec").get("dependsOn"))
+        return [self.neighbour(entry, "Kustomization") for entry in entries]
 
     @property
     def components(self) -> list[str]:
         """The paths of the kustomize components, relative to the source root."""
-        named: list[object] = table(self.item, "spec").get("components") or []
-        return [posixpath.join(self.path, str(folder)) for folder in named]
+        entries: list[object] = table(self.item, "spec").get("components") or []
+        return [posixpath.join(self.path, str(folder)) for folder in entries]
 
     @property
     def substitutes_from(self) -> list[Ref]:
@@ -260,7 +262,7 @@ class Kustomization(Resource):
     def due(self) -> datetime | None:
         """The earliest time of the next scheduled reconciliation; None unless the last one succeeded."""
         return (
-            self.reconciled + self.interval * _LEAST_OF_INTERVAL
+            self.reconciled + self.interval * _MIN_INTERVAL_FACTOR
             if self.reconciled and self.is_ready
             else None
         )
@@ -295,7 +297,7 @@ class Kustomization(Resource):
             Reconciliation(
                 field(entry, "metadata", "revision"),
                 field(entry, "metadata", "originRevision") or field(entry, "metadata", "revision"),
-                _time(field(entry, "lastReconciled")),
+                _parse_time(field(entry, "lastReconciled")),
             )
             for entry in tables(table(self.item, "status").get("history"))
         ]
@@ -356,8 +358,8 @@ class HelmRelease(Resource):
     @property
     def chart(self) -> Ref:
         """The source in `chartRef`, or the HelmChart generated from the chart template."""
-        if named := table(self.item, "spec", "chartRef"):
-            return self.neighbour(named)
+        if reference := table(self.item, "spec", "chartRef"):
+            return self.neighbour(reference)
         source, metadata = (
             table(self.item, "spec", "chart", "spec", "sourceRef"),
             table(self.item, "metadata"),
@@ -371,8 +373,8 @@ class HelmRelease(Resource):
     @property
     def values_from(self) -> list[tuple[Ref, str]]:
         """The ConfigMaps and Secrets with its values, each with the key."""
-        named = tables(table(self.item, "spec").get("valuesFrom"))
-        return [(self.neighbour(entry), field(entry, "valuesKey") or "values.yaml") for entry in named]
+        entries = tables(table(self.item, "spec").get("valuesFrom"))
+        return [(self.neighbour(entry), field(entry, "valuesKey") or "values.yaml") for entry in entries]
 
     @property
     def dependencies(self) -> list[Ref]:
@@ -419,5 +421,5 @@ def field(holder: JsonObject, *keys: str) -> str:
     return str(table(holder, *keys[:-1]).get(keys[-1]) or "")
 
 
-def _time(written: str) -> datetime | None:
-    return datetime.fromisoformat(written) if written else None
+def _parse_time(timestamp: str) -> datetime | None:
+    return datetime.fromisoformat(timestamp) if timestamp else None

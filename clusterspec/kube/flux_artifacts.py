@@ -39,16 +39,16 @@ class Derived(flux.Source):
     @property
     def includes(self) -> list[Include]:
         """The other repositories that a GitRepository includes."""
-        every = [
+        entries = [
             (entry, table(entry, "repository")) for entry in tables(table(self.item, "spec").get("include"))
         ]
         return [
             Include(
-                self.neighbour(named, "GitRepository"),
+                self.neighbour(repository, "GitRepository"),
                 flux.field(entry, "fromPath"),
-                flux.field(entry, "toPath") or flux.field(named, "name"),
+                flux.field(entry, "toPath") or flux.field(repository, "name"),
             )
-            for entry, named in every
+            for entry, repository in entries
         ]
 
     @property
@@ -57,7 +57,7 @@ class Derived(flux.Source):
         included = tables(table(self.item, "status").get("includedArtifacts"))
         return {
             flux.field(self.item, "status", "observedSourceArtifactRevision"),
-            *(flux.field(one, "revision") for one in included),
+            *(flux.field(artifact, "revision") for artifact in included),
         } - {""}
 
     @property
@@ -101,15 +101,17 @@ class Generator(flux.Resource):
     @property
     def sources(self) -> dict[str, Ref]:
         """The input sources, by alias."""
-        named = tables(table(self.item, "spec").get("sources"))
-        return {str(entry.get("alias")): self.neighbour(entry) for entry in named}
+        entries = tables(table(self.item, "spec").get("sources"))
+        return {str(entry.get("alias")): self.neighbour(entry) for entry in entries}
 
     def operations(self, artifact: flux.Source) -> Iterator[Operation]:
         """Yield an artifact's copy operations, substituting `pathPattern` captures from its labels."""
         metadata = table(artifact.item, "metadata")
 
-        def filled(written: object) -> str:
-            return _CAPTURE.sub(lambda found: table(metadata, "labels").get(found[1], found[0]), str(written))
+        def filled(template: object) -> str:
+            return _CAPTURE.sub(
+                lambda match: table(metadata, "labels").get(match[1], match[0]), str(template)
+            )
 
         for output in tables(table(self.item, "spec").get("artifacts")):
             for copy in (
@@ -126,11 +128,13 @@ class Generator(flux.Resource):
         if self._has_read(inputs):
             return True
         # The controller writes the sources digest last, and not at all if another artifact fails.
-        commit, commits = commit_of(artifact.origin), [commit_of(one.origin) for one in inputs.values()]
+        commit, commits = commit_of(artifact.origin), [commit_of(source.origin) for source in inputs.values()]
         if commit and (commit not in commits or len(commits) == 1):
             return commit in commits
-        written = artifact.fetched
-        return written is not None and all(one.fetched and one.fetched < written for one in inputs.values())
+        updated_at = artifact.fetched
+        return updated_at is not None and all(
+            source.fetched and source.fetched < updated_at for source in inputs.values()
+        )
 
     def _has_read(self, sources: Mapping[str, flux.Source]) -> bool:
         """Whether its status has the digest of these sources, by their aliases, as they are now."""

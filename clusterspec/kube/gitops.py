@@ -43,24 +43,28 @@ class Revision:
     def read(cls, written: object) -> Revision:
         """Parse a revision from a status field, which may be missing."""
         text = str(written or "")
-        if not (found := _WITH_ALGORITHM.fullmatch(text) or _PLAIN.fullmatch(text)):
+        if not (match := _WITH_ALGORITHM.fullmatch(text) or _PLAIN.fullmatch(text)):
             return cls()
         # A source with spec.ref.name has the whole reference in its revisions.
-        reference = (found["reference"] or "").removeprefix(HEADS)
-        return cls(reference, found.groupdict().get("algorithm", "sha1"), found["digest"])
+        reference = (match["reference"] or "").removeprefix(HEADS)
+        return cls(reference, match.groupdict().get("algorithm", "sha1"), match["digest"])
 
 
 def commit_of(revision: object) -> str:
     """Return the commit hash in a revision; "" for a chart version or an OCI digest."""
-    found = Revision.read(revision)
-    return found.digest if found.algorithm == "sha1" and _COMMIT.fullmatch(found.digest) else ""
+    parsed_revision = Revision.read(revision)
+    return (
+        parsed_revision.digest
+        if parsed_revision.algorithm == "sha1" and _COMMIT.fullmatch(parsed_revision.digest)
+        else ""
+    )
 
 
 def repository(url: object) -> str:
     """Normalize an HTTPS or SSH repository URL to "HOST/PATH", without credentials."""
-    found = _ADDRESS.match(str(url or "").strip().lower())
-    path = found["path"].strip("/").removesuffix(".git") if found else ""
-    return f"{found['host']}/{path}" if found else ""
+    match = _ADDRESS.match(str(url or "").strip().lower())
+    path = match["path"].strip("/").removesuffix(".git") if match else ""
+    return f"{match['host']}/{path}" if match else ""
 
 
 @dataclass(frozen=True, slots=True)

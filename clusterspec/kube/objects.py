@@ -14,7 +14,7 @@ from clusterspec.kube.fields import is_ours, occupies_node
 T = TypeVar("T")
 EVERYWHERE = "*"
 """The namespace wildcard in `Objects.complete`."""
-_HOMES: Mapping[str, str] = {
+_DEFAULT_GROUPS: Mapping[str, str] = {
     kind: group
     for group, kinds in {
         "": "ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolume PersistentVolumeClaim Pod "
@@ -40,7 +40,7 @@ _HOMES: Mapping[str, str] = {
 def kind_of(kind: str, api_version: str | None) -> str:
     """Return the kind as a `Ref` has it. api_version: "apps/v1"; None if a reference does not say."""
     group = (api_version or "").rpartition("/")[0]
-    return kind if not api_version or _HOMES.get(kind, group) == group else f"{kind}.{group}"
+    return kind if not api_version or _DEFAULT_GROUPS.get(kind, group) == group else f"{kind}.{group}"
 
 
 def ref_of(item: JsonObject) -> Ref:
@@ -71,7 +71,7 @@ class Objects:
         unread: Mapping[str, str] | None = None,
     ) -> None:
         self.taken, self.namespace, self.unread = taken, namespace, dict(unread or {})
-        self.complete = {kind: frozenset(places) for kind, places in complete.items()}
+        self.complete = {kind: frozenset(namespaces) for kind, namespaces in complete.items()}
         self.objects: dict[Ref, JsonObject] = {}
         self._kinds = defaultdict[tuple[str, str | None], dict[Ref, JsonObject]](dict)
         self._derived: dict[object, Any] = {}
@@ -116,11 +116,11 @@ class Objects:
 
 def without_ours(objects: Objects) -> Objects:
     """Return the objects without those that scenarios create: `snapshot.derived(without_ours)`."""
-    theirs = [item for item in objects.objects.values() if not is_ours(item)]
-    if len(theirs) == len(objects.objects):
+    remaining_items = [item for item in objects.objects.values() if not is_ours(item)]
+    if len(remaining_items) == len(objects.objects):
         return objects
     return Objects(
-        theirs, objects.taken, objects.complete, namespace=objects.namespace, unread=objects.unread
+        remaining_items, objects.taken, objects.complete, namespace=objects.namespace, unread=objects.unread
     )
 
 

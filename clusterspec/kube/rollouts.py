@@ -90,17 +90,17 @@ class RolloutStatus:
     @property
     def partition(self) -> int:
         """How many pods of a StatefulSet keep their template."""
-        return self._rolling.get("partition") or 0
+        return self._rolling_update.get("partition") or 0
 
     @property
     def max_surge(self) -> int:
         """On how many nodes a DaemonSet may have an old and a new pod."""
-        return self._in_nodes(self._rolling.get("maxSurge", 0))
+        return self._resolve_node_count(self._rolling_update.get("maxSurge", 0))
 
     @property
     def max_unavailable(self) -> int:
         """How many nodes of a DaemonSet without a surge may lack an available pod."""
-        return max(1, self._in_nodes(self._rolling.get("maxUnavailable", 1)))
+        return max(1, self._resolve_node_count(self._rolling_update.get("maxUnavailable", 1)))
 
     @property
     def revision(self) -> str:
@@ -122,17 +122,17 @@ class RolloutStatus:
 
     def is_outdated(self, pod: JsonObject, replica_set: JsonObject | None = None) -> bool:
         """Whether one of its pods is known to have an earlier template."""
-        own, wanted = self.revision_of(pod, replica_set), self.revision
-        return bool(own and wanted) and own != wanted
+        pod_revision, wanted = self.revision_of(pod, replica_set), self.revision
+        return bool(pod_revision and wanted) and pod_revision != wanted
 
     @property
-    def _rolling(self) -> JsonObject:
+    def _rolling_update(self) -> JsonObject:
         return table(self.item, "spec", "updateStrategy", "rollingUpdate")
 
-    def _count(self, field: str, of_daemon_set: str) -> int:
-        return table(self.item, "status").get(of_daemon_set if self.kind == "DaemonSet" else field) or 0
+    def _count(self, field: str, daemon_set_field: str) -> int:
+        return table(self.item, "status").get(daemon_set_field if self.kind == "DaemonSet" else field) or 0
 
-    def _in_nodes(self, amount: object) -> int:
+    def _resolve_node_count(self, amount: object) -> int:
         """Convert a count or a percentage such as "25%" to nodes, rounding up as DaemonSets do."""
         number = str(amount).removesuffix("%")
         if not number.isdecimal():

@@ -97,7 +97,7 @@ def hosts(item: JsonObject) -> list[str]:
     return [
         *(str(rule["host"]) for rule in tables(spec.get("rules")) if rule.get("host")),
         *map(str, spec.get("hostnames") or ()),
-        *(way.host for match in matches for way in traefik_rules.alternatives(match)),
+        *(alternative.host for match in matches for alternative in traefik_rules.alternatives(match)),
     ]
 
 
@@ -131,8 +131,8 @@ def issuer(item: JsonObject) -> str:
 
 def tls(item: JsonObject) -> list[Tls]:
     """Return the TLS entries of an Ingress or an IngressRoute."""
-    written = table(item, "spec").get("tls")
-    entries = tables(written) or tables([written])
+    tls_spec = table(item, "spec").get("tls")
+    entries = tables(tls_spec) or tables([tls_spec])
     return [
         Tls(tuple(map(str, entry.get("hosts") or ())), str(entry.get("secretName") or ""))
         for entry in entries
@@ -142,10 +142,12 @@ def tls(item: JsonObject) -> list[Tls]:
 def tls_secrets(item: JsonObject) -> dict[str, str]:
     """Return the name of the Secret for each host of an Ingress that has TLS; a host may be a wildcard."""
     entries = tls(item)
-    named = {host: entry.secret for entry in entries for host in entry.hosts}
-    for_the_rest = [entry.secret for entry in entries if not entry.hosts]
-    rest = (host for host in hosts(item) if not any(covers(name, host) for name in named))
-    return {**named, **dict.fromkeys(rest, for_the_rest[0])} if for_the_rest else named
+    secret_by_host = {host: entry.secret for entry in entries for host in entry.hosts}
+    default_secrets = [entry.secret for entry in entries if not entry.hosts]
+    rest = (host for host in hosts(item) if not any(covers(name, host) for name in secret_by_host))
+    return (
+        {**secret_by_host, **dict.fromkeys(rest, default_secrets[0])} if default_secrets else secret_by_host
+    )
 
 
 def ingress_paths(item: JsonObject, *, with_default: bool = False) -> Iterator[IngressPath]:
@@ -153,15 +155,15 @@ def ingress_paths(item: JsonObject, *, with_default: bool = False) -> Iterator[I
     for rule in tables(table(item, "spec").get("rules")):
         host, entries = str(rule.get("host") or ""), tables(table(rule, "http").get("paths"))
         for entry in entries:
-            path, written_type = str(entry.get("path") or "/"), str(entry.get("pathType") or "")
-            yield IngressPath(host, path, written_type, _of_ingress(item, table(entry, "backend")))
+            path, path_type = str(entry.get("path") or "/"), str(entry.get("pathType") or "")
+            yield IngressPath(host, path, path_type, _parse_ingress_backend(item, table(entry, "backend")))
         if with_default and not entries:
             yield IngressPath(host, backend=default_backend(item))
 
 
 def default_backend(item: JsonObject) -> Backend | None:
     """Return the Service that gets the requests which no path of an Ingress matches."""
-    return _of_ingress(item, table(item, "spec", "defaultBackend"))
+    return _parse_ingress_backend(item, table(item, "spec", "defaultBackend"))
 
 
 def gateway_rules(item: JsonObject) -> Iterator[RouteRule]:
@@ -179,7 +181,7 @@ def gateway_rules(item: JsonObject) -> Iterator[RouteRule]:
         yield RouteRule(
             str(rule.get("name") or ""),
             tuple(matches),
-            _services(item, references),
+            _parse_service_backends(item, references),
             bool(rule.get("backendRefs")),
             tuple(entry for holder in (rule, *references) for entry in tables(holder.get("filters"))),
         )
@@ -188,14 +190,17 @@ def gateway_rules(item: JsonObject) -> Iterator[RouteRule]:
 def ingress_route_rules(item: JsonObject) -> Iterator[RouteRule]:
     """Yield the rules of an IngressRoute, each with the matches that name a host."""
     for rule in tables(table(item, "spec").get("routes")):
-        ways, references = (
+        alternatives, references = (
             traefik_rules.alternatives(str(rule.get("match") or "")),
             tables(rule.get("services")),
         )
         yield RouteRule(
             "",
-            tuple(PathMatch(way.path, way.how, way.conditional, way.host) for way in ways),
-            _services(item, references),
+            tuple(
+                PathMatch(alternative.path, alternative.how, alternative.conditional, alternative.host)
+                for alternative in alternatives
+            ),
+            _parse_service_backends(item, references),
             bool(references),
             tuple(tables(rule.get("middlewares"))),
         )
@@ -232,7 +237,7 @@ def _namespace(item: JsonObject) -> str:
     return str(table(item, "metadata").get("namespace") or "")
 
 
-def _of_ingress(item: JsonObject, backend: JsonObject) -> Backend | None:
+def _parse_ingress_backend(item: JsonObject, backend: JsonObject) -> Backend | None:
     service = table(backend, "service")
     port = table(service, "port").get("number") or table(service, "port").get("name") or 0
     # "use-annotation" is the AWS controller's word for a backend that is no Service.
@@ -241,7 +246,7 @@ def _of_ingress(item: JsonObject, backend: JsonObject) -> Backend | None:
     return Backend(Ref("Service", _namespace(item), str(service.get("name"))), port)
 
 
-def _services(item: JsonObject, references: Iterable[JsonObject]) -> tuple[Backend, ...]:
+def _parse_service_backends(item: JsonObject, references: Iterable[JsonObject]) -> tuple[Backend, ...]:
     backends: list[Backend] = []
     for reference in references:
         name, port = str(reference.get("name")), reference.get("port")

@@ -34,30 +34,30 @@ def meets(requirement: JsonObject, labels: Mapping[str, str]) -> bool:
 
 def of_request(labels: str, fields: str) -> Callable[[JsonObject], bool] | None:
     """Return a predicate for `labelSelector` and `fieldSelector`; None beyond =, != and existence tests."""
-    by_label, by_field = _requirements(labels), _requirements(fields)
+    by_label, by_field = _parse_selector(labels), _parse_selector(fields)
     if by_label is None or by_field is None:
         return None
 
     def is_selected(item: JsonObject) -> bool:
         return all(meets(requirement, table(item, "metadata", "labels")) for requirement in by_label) and all(
-            meets(requirement, _field(item, requirement["key"])) for requirement in by_field
+            meets(requirement, _read_field(item, requirement["key"])) for requirement in by_field
         )
 
     return is_selected
 
 
-def _requirements(selector: str) -> list[JsonObject] | None:
-    found: list[JsonObject] = []
-    for written in filter(None, selector.split(",")):
-        words = _REQUIREMENT.fullmatch(written.strip())
-        if words is None:
+def _parse_selector(selector: str) -> list[JsonObject] | None:
+    requirements: list[JsonObject] = []
+    for term in filter(None, selector.split(",")):
+        match = _REQUIREMENT.fullmatch(term.strip())
+        if match is None:
             return None
-        operator = {None: "Exists", "!=": "NotIn"}.get(words["operator"], "In")
-        found.append({"key": words["key"], "operator": operator, "values": [words["value"]]})
-    return found
+        operator = {None: "Exists", "!=": "NotIn"}.get(match["operator"], "In")
+        requirements.append({"key": match["key"], "operator": operator, "values": [match["value"]]})
+    return requirements
 
 
-def _field(item: JsonObject, path: str) -> dict[str, str]:
-    *above, last = path.split(".")
-    value = table(item, *above).get(last, "")
+def _read_field(item: JsonObject, path: str) -> dict[str, str]:
+    *parent_keys, last = path.split(".")
+    value = table(item, *parent_keys).get(last, "")
     return {path: str(value).lower() if isinstance(value, bool) else str(value)}

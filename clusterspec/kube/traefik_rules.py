@@ -16,7 +16,7 @@ _PATH_MATCHERS: Mapping[str, Literal["prefix", "exact", "pattern"]] = {
     "PathRegexp": "pattern",
 }
 _NEGATED = "!"
-_MOST_ALTERNATIVES = 200
+_MAX_ALTERNATIVES = 200
 _Terms = tuple[tuple[str, str], ...]
 """Matchers that must all hold, each with its argument."""
 
@@ -34,10 +34,10 @@ class Alternative:
 def alternatives(rule: str) -> Iterator[Alternative]:
     """Yield the alternatives of a rule that name a host. An invalid rule yields nothing."""
     try:
-        found = _either(deque(_TOKEN.findall(rule)))
+        branches = _parse_or(deque(_TOKEN.findall(rule)))
     except (IndexError, RecursionError):
         return
-    for terms in found:
+    for terms in branches:
         hosts = {value for matcher, value in terms if matcher in {"Host", "HostHeader"}}
         paths = [(value, matcher) for matcher, value in terms if matcher in _PATH_MATCHERS]
         others = {matcher for matcher, _ in terms} - {"Host", "HostHeader", _NEGATED, *_PATH_MATCHERS}
@@ -46,31 +46,31 @@ def alternatives(rule: str) -> Iterator[Alternative]:
             yield Alternative(hosts.pop(), path, _PATH_MATCHERS[matcher], conditional=bool(others))
 
 
-def _either(tokens: deque[str]) -> list[_Terms]:
-    found = _both(tokens)
+def _parse_or(tokens: deque[str]) -> list[_Terms]:
+    branches = _parse_and(tokens)
     while tokens and tokens[0] == "||":
         tokens.popleft()
-        found += _both(tokens)
-    return found
+        branches += _parse_and(tokens)
+    return branches
 
 
-def _both(tokens: deque[str]) -> list[_Terms]:
-    found = _operand(tokens)
+def _parse_and(tokens: deque[str]) -> list[_Terms]:
+    branches = _parse_operand(tokens)
     while tokens and tokens[0] == "&&":
         tokens.popleft()
-        right = _operand(tokens)
-        found = [(*first, *second) for first in found for second in right][:_MOST_ALTERNATIVES]
-    return found
+        right = _parse_operand(tokens)
+        branches = [(*first, *second) for first in branches for second in right][:_MAX_ALTERNATIVES]
+    return branches
 
 
-def _operand(tokens: deque[str]) -> list[_Terms]:
+def _parse_operand(tokens: deque[str]) -> list[_Terms]:
     token = tokens.popleft()
     if token == _NEGATED:
         # A negated matcher contributes no host or path.
-        _operand(tokens)
+        _parse_operand(tokens)
         return [((_NEGATED, ""),)]
     if token == "(":  # noqa: S105 - a token of the grammar
-        inner = _either(tokens)
+        inner = _parse_or(tokens)
         tokens.popleft()
         return inner
     # Traefik 2 takes several arguments, of which one must match.
