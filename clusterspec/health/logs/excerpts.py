@@ -152,7 +152,7 @@ def last_errors(log: str, now: datetime) -> str:
 
 
 def complaints(snapshot: Snapshot, pod: Ref, log: str) -> str:
-    """Return those lines of a ready container that can prove a finding about another object."""
+    """Return the log lines of a ready container that can prove a finding about another object."""
     calls = {text for _, texts in clients.failed_calls(snapshot, pod, log) for text in texts}
     return "\n".join(
         text
