@@ -108,19 +108,23 @@ class Generator(flux.Resource):
         """Yield an artifact's copy operations, substituting `pathPattern` captures from its labels."""
         metadata = table(artifact.item, "metadata")
 
-        def filled(template: object) -> str:
+        def substitute_captures(template: object) -> str:
             return _CAPTURE.sub(
                 lambda match: table(metadata, "labels").get(match[1], match[0]), str(template)
             )
 
         for output in tables(table(self.item, "spec").get("artifacts")):
             for copy in (
-                tables(output.get("copy")) if filled(output.get("name")) == metadata.get("name") else ()
+                tables(output.get("copy"))
+                if substitute_captures(output.get("name")) == metadata.get("name")
+                else ()
             ):
-                alias, _, pattern = filled(copy.get("from")).removeprefix("@").partition("/")
+                alias, _, pattern = substitute_captures(copy.get("from")).removeprefix("@").partition("/")
                 if source := self.sources.get(alias):
-                    to = filled(copy.get("to")).removeprefix("@artifact/")
-                    yield Operation(source, pattern, to, tuple(map(filled, copy.get("exclude") or ())))
+                    to = substitute_captures(copy.get("to")).removeprefix("@artifact/")
+                    yield Operation(
+                        source, pattern, to, tuple(map(substitute_captures, copy.get("exclude") or ()))
+                    )
 
     def has_generated(self, artifact: flux.Source, objects: Mapping[Ref, JsonObject]) -> bool:
         """Whether an artifact was generated from the current revisions of its sources in `objects`."""

@@ -109,9 +109,9 @@ def overviews(snapshot: Snapshot, check: Check) -> list[Observation]:
     ]
 
 
-def summary(found: Sequence[Row]) -> str:
+def summary(table_rows: Sequence[Row]) -> str:
     """Return how many rows are in each state: "4 backed up, 1 no backup"."""
-    states = Counter(row.state for row in found)
+    states = Counter(row.state for row in table_rows)
     return ", ".join(f"{count} {state}" for state, count in states.most_common()) or "no PVC or database"
 
 

@@ -113,18 +113,18 @@ class ContainerLog:
         )
         return [quote] if lines else []
 
-    def explain(self, found: Finding, *, server_fails: bool = False) -> Iterator[Finding]:
+    def explain(self, symptom: Finding, *, server_fails: bool = False) -> Iterator[Finding]:
         """Yield the finding with this log as evidence, then the findings it proves about other objects.
 
         `server_fails` means that the probe gets a 5xx response, which suggests an unavailable backend.
         """
         snapshot, errors = self.snapshot, replace(self, text=self.last_errors())
-        key_line, hangs = crashes.telling_line(self.text), found.rule is INIT_CONTAINER_HANGS
+        key_line, hangs = crashes.telling_line(self.text), symptom.rule is INIT_CONTAINER_HANGS
         because, called = list(messages.unreached(snapshot, errors.text, self.pod.namespace)), self.called()
         lacks_a_server = server_fails or messages.NO_CONNECTION.search(key_line)
         if hangs or (not because and lacks_a_server and not self._names_external_host(key_line)):
             because += (service for service in called if hangs or service in snapshot.objects)
-        level: Level = "warning" if found.young else found.level
+        level: Level = "warning" if symptom.young else symptom.level
         proven_findings = [*errors.forbidden(level), *errors.full(level)]
         for quote in replace(self, text=errors.text or key_line).quoted():
             proven_findings += values.blamed(snapshot, self.pod, self.container, quote)
@@ -134,12 +134,12 @@ class ContainerLog:
                 [service for service in because if snapshot.lacks(service)], called
             )
         if name_servers := own_name_servers(snapshot, snapshot.get(self.pod)):
-            found = self._with_name_servers(found, name_servers, because if unresolved else ())
+            symptom = self._with_name_servers(symptom, name_servers, because if unresolved else ())
         elif unresolved:
             because += messages.resolvers(snapshot)
         yield replace(
-            found,
-            evidence=(*found.evidence, *self.quoted()),
+            symptom,
+            evidence=(*symptom.evidence, *self.quoted()),
             because=tuple(dict.fromkeys((*(finding.object for finding in proven_findings), *because))),
         )
         yield from map(self.of_workload, proven_findings)

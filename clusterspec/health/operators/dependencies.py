@@ -27,11 +27,11 @@ _TIMED_OUT = re.compile(
 _SOURCE_NOT_READY = re.compile(r"(?i)source\W*(?:\w+ )?(?:is )?not|artifact|chart.*not ready")
 
 
-def by(snapshot: Snapshot, found: Finding) -> tuple[Ref, ...]:
+def by(snapshot: Snapshot, finding: Finding) -> tuple[Ref, ...]:
     """Return a finding's possible causes: objects its messages name, dependencies, and owned objects."""
-    ref = found.object
+    ref = finding.object
     item = snapshot.get(ref)
-    text = "\n".join((found.reason, found.message, *(evidence.text for evidence in found.evidence)))
+    text = "\n".join((finding.reason, finding.message, *(evidence.text for evidence in finding.evidence)))
     blamed = messages.blamed(snapshot, text, ref.namespace)
     because = [
         *blamed,

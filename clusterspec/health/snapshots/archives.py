@@ -109,14 +109,14 @@ class _Reader:
     def add_folder(self, folder: Path) -> None:
         """Add all files of a directory. Names include the directory's own name, which may be a namespace."""
 
-        def refused(error: OSError) -> None:
+        def record_walk_error(error: OSError) -> None:
             if Path(error.filename) == folder:
                 raise error
             name = Path(error.filename).relative_to(folder.parent).as_posix()
             self._omissions.add(Omitted.UNOPENED, name)
             self._omissions.damaged(name, "cannot be opened")
 
-        walked = os.walk(folder, onerror=refused)
+        walked = os.walk(folder, onerror=record_walk_error)
         for path in sorted(Path(parent, name) for parent, _, names in walked for name in names):
             name = path.relative_to(folder.parent).as_posix()
             is_document = name.endswith(DOCUMENT_SUFFIXES)

@@ -134,7 +134,7 @@ def _list_kinds(
     """List all kinds: pods first, since they are required, and Secrets last, since they need namespaces."""
     responses: dict[Served, list[JsonObject] | CannotObserve] = {}
 
-    def listed(kind: Served) -> list[JsonObject] | CannotObserve:
+    def list_kind(kind: Served) -> list[JsonObject] | CannotObserve:
         path, selectors = kind.collection(namespace), _SELECTORS.get(kind.name, {})
         try:
             if kind.name == "Secret":
@@ -160,7 +160,7 @@ def _list_kinds(
 
     for turn in range(3):
         batch = [kind for kind in kinds if {"Pod": 0, "Secret": 2}.get(kind.name, 1) == turn]
-        responses |= at_once(listed, batch, most=objects.AT_ONCE)
+        responses |= at_once(list_kind, batch, most=objects.AT_ONCE)
     return responses
 
 

@@ -147,7 +147,7 @@ class Scrubber:
         mask = Mask(secrets, {*self._names, *self._public}, self._kept.values())
         queries = sorted((query for query in self._queries if query in full_text), key=len, reverse=True)
 
-        def redacted(text: str) -> str:
+        def redact_text(text: str) -> str:
             for query in queries:
                 text = re.sub(rf"(?<=[\w/]){re.escape(query)}(?![\w=&])", "", text)
             return mask.text(text)
@@ -155,8 +155,8 @@ class Scrubber:
         cache: dict[str, str] = {}
         for holder, key in self._texts:
             text = holder[key]
-            holder[key] = cache.get(text) or cache.setdefault(text, redacted(text))
-        return tuple(replace(log, text=redacted(log.text), errors=redacted(log.errors)) for log in logs)
+            holder[key] = cache.get(text) or cache.setdefault(text, redact_text(text))
+        return tuple(replace(log, text=redact_text(log.text), errors=redact_text(log.errors)) for log in logs)
 
     def _drop_unconfirmed_hosts(self, logged: str) -> None:
         """Drop ambiguous hosts such as `admin:1234`, a possible login, unless a log shows a failed lookup."""
