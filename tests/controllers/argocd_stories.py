@@ -191,7 +191,7 @@ def by_hand(world, namespace):
     world.push({"wiki/one.yaml": settings("one", "blue"), "wiki/two.yaml": settings("two", "blue")})
     world.refresh("wiki")
     held = "Application argocd/wiki has not applied it"
-    is_unknown(world.verify("not synced"), (held, "only by hand"))
+    is_unknown(world.verify("not synced"), (held, "automated sync is disabled"))
     world.sync("wiki", dryRun=True)
     is_unknown(world.verify("a dry run"), (held, "a dry run"))
     world.sync("wiki", resources=[{"kind": "ConfigMap", "name": "one"}])
@@ -201,7 +201,7 @@ def by_hand(world, namespace):
 
     world.push(child("blue"))
     world.refresh("root", "chart")
-    is_unknown(world.verify("other values at one revision"), ("Application argocd/chart", "only by hand"))
+    is_unknown(world.verify("other values at one revision"), ("Application argocd/chart", "automated sync is disabled"))
 
 
 @story

@@ -159,7 +159,7 @@ def test_without_a_common_key_the_version_tells_of_a_hidden_change(key):
     found = changes.differences(fingerprint(shop()), fingerprint(after, key=key))
     assert [changed.what for changed in found] == [
         "data.app.ini changed",
-        "written, in a value that is not kept",
+        "a value that is not recorded was updated",
     ]
 
 

@@ -77,7 +77,7 @@ def test_scenarios_without_a_cause_share_the_change_as_their_suspect(night):
             "It came within aaaaaaaaaa..bbbbbbbbbb."
         ),
         "  To revert it: git revert --no-edit aaaaaaaaaa..bbbbbbbbbb",
-        "  Next: Look at it:",
+        "  Next: Inspect the object:",
         "    kubectl -n shop describe deployment/web",
     ]
     assert (problem.cause.object, problem.cause.suspect, problem.cause.commit) == (str(WEB), True, "")
@@ -159,7 +159,7 @@ def test_a_release_and_what_it_renders_are_one_suspect(night):
     assert problem.cause.object == "HelmRelease shop/web"
     assert "spec.values.policy=sync removed" in problem.cause.message
     assert (
-        "With it, Deployment shop/web: containers[main].args[--policy]: sync → upsert-only."
+        "This also changed Deployment shop/web: containers[main].args[--policy]: sync → upsert-only."
         in problem.cause.message
     )
 

@@ -79,8 +79,8 @@ def test_an_entry_that_can_match_is_not_named(run, lamp, status):
         ({"group": "Example.org"}, 'did you mean "example.org"?'),
         ({"group": "v1"}, 'did you mean ""?'),
         ({"group": "core"}, 'did you mean ""?'),
-        ({"kinds": ["mirrors.example.org"]}, "can match nothing"),
-        ({"kinds": "Mirror, Cache"}, "can match nothing"),
+        ({"kinds": ["mirrors.example.org"]}, "can never match"),
+        ({"kinds": "Mirror, Cache"}, "can never match"),
         ({"when": {"status.parts[0].state": "bad"}}, "a list stands for all its members"),
         ({"when": {"status.parts[*].state": "bad"}}, "a list stands for all its members"),
         ({"quote": ["status.conditions[type=Ready].message"]}, "as in conditions[Ready]"),
@@ -150,7 +150,7 @@ def promising(data):
 )
 def test_a_promise_that_matches_no_claim_is_named(run, command, data):
     said = run(command, [CLAIM, CRON_JOB], inventory=promising(data))[1]
-    assert f"“{data}” matches nothing" in said or "no claim or database has such a name" in said
+    assert f"“{data}” matches nothing" in said or "no PVC or database has that name" in said
 
 
 def test_a_promise_about_another_namespace_is_not_named(run):
@@ -160,7 +160,7 @@ def test_a_promise_about_another_namespace_is_not_named(run):
 def test_a_file_without_any_backup_tool_does_not_show_that_there_is_no_backup(run):
     status, said = run("backups", [CLAIM], inventory=promising("media/*"))
     assert (status, said.startswith("dump.json: 1 unknown; 0 problems")) == (2, True)
-    assert "“media/*” cannot be judged: the file lists no CronJob, and no kind" in run("check", [CLAIM])[1]
+    assert "“media/*” cannot be judged: the file contains no CronJobs and no resources" in run("check", [CLAIM])[1]
     status, said = run("backups", [CLAIM, CRON_JOB])
     assert (status, said.startswith("dump.json: 1 no backup; 1 problem")) == (1, True)
 

@@ -147,7 +147,7 @@ def by_snapshot(recording):
         (
             lambda recording: recording.one("Backup")["spec"].update(excludedResources=["persistentvolumes"]),
             CannotDrill,
-            "lacks its PersistentVolume",
+            "excludes the PersistentVolume",
         ),
         (by_snapshot, CannotDrill, "snapshotMoveData"),
     ],

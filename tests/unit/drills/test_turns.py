@@ -57,7 +57,7 @@ def test_the_table_keeps_the_last_pass_beside_a_later_failure(tmp_path):
     failed = Drilled("web-restore", "the-cluster", DATA, ago(DAY), "fail")
     row, text = row_after(tmp_path, proof := passed(3.5 * DAY), failed)
     assert row.last_proven_restore == table.Restore(proof.passed, 41.6, "web-restore")
-    assert f"3 days ago, in 42 s the drill web-restore failed at {failed.tried}" in text
+    assert f"3 days ago, in 42 s restore test web-restore failed at {failed.tried}" in text
 
 
 def test_another_cluster_or_an_earlier_claim_proves_nothing(tmp_path):

@@ -73,7 +73,7 @@ def test_a_terminal_gets_what_fits_it_in_colour(shop, capsys, monkeypatch, name,
         (
             'data = "shop/*"\nmax_age = "26h"',
             1,
-            "it has no backup; you have promised one that is at most 26 h old",
+            "it has no backup; `cluster.promised_backups` requires one that is at most 26 h old",
         ),
         ('data = "shop/*"\nmax_age = "daily"', 4, "promised_backups"),
         ('data = "photos"\nmax_age = "26h"', 4, "promised_backups"),

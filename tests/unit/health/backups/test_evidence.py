@@ -50,22 +50,22 @@ def edited(item, field, age):
             "velero-application-at-zero",
             1,
             {"photos": "backed up", "recipes": "failing"},
-            "no pod that mounts it runs",
+            "no running pod mounts it",
         ),
         (
             "velero-stopped-application",
             0,
             {"data": "not yet"},
-            "no run of Schedule velero/daily has copied it",
+            "no run of Schedule velero/daily has backed it up",
         ),
         (
             "velero-namespace-added-after-run",
             0,
             {"data": "not yet"},
-            "no run of Schedule velero/daily has copied it",
+            "no run of Schedule velero/daily has backed it up",
         ),
         ("virus-scan", 2, {"photos": "unknown", "signatures": "unknown"}, 'clusterspec/backs-up: "photos"'),
-        ("cleaning-job", 2, {"photos": "unknown"}, "only looks like a backup"),
+        ("cleaning-job", 2, {"photos": "unknown"}, "looks like a backup"),
         ("one-folder", 2, {"copies": "unknown", "photos": "unknown"}, "has only the folder settings"),
         (
             "longhorn-volume-used-since-its-last-backup",
@@ -116,7 +116,7 @@ def test_a_claim_that_was_dropped_from_the_schedule_keeps_its_copy(shop):
 
 
 @pytest.mark.parametrize(
-    ("phase", "words"), [("Pending", "no pod that mounts it runs"), ("Running", "its pod was Pending")]
+    ("phase", "words"), [("Pending", "no running pod mounts it"), ("Running", "its pod was Pending")]
 )
 def test_a_claim_that_a_run_has_left_out_fails_alone(shop, phase, words):
     pod = shop.item("Pod")

@@ -162,4 +162,4 @@ def test_own_name_servers_are_a_suspect_when_a_name_fails():
     site = Site("shop")
     site.workload("web", READY, dnsPolicy="None", dnsConfig={"nameservers": ["192.0.2.53"]})
     (finding,) = health.findings(with_log(site, log(NO_NAME)))
-    assert "suspect: it asks its own name servers 192.0.2.53" in finding.message
+    assert "possible cause: the pod queries its own name servers 192.0.2.53" in finding.message

@@ -351,7 +351,7 @@ def test_what_hangs_says_since_when_and_names_its_controller():
     )
     since = hanging["status"]["conditions"][0]["lastTransitionTime"]
     (found,) = health.findings(snapshot_of(hanging))
-    assert found.message == f"Initializing; it has been so since {since}; its controller is tf-controller"
+    assert found.message == f"Initializing; unchanged since {since}; its controller is tf-controller"
     assert found.remediation == "Check that its controller runs, and read its log."
 
 

@@ -183,19 +183,19 @@ OWN_SERVERS = {"dnsPolicy": "None", "dnsConfig": {"nameservers": ["192.0.2.53"]}
         (
             OWN_SERVERS,
             "Error: cannot connect to the registry",
-            "suspect: it asks its own name servers 192.0.2.53",
+            "possible cause: the pod queries its own name servers 192.0.2.53",
         ),
         (OWN_SERVERS, "Error: open /data/db: permission denied", None),
         ({"hostNetwork": True}, "Error: cannot connect to the registry", None),
         (
             {"hostNetwork": True},
             "wget: bad address 'db'",
-            "Service shop/db exists, but the pod asks the resolver of",
+            "Service shop/db exists, but the pod queries the resolver of",
         ),
         (
             {"dnsPolicy": "Default"},
             "Error: lookup a.example.org: no such host",
-            "suspect: it asks the resolver of",
+            "possible cause: the pod queries the resolver of",
         ),
         ({"hostNetwork": True, "dnsPolicy": "ClusterFirstWithHostNet"}, "wget: bad address 'db'", None),
     ],

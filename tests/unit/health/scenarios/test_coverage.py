@@ -15,7 +15,7 @@ def test_a_namespace_that_is_being_deleted_is_not_said_to_start():
     site = Site("shop")
     site.items[0]["metadata"] |= {"creationTimestamp": ago(1), "deletionTimestamp": ago(1)}
     seen = coverage.of(health.of_objects(site.items), "terminating")
-    assert seen.why.startswith("Namespace shop is being deleted, which may still be in time")
+    assert seen.why.startswith("Namespace shop is being deleted and may be within its grace period")
     assert [gap.why.partition(",")[0] for gap in seen.gaps] == ["being deleted"]
 
 
@@ -24,7 +24,7 @@ def test_a_file_with_pods_is_not_said_to_lack_them():
     shop.workload("web", READY)
     blog.service()
     (gap,) = coverage.of(health.of_objects([*shop.items, *blog.items]), "services").gaps
-    assert gap.why == "the file has the kind Pod, but no whole list of it for that namespace"
+    assert gap.why == "the file has the kind Pod, but no complete list of it for that namespace"
 
 
 @pytest.mark.parametrize(

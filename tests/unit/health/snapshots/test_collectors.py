@@ -297,7 +297,7 @@ def test_other_files_do_not_use_up_the_limit(tmp_path):
     (tmp_path / "all").write_bytes(tarred({"journal": "a line\n" * 9000, "objects": objects}))
     files = archives.unpack(tmp_path / "all", len(objects))
     assert [(part.noun, part.why) for part in files.omissions.left_out] == [Omitted.BEYOND_LIMIT.value]
-    with pytest.raises(health.Unreadable, match="it has more than"):
+    with pytest.raises(health.Unreadable, match="it is larger than"):
         archives.unpack(tmp_path / "all", len(objects) - 1)
 
 
@@ -315,7 +315,7 @@ def test_archives_are_not_opened_without_end(tmp_path):
     for _ in range(12):
         nested = zipped({"inner": nested})
     snapshot = loaded(tmp_path, {"all": as_json(listed(cluster(READY))), "nested": nested})
-    assert "packed too deeply" in snapshot.incomplete
+    assert "nested too deeply" in snapshot.incomplete
 
 
 def test_a_link_to_a_file_of_this_machine_is_not_followed(tmp_path):
