@@ -1,4 +1,4 @@
-"""Reads the history of a Git checkout. It changes nothing there, and fetches nothing."""
+"""Reads the history of a Git checkout without modifying or fetching anything."""
 
 from __future__ import annotations
 
@@ -20,17 +20,17 @@ from clusterspec.jsonobjects import JsonObject
 _GIT_SECONDS = 20
 _COMMIT = re.compile(r"[0-9a-f]{40}")
 _LOADER: Any = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
-"""It makes only texts, lists and mappings, whatever the tags."""
+"""The base loader is safe: it ignores tags and only builds strings, lists and mappings."""
 _LARGEST_MANIFEST_BYTES = 2 * 1024 * 1024
 
 
 class GitFailed(Exception):
-    """Git is not installed, the folder is no checkout, or it lacks a commit."""
+    """Git is not installed, the directory is not a checkout, or a commit is missing."""
 
 
 @dataclass(frozen=True, slots=True)
 class Commit:
-    """One commit of the applied branch, without secrets. files: those that differ from its first parent."""
+    """A commit with a redacted subject. `files` lists the paths that differ from its first parent."""
 
     id: str
     subject: str = ""
@@ -42,7 +42,7 @@ class Commit:
 
 
 class Checkout:
-    """A folder that may be within a checkout. Methods raise ``GitFailed``; each question is asked of Git once."""
+    """A directory that may be in a Git checkout. Methods cache Git's output and raise ``GitFailed``."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -51,7 +51,7 @@ class Checkout:
         self._trees: dict[str, dict[str, str]] = {}
 
     def has(self, revisions: Sequence[str] | None) -> bool:
-        """Return whether it has these commits. Raises nothing."""
+        """Return whether the checkout contains all these commits. Never raises."""
         if not revisions or not all(map(_COMMIT.fullmatch, revisions)):
             return False
         try:
@@ -61,9 +61,9 @@ class Checkout:
         return True
 
     def commits(self, after: str, until: str) -> list[Commit]:
-        """Return the commits that lead from one to the other, the newest first; none if they are not in one line."""
+        """Return the commits in `after..until`, newest first; [] unless `after` is a first-parent ancestor."""
         if not (_COMMIT.fullmatch(after) and _COMMIT.fullmatch(until)):
-            raise GitFailed("a revision is no commit")
+            raise GitFailed("a revision is not a commit hash")
         options = (
             "--first-parent",
             "-m",
@@ -73,17 +73,17 @@ class Checkout:
             "--no-show-signature",
         )
         log = self._git("log", *options, "-z", "--format=%x01%H %P%x02%s", f"{after}..{until}", "--")
-        found: list[Commit] = []
+        commits: list[Commit] = []
         for record in log.decode(errors="replace").split("\x01")[1:]:
             head, *files = record.split("\0")
             ids, _, subject = head.partition("\x02")
-            own, *parents = ids.split()
+            commit_id, *parents = ids.split()
             names = tuple(name.lstrip("\n") for name in files if name)
-            found.append(Commit(own, free_text.of_git(subject), tuple(parents), names))
-        return found if found and found[-1].parents[:1] == (after,) else []
+            commits.append(Commit(commit_id, free_text.of_git(subject), tuple(parents), names))
+        return commits if commits and commits[-1].parents[:1] == (after,) else []
 
     def tree(self, commit: str) -> dict[str, str]:
-        """Return the id of each file's content at a commit, by its path from the top."""
+        """Map each file of a commit, relative to the repository root, to its blob id."""
         if commit not in self._trees:
             entries = (
                 self._git("ls-tree", "-r", "-z", "--full-tree", commit).decode(errors="replace").split("\0")
@@ -93,13 +93,13 @@ class Checkout:
         return self._trees[commit]
 
     def manifests(self, commit: str, file: str) -> list[JsonObject] | None:
-        """Return the mappings in a file at a commit: none if it does not exist, and None if it is no YAML."""
+        """Return a file's YAML documents at a commit; [] if it is missing, None if it is not YAML."""
         blob = self.tree(commit).get(file)
         if blob is None:
             return []
         if blob not in self._manifests:
             is_yaml = file.endswith((".yaml", ".yml", ".json", "Kustomization"))
-            self._manifests[blob] = _parsed(self._git("cat-file", "blob", blob)) if is_yaml else None
+            self._manifests[blob] = _parse_manifests(self._git("cat-file", "blob", blob)) if is_yaml else None
         return self._manifests[blob]
 
     def _git(self, *arguments: str) -> bytes:
@@ -108,18 +108,18 @@ class Checkout:
             command = ["git", "-c", "protocol.allow=never", "-C", str(self.folder), *arguments]
             environment = {name: value for name, value in os.environ.items() if name != "GIT_DIR"}
             try:
-                done = subprocess.run(
+                process = subprocess.run(
                     command, capture_output=True, check=False, timeout=_GIT_SECONDS, env=environment
                 )
             except (OSError, subprocess.SubprocessError) as error:
                 raise GitFailed(f"git {arguments[0]} failed in {self.folder}") from error
-            self._answers[arguments] = None if done.returncode else done.stdout
-        if (answer := self._answers[arguments]) is None:
+            self._answers[arguments] = None if process.returncode else process.stdout
+        if (output := self._answers[arguments]) is None:
             raise GitFailed(f"git {arguments[0]} failed in {self.folder}")
-        return answer
+        return output
 
 
-def _parsed(content: bytes) -> list[JsonObject] | None:
+def _parse_manifests(content: bytes) -> list[JsonObject] | None:
     if len(content) > _LARGEST_MANIFEST_BYTES:
         return None
     try:
@@ -127,5 +127,7 @@ def _parsed(content: bytes) -> list[JsonObject] | None:
     except (yaml.YAMLError, ValueError, RecursionError):
         return None
     return (
-        cast("list[JsonObject]", documents) if all(isinstance(found, dict) for found in documents) else None
+        cast("list[JsonObject]", documents)
+        if all(isinstance(document, dict) for document in documents)
+        else None
     )

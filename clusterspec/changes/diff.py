@@ -20,24 +20,24 @@ from clusterspec.changes.model import (
 from clusterspec.findings.ref import Ref
 
 _LONGEST_CHAIN = 6
-"""Of appliers and owners, which may be a cycle."""
+"""Limits how many appliers and owners are followed, because they can form a cycle."""
 _APPLIERS_AS_MANAGERS = ("kustomize-controller", "argocd")
 _VALUES_OF_A_RELEASE = frozenset({"ConfigMap", "Secret", "OCIRepository", "HelmRepository", "GitRepository"})
 
 
 def differences(before: Fingerprint, after: Fingerprint) -> tuple[Difference, ...]:
-    """Return the objects that were added, removed or changed. One that either could not see is left out."""
-    found = (difference(before, after, ref) for ref in sorted({*before.objects, *after.objects}))
-    return tuple(filter(None, found))
+    """Return the added, removed and changed objects. Skip objects that either run could not read."""
+    changes = (difference(before, after, ref) for ref in sorted({*before.objects, *after.objects}))
+    return tuple(filter(None, changes))
 
 
 def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference | None:
     """Return how one object differs; None if it does not, or if that is not known."""
     old, new = before.objects.get(ref), after.objects.get(ref)
     if not (old and new) and generated_name(ref.name) != ref.name:
-        if old and _other_generation(after, ref):
+        if old and _find_other_generation(after, ref):
             return None
-        old = old or _other_generation(before, ref)
+        old = old or _find_other_generation(before, ref)
     changed: tuple[Field, ...] = ()
     action: Action = "changed"
     if old and new:
@@ -46,7 +46,7 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
             return None
         if old.fields != new.fields:
             alike = before.scrubbed == after.scrubbed
-            changed = tuple(_fields(old, new, has_digests=has_digests, alike=alike))
+            changed = tuple(_diff_fields(old, new, has_digests=has_digests, alike=alike))
         if not changed and (has_digests or not _may_differ_unseen(old, new)):
             return None
     elif (new and before.lacks(ref)) or (old and after.lacks(ref)):
@@ -55,8 +55,8 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
         return None
     # The removal of a field, or a change of a label, may leave the time of the last write as it was.
     at, by = (new.written, new.by) if new and (not old or new.written > old.written) else ("", "")
-    declared_by, applier = _origin(after if new else before, ref)
-    found = Difference(
+    declared_by, applier = _trace_origin(after if new else before, ref)
+    change = Difference(
         ref,
         action,
         changed,
@@ -67,13 +67,13 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
         declared_by=declared_by,
         rollout=old.rollout if old else "",
     )
-    if applier and _came_from_git(found, before, after):
-        return replace(found, revisions=moved(before, after, applier))
-    return found
+    if applier and _came_from_git(change, before, after):
+        return replace(change, revisions=moved(before, after, applier))
+    return change
 
 
 def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint) -> bool:
-    """That its applier has a new revision says nothing of a change that somebody else has made."""
+    """Whether GitOps made the change. A new revision alone does not rule out another writer."""
     if sources := changed.declared_by[1:]:
         # A chart or an operator may also change by itself; a chart in a GitRepository comes with a commit.
         old, new = (
@@ -82,13 +82,13 @@ def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint)
         return not changed.is_by_hand and (old != new or any(ref.kind == "GitRepository" for ref in sources))
     if changed.by:
         return changed.by.startswith(_APPLIERS_AS_MANAGERS)
-    # Flux applies on the server, which notes the time of each of its changes.
+    # Flux uses server-side apply, which records the time of every change.
     is_of_flux = changed.applier is not None and changed.applier.kind == "Kustomization"
     return not (is_of_flux and after.objects.get(changed.object, State()).written)
 
 
-def _other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
-    """A generated ConfigMap gets a new name with each change. Return the latest of its other names."""
+def _find_other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
+    """Return the newest version of a generated ConfigMap that has a different hash suffix."""
     name = generated_name(ref.name)
     others = (
         state
@@ -99,25 +99,32 @@ def _other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
     return max(others, key=lambda state: state.written, default=None)
 
 
-def _fields(old: State, new: State, *, has_digests: bool, alike: bool) -> Iterator[Field]:
-    """Yield the specification first. alike: a field that only one has is missing in the other's object."""
+def _diff_fields(old: State, new: State, *, has_digests: bool, alike: bool) -> Iterator[Field]:
+    """Yield the changed fields, metadata last.
+
+    `alike` means that both states were scrubbed in the same way, so a missing field is a real difference.
+    """
     for path in sorted({*old.fields, *new.fields}, key=lambda path: (path.startswith("metadata."), path)):
         was, now = old.fields.get(path), new.fields.get(path)
         if was is None or now is None:
             if alike:
-                yield Field(path, "added" if was is None else "removed", _shown(was), _shown(now))
+                yield Field(
+                    path, "added" if was is None else "removed", _format_value(was), _format_value(now)
+                )
         elif was != now:
             hidden = was.startswith(HIDDEN) + now.startswith(HIDDEN)
-            # A value that only one has kept: it has changed, or the rules of what is kept have.
+            # If only one side hides the value, either the value or the redaction rules changed.
             was_written = (old.version, old.written) != (new.version, new.written)
             if (alike and was_written) if hidden == 1 else (has_digests or not hidden):
                 is_time = path == fields.WRITTEN
                 yield (
-                    Field("data", "changed") if is_time else Field(path, "changed", _shown(was), _shown(now))
+                    Field("data", "changed")
+                    if is_time
+                    else Field(path, "changed", _format_value(was), _format_value(now))
                 )
 
 
-def _shown(value: str | None) -> str:
+def _format_value(value: str | None) -> str:
     return "" if value is None or value == PRESENT or value.startswith(HIDDEN) else value
 
 
@@ -125,8 +132,8 @@ def _may_differ_unseen(old: State, new: State) -> bool:
     return bool(old.version and new.version) and old.version != new.version
 
 
-def _origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], Ref | None]:
-    """Return the objects of whose manifests an object is made, and the Kustomization or Application of these."""
+def _trace_origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], Ref | None]:
+    """Return the objects whose manifests define an object, and their Kustomization or Application."""
     declared_by = [ref]
     for _ in range(_LONGEST_CHAIN):
         state = fingerprint.objects.get(ref, State())
@@ -134,19 +141,30 @@ def _origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], Ref | 
             declared_by += (used for used in state.uses if used.kind in _VALUES_OF_A_RELEASE)
         if state.applier and state.applier.kind != "HelmRelease":
             return tuple(dict.fromkeys(declared_by)), state.applier
-        if (above := state.applier or state.owner) is None:
+        if (parent := state.applier or state.owner) is None:
             break
-        declared_by.append(ref := above)
+        declared_by.append(ref := parent)
     return tuple(dict.fromkeys(declared_by)), None
 
 
 def moved(before: Fingerprint, after: Fingerprint, applier: Ref) -> tuple[Revision, Revision] | None:
-    """Return the only source of an applier that has a new revision."""
-    old, new = ([found for found in side.revisions if found.applier == applier] for side in (before, after))
+    """Return an applier's old and new revision, if exactly one of its sources advanced."""
+    old, new = (
+        [revision for revision in side.revisions if revision.applier == applier] for side in (before, after)
+    )
     for now in new[len(old) :]:
-        # A new applier comes with a commit of its own source, where another one stood before.
-        beside = {found.applied for found in before.revisions if found.url and found.url == now.url}
-        old.append(Revision(applier, beside.pop() if len(beside) == 1 else "", url=now.url, path=now.path))
+        # A new applier has no old revision, so use the revision of other appliers of the same source.
+        sibling_revisions = {
+            revision.applied for revision in before.revisions if revision.url and revision.url == now.url
+        }
+        old.append(
+            Revision(
+                applier,
+                sibling_revisions.pop() if len(sibling_revisions) == 1 else "",
+                url=now.url,
+                path=now.path,
+            )
+        )
     moved = [
         (was, now)
         for was, now in zip(old, new, strict=False)

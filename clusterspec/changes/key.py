@@ -1,7 +1,7 @@
-"""The key of a fingerprint's digests. Without it nobody can try guesses against them, so no run keeps it.
+"""The HMAC key for fingerprint digests. It is never saved, so digests cannot be brute-forced.
 
-A night in a pod and a job of a CI have no private file that lasts. So the key is the UID of an object that lives as
-long as the cluster, and that no snapshot contains: 122 random bits, which only a user of the cluster can read.
+Nightly pods and CI jobs have no persistent private storage. The default key is therefore the UID of an object that
+lives as long as the cluster and is in no snapshot: 122 random bits that only cluster users can read.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from clusterspec.probes.outcomes import CannotObserve
 VARIABLE = "CLUSTERSPEC_FINGERPRINT_KEY"
 SHORTEST_CHARACTERS = 32
 _DIGEST_CHARACTERS = 10
-_HOLDERS = (
+_KEY_OBJECT_PATHS = (
     "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager",
     "/api/v1/namespaces/default/endpoints/kubernetes",  # a control plane of one node may elect no leader
 )
@@ -28,17 +28,17 @@ _HOLDERS = (
 
 @dataclass(frozen=True, slots=True)
 class Key:
-    """An empty one makes no digests."""
+    """An HMAC key. An empty key produces no digests."""
 
     secret: bytes = field(default=b"", repr=False)
 
     @property
     def name(self) -> str:
-        """Equal for equal keys; "" for the empty one."""
+        """An identifier that does not reveal the key; "" for an empty key."""
         return self.digest("the name of the key")
 
     def digest(self, *words: str) -> str:
-        """Return the beginning of their HMAC; "" without a key."""
+        """Return the truncated HMAC of the strings; "" for an empty key."""
         if not self.secret:
             return ""
         message = "\0".join(words).encode(errors="backslashreplace")
@@ -46,17 +46,17 @@ class Key:
 
 
 def of(api: Api) -> Key:
-    """Return the key of the environment, unless it is short enough to be guessed, or else that of the cluster."""
+    """Return the key from the environment variable if it is long enough, otherwise from the cluster."""
     secret = os.environ.get(VARIABLE, "").strip()
     if len(secret) < SHORTEST_CHARACTERS:
-        secret = _of_cluster(api.unrecorded())
+        secret = _read_cluster_key(api.unrecorded())
     if secret:
         sent.announce("the key of the fingerprint", secret)
     return Key(secret.encode(errors="backslashreplace"))
 
 
-def _of_cluster(api: Api) -> str:
-    for path in _HOLDERS:
+def _read_cluster_key(api: Api) -> str:
+    for path in _KEY_OBJECT_PATHS:
         with suppress(CannotObserve):
             holder = api.get("the key of the fingerprint", path, optional=True)
             if uid := part(holder or {}, "metadata").get("uid"):

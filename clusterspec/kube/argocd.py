@@ -1,6 +1,6 @@
 """Reads the Applications and ApplicationSets of Argo CD.
 
-What is written when is that of Argo CD 3.1: `autoSync` in controller/appcontroller.go, and controller/{state,sync}.go.
+Status handling follows Argo CD 3.1: `autoSync` in controller/appcontroller.go, and controller/{state,sync}.go.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from clusterspec.kube.gitops import HEADS, AppliedObject, Stage, commit_of
 
 GROUP = "argoproj.io"
 KINDS = ("Application", f"Application.{GROUP}")
-"""As a `Ref` has it: with its group if another product has an Application of the same name."""
+"""The `Ref` kinds of an Application. The group is added if another product's Application collides."""
 SET = "ApplicationSet"
 MARKS = (f"argocd.{GROUP}/instance", f"argocd.{GROUP}/tracking-id")
 """The label and the annotation by which an object names its Application."""
@@ -32,11 +32,11 @@ def is_application(item: JsonObject) -> bool:
 
 def resources(item: JsonObject) -> list[AppliedObject]:
     """Return what an Application manages."""
-    return [*map(_object, Application(item).resources)]
+    return [*map(_parse_resource, Application(item).resources)]
 
 
 def number_settings(item: JsonObject) -> None:
-    """Before an Application loses its values, number the sources in its status alike where they are equal."""
+    """Number the source settings in the status, so that they can still be compared after scrubbing."""
     application = Application(item)
     for entry in filter(None, (application.compared_to, application.result, *application.syncs)):
         entry[_SETTINGS] = application.settings(entry)
@@ -46,8 +46,8 @@ def number_settings(item: JsonObject) -> None:
 class Source:
     """A source of an Application at one revision.
 
-    url: as written, perhaps with a login. target: the branch, tag or version that it follows. chart: "" for one in Git.
-    revision: a commit, or the version of a chart; "" for none. fields: all of it.
+    `url` may contain credentials. `target` is the tracked branch, tag or version. `chart` is "" for a Git source.
+    `revision` is a commit, a chart version or "". `fields` is the raw source.
     """
 
     url: str
@@ -66,18 +66,18 @@ class Application:
 
     @property
     def compared(self) -> list[Source]:
-        """Its sources, at the revisions that the cluster was last compared with. A comparison that fails has none."""
+        """The sources at the last compared revisions. A failed comparison has no revisions."""
         return _sources(table(self.item, "spec"), self._sync)
 
     @property
     def applied(self) -> list[Source]:
-        """Its sources, at the last revisions that have succeeded. A comparison counts if nothing differs."""
-        return self._unless_synced(next(iter(self.syncs), dict[str, object]()))
+        """The sources at the last successful revisions. A comparison without differences counts as success."""
+        return self._select_sources(next(iter(self.syncs), dict[str, object]()))
 
     @property
     def attempted(self) -> list[Source]:
-        """Its sources, at the last revisions that it has tried."""
-        return self._unless_synced(self.result)
+        """The sources at the last attempted revisions."""
+        return self._select_sources(self.result)
 
     @property
     def history(self) -> list[Source]:
@@ -86,7 +86,7 @@ class Application:
 
     @property
     def syncs(self) -> list[JsonObject]:
-        """The entries of its history, the latest first. A dry or a partial sync makes none."""
+        """The history entries, newest first. Dry runs and partial syncs add no entry."""
         return tables(table(self.item, "status").get("history"))[::-1]
 
     @property
@@ -96,12 +96,12 @@ class Application:
 
     @property
     def compared_at(self) -> str:
-        """When it last asked for the newest revision; "" if it never has."""
+        """The time of the last refresh; "" if there was none."""
         return str(table(self.item, "status").get("reconciledAt") or "")
 
     @property
     def result(self) -> JsonObject:
-        """What its last operation has done."""
+        """The sync result of the last operation."""
         return table(self.operation, "syncResult")
 
     @property
@@ -116,53 +116,55 @@ class Application:
 
     @property
     def differing(self) -> list[AppliedObject]:
-        """The objects that it declares otherwise than they are."""
-        return [_object(entry) for entry in self._out_of_sync if not entry.get("requiresPruning")]
+        """The objects whose live state differs from their manifests."""
+        return [_parse_resource(entry) for entry in self._out_of_sync if not entry.get("requiresPruning")]
 
     @property
     def left_over(self) -> list[AppliedObject]:
-        """The objects that it no longer declares, unless they are meant to stay."""
+        """The objects that are no longer declared and require pruning."""
         entries = () if self._is_synced else self._out_of_sync
-        return [_object(entry) for entry in entries if entry.get("requiresPruning")]
+        return [_parse_resource(entry) for entry in entries if entry.get("requiresPruning")]
 
     @property
     def comparison_error(self) -> JsonObject:
-        """The condition by which it says that it could not make its manifests; {} if it could."""
+        """The ComparisonError condition if manifest generation failed; otherwise {}."""
         return {} if any(map(commit_of, _revisions(self._sync))) else condition(self.item, "ComparisonError")
 
     @property
     def is_automated(self) -> bool:
-        """Whether it syncs by itself."""
+        """Whether automated sync is enabled."""
         automated = table(self.item, "spec", "syncPolicy").get("automated")
         return automated is not None and table(automated).get("enabled") is not False
 
     @property
     def heals(self) -> bool:
-        """Whether it syncs the same revision again when an object differs."""
-        return self._does("selfHeal")
+        """Whether selfHeal is enabled."""
+        return self._has_sync_option("selfHeal")
 
     @property
     def attempts_to_heal(self) -> int:
-        """How often it has done so in a row."""
-        count = self._asked.get("autoHealAttemptsCount")
+        """The number of consecutive self-heal attempts."""
+        count = self._sync_request.get("autoHealAttemptsCount")
         return count if isinstance(count, int) else 0
 
     @property
     def has_synced_all(self) -> bool:
-        """Whether its last whole sync, with the hooks, was of what it has last compared."""
-        is_whole = self._phase == "Succeeded" and not self._was_not_whole
-        return any(map(self._is_of_comparison, (*self.syncs[:1], *([self.result] if is_whole else ()))))
+        """Whether the last full sync, including hooks, applied the last compared revision."""
+        is_whole = self._phase == "Succeeded" and not self._was_partial
+        return any(map(self._matches_comparison, (*self.syncs[:1], *([self.result] if is_whole else ()))))
 
     @property
     def is_operation_overtaken(self) -> bool:
-        """Whether it has nothing to apply, and so will start no operation in place of one that has failed.
+        """Whether a failed operation is obsolete: nothing is left to sync, so no new operation will replace it.
 
         A hook is never compared, so the failure of one counts until the revision or the settings change.
         """
         if self._is_syncing or not (self._is_synced or self._only_prunes):
             return False
-        tried = _revisions(self.result) if self.result else _revisions(self._asked)
-        if any(tried) and (tried != _revisions(self._sync) or not self._has_same_settings(self.result)):
+        attempted_revisions = _revisions(self.result) if self.result else _revisions(self._sync_request)
+        if any(attempted_revisions) and (
+            attempted_revisions != _revisions(self._sync) or not self._has_same_settings(self.result)
+        ):
             return True
         failed = [entry for entry in tables(self.result.get("resources")) if _has_failed(entry)]
         return bool(failed) and not any(entry.get("hookType") for entry in failed)
@@ -171,18 +173,24 @@ class Application:
         """Return a number that is equal for entries of the status with equal sources; 0 for those of the spec."""
         if isinstance(number := entry.get(_SETTINGS), int):
             return number
-        every = (table(self.item, "spec"), self.compared_to, self.result, *self.syncs, entry)
-        return [_without_defaults(_declared(one)) for one in every].index(_without_defaults(_declared(entry)))
+        sections = (table(self.item, "spec"), self.compared_to, self.result, *self.syncs, entry)
+        return [_without_defaults(_list_declared_sources(section)) for section in sections].index(
+            _without_defaults(_list_declared_sources(entry))
+        )
 
     def stage(self, *, lags: bool) -> tuple[Stage, str]:
-        """Return how far it has come, and why. lags: it has not looked at the revision in question."""
-        errors = [said["type"] for said in conditions(self.item) if str(said.get("type")).endswith("Error")]
+        """Return the sync stage and its reason. `lags` means that the revision has not been compared yet."""
+        errors = [
+            app_condition["type"]
+            for app_condition in conditions(self.item)
+            if str(app_condition.get("type")).endswith("Error")
+        ]
         skips = table(self.item, "metadata", "annotations").get(f"argocd.{GROUP}/skip-reconcile")
         if str(skips).lower() in _TRUE:
             return "held", "it has the annotation skip-reconcile"
         if self._is_syncing:
             return "syncing", "it is syncing"
-        # This one keeps it from looking at any revision.
+        # An invalid spec prevents Argo CD from comparing any revision.
         if "InvalidSpecError" in errors:
             return "failed", "it fails with InvalidSpecError"
         if not self._sync.get("status") or self._has_new_settings:
@@ -192,37 +200,42 @@ class Application:
         return ("failed", f"it fails with {errors[0]}") if errors else self._stage_of_sync()
 
     def _stage_of_sync(self) -> tuple[Stage, str]:
-        is_tried = self._is_of_comparison(self.result)
+        is_tried = self._matches_comparison(self.result)
         if is_tried and self._phase in {"Failed", "Error"} and not self.is_operation_overtaken:
             return "failed", "its sync has failed"
         # Argo CD syncs a revision once. What differs after a whole sync was changed by others, or awaits pruning.
         if self._is_synced or self.has_synced_all:
             return "applied", ""
-        if self._only_prunes and not self._does("prune"):
+        if self._only_prunes and not self._has_sync_option("prune"):
             return "applied", ""
-        if is_tried and self._was_not_whole and not self.heals:
-            return "held", "its last sync was a dry run or partial, and it starts no other by itself"
+        if is_tried and self._was_partial and not self.heals:
+            return (
+                "held",
+                "its last sync was a dry run or partial, and Argo CD will not sync again automatically",
+            )
         if not self.is_automated:
-            return "held", "it is OutOfSync, and syncs only by hand"
+            return "held", "it is OutOfSync, and automated sync is disabled"
         return "under way", "it has not been synced yet"
 
-    def _unless_synced(self, status: JsonObject) -> list[Source]:
+    def _select_sources(self, status: JsonObject) -> list[Source]:
         return self.compared if self._is_synced else _sources(table(self.item, "spec"), status)
 
-    def _is_of_comparison(self, entry: JsonObject) -> bool:
+    def _matches_comparison(self, entry: JsonObject) -> bool:
         return _revisions(entry) == _revisions(self._sync) and self._has_same_settings(entry)
 
     def _has_same_settings(self, entry: JsonObject) -> bool:
-        """The values of a chart may change while its revision stays."""
-        known = all(any(_declared(one)) for one in (entry, self.compared_to))
+        """Whether an entry has the compared settings. Chart values can change without a new revision."""
+        known = all(any(_list_declared_sources(section)) for section in (entry, self.compared_to))
         return not known or self.settings(entry) == self.settings(self.compared_to)
 
-    def _does(self, switch: str) -> bool:
+    def _has_sync_option(self, switch: str) -> bool:
         return self.is_automated and table(self.item, "spec", "syncPolicy", "automated").get(switch) is True
 
     @property
     def _has_new_settings(self) -> bool:
-        known = all(any(_declared(one)) for one in (table(self.item, "spec"), self.compared_to))
+        known = all(
+            any(_list_declared_sources(section)) for section in (table(self.item, "spec"), self.compared_to)
+        )
         return known and self.settings(self.compared_to) != 0
 
     @property
@@ -250,18 +263,18 @@ class Application:
         return bool(self.item.get("operation")) or self._phase in {"Running", "Terminating"}
 
     @property
-    def _asked(self) -> JsonObject:
+    def _sync_request(self) -> JsonObject:
         return table(self.operation, "operation", "sync")
 
     @property
-    def _was_not_whole(self) -> bool:
-        """If an operation is started by kubectl, the status keeps these fields of earlier ones too."""
-        return bool(self._asked.get("dryRun") or self._asked.get("resources"))
+    def _was_partial(self) -> bool:
+        """Whether the sync was partial or a dry run. One started with kubectl inherits these fields."""
+        return bool(self._sync_request.get("dryRun") or self._sync_request.get("resources"))
 
 
 @dataclass(frozen=True, slots=True)
 class GitGenerator:
-    """A generator that makes an Application of each folder, or each file, that fits its patterns."""
+    """A generator that creates an Application for each directory or file that matches its patterns."""
 
     url: str
     target: str
@@ -271,7 +284,7 @@ class GitGenerator:
 
 
 def git_generators(node: JsonObject) -> Iterator[GitGenerator]:
-    """Yield those in the spec of an ApplicationSet, also from within a matrix or a merge."""
+    """Yield the Git generators of an ApplicationSet spec, including those in a matrix or merge."""
     for generator in tables(node.get("generators")):
         if git := table(generator, "git"):
             patterns = tables(git.get("directories")) or tables(git.get("files"))
@@ -286,7 +299,7 @@ def git_generators(node: JsonObject) -> Iterator[GitGenerator]:
             yield from git_generators(table(generator, nesting))
 
 
-def _object(entry: JsonObject) -> AppliedObject:
+def _parse_resource(entry: JsonObject) -> AppliedObject:
     return AppliedObject(*(str(entry.get(key) or "") for key in ("kind", "group", "namespace", "name")))
 
 
@@ -294,13 +307,13 @@ def _has_failed(result: JsonObject) -> bool:
     return result.get("status") == "SyncFailed" or result.get("hookPhase") in {"Failed", "Error"}
 
 
-def _declared(spec: JsonObject) -> list[JsonObject]:
-    """With `sources`, Argo CD ignores `source`, and writes `revisions` in the same order."""
+def _list_declared_sources(spec: JsonObject) -> list[JsonObject]:
+    """Return the declared sources. `sources` overrides `source` and has the same order as `revisions`."""
     return tables(spec.get("sources")) or [table(spec, "source")]
 
 
 def _without_defaults(node: object, *, is_value: bool = False) -> object:
-    """Argo CD leaves out what is empty when it copies a source; of a chart's values, only the nulls."""
+    """Drop empty values, as Argo CD does when it copies a source. In chart values, drop only nulls."""
     if isinstance(node, list):
         return [_without_defaults(member, is_value=is_value) for member in cast("list[Any]", node)]
     if not isinstance(node, dict):
@@ -312,8 +325,8 @@ def _without_defaults(node: object, *, is_value: bool = False) -> object:
     return {key: value for key, value in inner.items() if value or (is_value and value is not None)}
 
 
-def _target(written: object) -> str:
-    return str(written or DEFAULT_BRANCH).removeprefix(HEADS)
+def _target(revision: object) -> str:
+    return str(revision or DEFAULT_BRANCH).removeprefix(HEADS)
 
 
 def _sources(spec: JsonObject, status: JsonObject) -> list[Source]:
@@ -326,7 +339,7 @@ def _sources(spec: JsonObject, status: JsonObject) -> list[Source]:
             revision=revision or "",
             fields=source,
         )
-        for source, revision in zip_longest(_declared(spec), _revisions(status))
+        for source, revision in zip_longest(_list_declared_sources(spec), _revisions(status))
         if source is not None
     ]
 

@@ -1,4 +1,4 @@
-"""The objects of a cluster at one moment, by kind and name: the one view from which they are read."""
+"""An index of a cluster's objects at one point in time, by kind and name."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from clusterspec.kube.fields import is_ours, occupies_node
 
 T = TypeVar("T")
 EVERYWHERE = "*"
-"""Among the namespaces in which a kind is complete: all of them."""
-_HOMES: Mapping[str, str] = {
+"""The namespace wildcard in `Objects.complete`."""
+_DEFAULT_GROUPS: Mapping[str, str] = {
     kind: group
     for group, kinds in {
         "": "ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolume PersistentVolumeClaim Pod "
@@ -34,29 +34,29 @@ _HOMES: Mapping[str, str] = {
     }.items()
     for kind in kinds.split()
 }
-"""The group that may use the plain name of a kind. Longhorn has a Node, Knative a Service, k3s a HelmChart."""
+"""The API group that owns each unqualified kind. Longhorn also has a Node, and Knative a Service."""
 
 
 def kind_of(kind: str, api_version: str | None) -> str:
     """Return the kind as a `Ref` has it. api_version: "apps/v1"; None if a reference does not say."""
     group = (api_version or "").rpartition("/")[0]
-    return kind if not api_version or _HOMES.get(kind, group) == group else f"{kind}.{group}"
+    return kind if not api_version or _DEFAULT_GROUPS.get(kind, group) == group else f"{kind}.{group}"
 
 
 def ref_of(item: JsonObject) -> Ref:
-    """Return the name of an object that has its kind."""
+    """Return the `Ref` of an object, which must have a `kind` field."""
     metadata = part(item, "metadata")
     kind = kind_of(item["kind"], item.get("apiVersion"))
     return Ref(kind, metadata.get("namespace") or "", metadata["name"])
 
 
 class Objects:
-    """They may have their values, also those of Secrets. Only a `health.Snapshot`, which has none, can be saved.
+    """Cluster objects that may contain secrets. Only the scrubbed `health.Snapshot` can be saved.
 
     Attributes:
-        taken: when; ages are counted from here.
-        namespace: the only one that was looked at; "" for all.
-        complete: for each kind, the namespaces in which it has all its objects. Elsewhere an absent one is unknown.
+        taken: the time of the listing, from which ages are calculated.
+        namespace: the namespace that was read; "" for all.
+        complete: for each kind, the fully listed namespaces. Elsewhere, a missing object may still exist.
         unread: why the API did not list a kind.
 
     """
@@ -71,7 +71,7 @@ class Objects:
         unread: Mapping[str, str] | None = None,
     ) -> None:
         self.taken, self.namespace, self.unread = taken, namespace, dict(unread or {})
-        self.complete = {kind: frozenset(places) for kind, places in complete.items()}
+        self.complete = {kind: frozenset(namespaces) for kind, namespaces in complete.items()}
         self.objects: dict[Ref, JsonObject] = {}
         self._kinds = defaultdict[tuple[str, str | None], dict[Ref, JsonObject]](dict)
         self._derived: dict[object, Any] = {}
@@ -96,7 +96,7 @@ class Objects:
         return self._kinds.get((kind, namespace), {})
 
     def all(self, kind: str, namespace: str | None = None) -> list[JsonObject]:
-        """As `of`, without their names."""
+        """Return the objects of a kind as a list."""
         return list(self.of(kind, namespace).values())
 
     def knows(self, kind: str, namespace: str = EVERYWHERE) -> bool:
@@ -108,7 +108,7 @@ class Objects:
         return ref not in self.objects and self.knows(ref.kind, ref.namespace)
 
     def derived(self, derive: Callable[[Self], T]) -> T:
-        """Return the result of a pure function of the objects, which is called only once."""
+        """Return `derive(self)`, cached. `derive` must be a pure function."""
         if derive not in self._derived:
             self._derived[derive] = derive(self)
         return cast("T", self._derived[derive])
@@ -116,11 +116,11 @@ class Objects:
 
 def without_ours(objects: Objects) -> Objects:
     """Return the objects without those that scenarios create: `snapshot.derived(without_ours)`."""
-    theirs = [item for item in objects.objects.values() if not is_ours(item)]
-    if len(theirs) == len(objects.objects):
+    remaining_items = [item for item in objects.objects.values() if not is_ours(item)]
+    if len(remaining_items) == len(objects.objects):
         return objects
     return Objects(
-        theirs, objects.taken, objects.complete, namespace=objects.namespace, unread=objects.unread
+        remaining_items, objects.taken, objects.complete, namespace=objects.namespace, unread=objects.unread
     )
 
 

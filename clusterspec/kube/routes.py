@@ -28,7 +28,7 @@ class Backend:
 
 @dataclass(frozen=True, slots=True)
 class IngressPath:
-    """One path of an Ingress. host: "" for any. type: its pathType. backend: None if that is no Service."""
+    """One Ingress path. `host` is "" for any, `type` is the pathType, `backend` is None unless a Service."""
 
     host: str
     path: str = "/"
@@ -37,7 +37,7 @@ class IngressPath:
 
     @property
     def match(self) -> Match:
-        """How its type has it compared; a controller may take it for a pattern nevertheless."""
+        """The match mode of the pathType. Some controllers treat the path as a pattern regardless."""
         return _MATCHES.get(self.type, "prefix")
 
 
@@ -45,7 +45,7 @@ class IngressPath:
 class Tls:
     """The TLS of an Ingress or an IngressRoute.
 
-    hosts: none for all of the route's. secret: "" for the controller's default certificate.
+    hosts: empty for all of the route's hosts. secret: "" for the controller's default certificate.
     """
 
     hosts: tuple[str, ...]
@@ -56,7 +56,7 @@ class Tls:
 class PathMatch:
     """One way in which a request matches a rule.
 
-    conditional: it also asks for a header, a method, a query or a client address. host: only Traefik's rules have one.
+    conditional: it also requires a header, a method, a query or a client address. host: only Traefik's rules have one.
     """
 
     path: str = "/"
@@ -67,10 +67,10 @@ class PathMatch:
 
 @dataclass(frozen=True, slots=True)
 class RouteRule:
-    """A rule of a route of Gateway API, or of an IngressRoute.
+    """A rule of a Gateway API route or an IngressRoute.
 
-    backends: the Services that get requests. forwards: it names a backend of any kind. filters: those of Gateway API,
-    also of its backends; or the references to Traefik's middlewares.
+    `backends` are the Services that receive requests. `forwards` means that the rule has a backend of any kind.
+    `filters` are the Gateway API filters of the rule and its backends, or Traefik middleware references.
     """
 
     name: str
@@ -81,12 +81,12 @@ class RouteRule:
 
 
 def covers(pattern: str, host: str) -> bool:
-    """Whether a name of an Ingress or a certificate stands for a host: its wildcard matches one label."""
+    """Whether an Ingress or certificate hostname matches a host. A wildcard matches one label."""
     return pattern == host or (pattern.startswith("*.") and host.partition(".")[2] == pattern[2:])
 
 
 def includes(pattern: str, host: str) -> bool:
-    """Whether a host name of Gateway API stands for a host: its wildcard matches several labels, and "" all."""
+    """Whether a Gateway API hostname matches a host. A wildcard matches several labels; "" matches all."""
     return pattern in {"", host} or (pattern.startswith("*.") and host.endswith(pattern[1:]))
 
 
@@ -97,7 +97,7 @@ def hosts(item: JsonObject) -> list[str]:
     return [
         *(str(rule["host"]) for rule in tables(spec.get("rules")) if rule.get("host")),
         *map(str, spec.get("hostnames") or ()),
-        *(way.host for match in matches for way in traefik_rules.alternatives(match)),
+        *(alternative.host for match in matches for alternative in traefik_rules.alternatives(match)),
     ]
 
 
@@ -109,7 +109,7 @@ def published(item: JsonObject) -> list[str]:
 
 
 def declared_class(item: JsonObject) -> str:
-    """Return the class in the field of an Ingress, which unlike the annotation needs an IngressClass."""
+    """Return `spec.ingressClassName`, which unlike the annotation requires an IngressClass."""
     return str(table(item, "spec").get("ingressClassName") or "")
 
 
@@ -130,9 +130,9 @@ def issuer(item: JsonObject) -> str:
 
 
 def tls(item: JsonObject) -> list[Tls]:
-    """Return the entries of an Ingress, or the one of an IngressRoute."""
-    written = table(item, "spec").get("tls")
-    entries = tables(written) or tables([written])
+    """Return the TLS entries of an Ingress or an IngressRoute."""
+    tls_spec = table(item, "spec").get("tls")
+    entries = tables(tls_spec) or tables([tls_spec])
     return [
         Tls(tuple(map(str, entry.get("hosts") or ())), str(entry.get("secretName") or ""))
         for entry in entries
@@ -142,10 +142,12 @@ def tls(item: JsonObject) -> list[Tls]:
 def tls_secrets(item: JsonObject) -> dict[str, str]:
     """Return the name of the Secret for each host of an Ingress that has TLS; a host may be a wildcard."""
     entries = tls(item)
-    named = {host: entry.secret for entry in entries for host in entry.hosts}
-    for_the_rest = [entry.secret for entry in entries if not entry.hosts]
-    rest = (host for host in hosts(item) if not any(covers(name, host) for name in named))
-    return {**named, **dict.fromkeys(rest, for_the_rest[0])} if for_the_rest else named
+    secret_by_host = {host: entry.secret for entry in entries for host in entry.hosts}
+    default_secrets = [entry.secret for entry in entries if not entry.hosts]
+    rest = (host for host in hosts(item) if not any(covers(name, host) for name in secret_by_host))
+    return (
+        {**secret_by_host, **dict.fromkeys(rest, default_secrets[0])} if default_secrets else secret_by_host
+    )
 
 
 def ingress_paths(item: JsonObject, *, with_default: bool = False) -> Iterator[IngressPath]:
@@ -153,15 +155,15 @@ def ingress_paths(item: JsonObject, *, with_default: bool = False) -> Iterator[I
     for rule in tables(table(item, "spec").get("rules")):
         host, entries = str(rule.get("host") or ""), tables(table(rule, "http").get("paths"))
         for entry in entries:
-            path, written_type = str(entry.get("path") or "/"), str(entry.get("pathType") or "")
-            yield IngressPath(host, path, written_type, _of_ingress(item, table(entry, "backend")))
+            path, path_type = str(entry.get("path") or "/"), str(entry.get("pathType") or "")
+            yield IngressPath(host, path, path_type, _parse_ingress_backend(item, table(entry, "backend")))
         if with_default and not entries:
             yield IngressPath(host, backend=default_backend(item))
 
 
 def default_backend(item: JsonObject) -> Backend | None:
     """Return the Service that gets the requests which no path of an Ingress matches."""
-    return _of_ingress(item, table(item, "spec", "defaultBackend"))
+    return _parse_ingress_backend(item, table(item, "spec", "defaultBackend"))
 
 
 def gateway_rules(item: JsonObject) -> Iterator[RouteRule]:
@@ -179,7 +181,7 @@ def gateway_rules(item: JsonObject) -> Iterator[RouteRule]:
         yield RouteRule(
             str(rule.get("name") or ""),
             tuple(matches),
-            _services(item, references),
+            _parse_service_backends(item, references),
             bool(rule.get("backendRefs")),
             tuple(entry for holder in (rule, *references) for entry in tables(holder.get("filters"))),
         )
@@ -188,21 +190,24 @@ def gateway_rules(item: JsonObject) -> Iterator[RouteRule]:
 def ingress_route_rules(item: JsonObject) -> Iterator[RouteRule]:
     """Yield the rules of an IngressRoute, each with the matches that name a host."""
     for rule in tables(table(item, "spec").get("routes")):
-        ways, references = (
+        alternatives, references = (
             traefik_rules.alternatives(str(rule.get("match") or "")),
             tables(rule.get("services")),
         )
         yield RouteRule(
             "",
-            tuple(PathMatch(way.path, way.how, way.conditional, way.host) for way in ways),
-            _services(item, references),
+            tuple(
+                PathMatch(alternative.path, alternative.how, alternative.conditional, alternative.host)
+                for alternative in alternatives
+            ),
+            _parse_service_backends(item, references),
             bool(references),
             tuple(tables(rule.get("middlewares"))),
         )
 
 
 def parents(route: Ref, item: JsonObject) -> Iterator[tuple[Ref, JsonObject]]:
-    """Yield the Gateways and ListenerSets that a route names, each with its reference. A mesh's Service is none."""
+    """Yield a route's parent Gateways and ListenerSets with their parentRefs, skipping mesh Services."""
     for reference in tables(table(item, "spec").get("parentRefs")):
         if (kind := reference.get("kind") or "Gateway") in _PARENT_KINDS:
             namespace = str(reference.get("namespace") or route.namespace)
@@ -215,7 +220,7 @@ def declared_listeners(parent: JsonObject) -> list[JsonObject]:
 
 
 def is_named_by(reference: JsonObject, declared: JsonObject) -> bool:
-    """Whether a parentRef means a listener."""
+    """Whether a parentRef selects a listener."""
     by_name = reference.get("sectionName") in (None, "", declared.get("name"))
     return by_name and reference.get("port") in (None, declared.get("port"))
 
@@ -232,7 +237,7 @@ def _namespace(item: JsonObject) -> str:
     return str(table(item, "metadata").get("namespace") or "")
 
 
-def _of_ingress(item: JsonObject, backend: JsonObject) -> Backend | None:
+def _parse_ingress_backend(item: JsonObject, backend: JsonObject) -> Backend | None:
     service = table(backend, "service")
     port = table(service, "port").get("number") or table(service, "port").get("name") or 0
     # "use-annotation" is the AWS controller's word for a backend that is no Service.
@@ -241,7 +246,7 @@ def _of_ingress(item: JsonObject, backend: JsonObject) -> Backend | None:
     return Backend(Ref("Service", _namespace(item), str(service.get("name"))), port)
 
 
-def _services(item: JsonObject, references: Iterable[JsonObject]) -> tuple[Backend, ...]:
+def _parse_service_backends(item: JsonObject, references: Iterable[JsonObject]) -> tuple[Backend, ...]:
     backends: list[Backend] = []
     for reference in references:
         name, port = str(reference.get("name")), reference.get("port")

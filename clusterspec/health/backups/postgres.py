@@ -1,4 +1,4 @@
-"""The databases of CloudNativePG, and their backups."""
+"""Reads CloudNativePG clusters and their backups."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _SKIPS_WAL = "cnpg.io/skipWalArchiving"
 
 
 def claims(snapshot: Snapshot, cluster: Ref) -> list[Ref]:
-    """Return the claims of the instances of a database."""
+    """Return the PVCs of a database's instances."""
     in_namespace = snapshot.of(CLAIM, cluster.namespace)
     return [
         ref for ref, claim in in_namespace.items() if labels(claim).get("cnpg.io/cluster") == cluster.name
@@ -52,40 +52,47 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
         cluster, method = _cluster_and_method(snapshot, ref, item)
         scheduled.add((cluster, method))
         backup = backup_of(snapshot, ref, [cluster] if cluster.name else [], _BACKUP, runs[cluster, method])
-        said = _own_word(snapshot, cluster, method)
+        reported_success = _read_reported_success(snapshot, cluster, method)
         yield replace(
             backup,
             is_named=True,
-            last_success=max(backup.last_success or "", said) or backup.last_success,
+            last_success=max(backup.last_success or "", reported_success) or backup.last_success,
             method=method,
-            copied=tuple(_copied(snapshot, backup, cluster, method, said)),
+            copied=tuple(_collect_evidence(snapshot, backup, cluster, method, reported_success)),
             needs=() if method == "volumeSnapshot" else tuple(needs_of(snapshot, cluster)),
-            no_destination=_lacks_destination(snapshot, cluster, method),
+            no_destination=_explain_missing_destination(snapshot, cluster, method),
             is_snapshot=method == "volumeSnapshot",
             is_idle=idle.is_at_rest(snapshot, cluster),
-            helpers=(cluster,) if _archives_nothing(snapshot, cluster) else (),
+            helpers=(cluster,) if _is_archiving_broken(snapshot, cluster) else (),
         )
     for (cluster, method), refs in runs.items():
         for ref in refs if (cluster, method) not in scheduled else ():
             backup = backup_of(snapshot, ref, [cluster], runs=[ref])
-            copied = tuple(_copied(snapshot, backup, cluster, method))
+            copied = tuple(_collect_evidence(snapshot, backup, cluster, method))
             yield replace(backup, method=method, is_snapshot=method == "volumeSnapshot", copied=copied)
 
 
-def _copied(
-    snapshot: Snapshot, backup: Backup, cluster: Ref, method: str, said: str = ""
+def _collect_evidence(
+    snapshot: Snapshot, backup: Backup, cluster: Ref, method: str, reported_success: str = ""
 ) -> Iterator[Copied]:
-    """said: the last success that the database knows of, whose Backup may have been deleted."""
-    copies = [*_of_runs(snapshot, backup, cluster, method)]
-    # A run says more of itself. A store outlives a database, and its time may be that of an earlier one of this name.
-    if said > last_success(backup.runs):
-        copies.append(Copied(cluster, cluster, said, said))
+    """Yield a database's backup evidence. `reported_success` comes from its status and outlives Backups."""
+    copies = [*_read_run_evidence(snapshot, backup, cluster, method)]
+    # Prefer Backup objects. A store's timestamp may belong to an earlier database with the same name.
+    if reported_success > last_success(backup.runs):
+        copies.append(Copied(cluster, cluster, reported_success, reported_success))
     for copy in copies:
-        yield copy if method == "volumeSnapshot" else replace(copy, doubt=_lacks_wal(snapshot, cluster, copy))
+        yield (
+            copy
+            if method == "volumeSnapshot"
+            else replace(copy, doubt=_explain_missing_wal(snapshot, cluster, copy))
+        )
 
 
-def _of_runs(snapshot: Snapshot, backup: Backup, cluster: Ref, method: str) -> Iterator[Copied]:
-    """A Backup stays completed after its snapshots were deleted, and for a while after its store was emptied."""
+def _read_run_evidence(snapshot: Snapshot, backup: Backup, cluster: Ref, method: str) -> Iterator[Copied]:
+    """Yield evidence from Backups whose data still exists.
+
+    A Backup stays completed after its snapshots are deleted, and for a while after its store is emptied.
+    """
     newest = _newest_in_store(snapshot, cluster) if method == "plugin" else None
     for run in backup.succeeded:
         item = snapshot.get(run.object)
@@ -101,16 +108,16 @@ def _of_runs(snapshot: Snapshot, backup: Backup, cluster: Ref, method: str) -> I
             )
 
 
-def _lacks_wal(snapshot: Snapshot, cluster: Ref, copy: Copied) -> str:
-    """Return why a base backup may not start: it needs the WAL that was written while it ran."""
+def _explain_missing_wal(snapshot: Snapshot, cluster: Ref, copy: Copied) -> str:
+    """Explain why a base backup may be missing the WAL written while it ran; "" if it is not."""
     item = snapshot.get(cluster)
     if table(item, "metadata", "annotations").get(_SKIPS_WAL) == "enabled":
-        return f"{cluster} has the annotation {_SKIPS_WAL}, and a base backup does not start without its WAL"
-    since = time_at(condition(item, "ContinuousArchiving"), "lastTransitionTime")
-    if _archives_nothing(snapshot, cluster) and since and since < copy.ended:
         return (
-            f"{cluster} has archived no WAL since {since}, and a later base backup does not start without it"
+            f"{cluster} has the annotation {_SKIPS_WAL}, and a base backup cannot be restored without its WAL"
         )
+    since = time_at(condition(item, "ContinuousArchiving"), "lastTransitionTime")
+    if _is_archiving_broken(snapshot, cluster) and since and since < copy.ended:
+        return f"{cluster} has archived no WAL since {since}, and a later base backup cannot be restored without it"
     return ""
 
 
@@ -134,13 +141,13 @@ def _cluster_and_method(snapshot: Snapshot, ref: Ref, item: JsonObject) -> tuple
     return cluster, text_at(item, "spec.method") or _DEFAULT_METHOD
 
 
-def _archives_nothing(snapshot: Snapshot, cluster: Ref) -> bool:
-    """Then its finding is one of its backups too: what was written since is in no copy."""
+def _is_archiving_broken(snapshot: Snapshot, cluster: Ref) -> bool:
+    """Whether WAL archiving fails, which leaves recent writes without a backup."""
     return condition(snapshot.get(cluster), "ContinuousArchiving").get("status") == "False"
 
 
-def _own_word(snapshot: Snapshot, cluster: Ref, method: str) -> str:
-    """Return the last success that the database or its store knows of."""
+def _read_reported_success(snapshot: Snapshot, cluster: Ref, method: str) -> str:
+    """Return the last successful backup time that the database or its ObjectStore reports."""
     item = of_kind(snapshot, CLUSTER).get(cluster)
     if item is None:
         return ""
@@ -152,12 +159,12 @@ def _own_word(snapshot: Snapshot, cluster: Ref, method: str) -> str:
     return time_at(item, entry_of(item).last_success)
 
 
-def _lacks_destination(snapshot: Snapshot, cluster: Ref, method: str) -> str:
-    """A database that tells of a backup by this method has the settings for it, whatever a file shows of them."""
+def _explain_missing_destination(snapshot: Snapshot, cluster: Ref, method: str) -> str:
+    """Name the missing backup setting, or return "". A reported success implies that the setting exists."""
     spec = table(of_kind(snapshot, CLUSTER).get(cluster), "spec")
     if not spec or is_redacted(method):
         return ""
     if method == "plugin":
         return "" if tables(spec.get("plugins")) else f"{cluster} has no spec.plugins"
-    is_set_up = method in table(spec, "backup") or _own_word(snapshot, cluster, method)
+    is_set_up = method in table(spec, "backup") or _read_reported_success(snapshot, cluster, method)
     return "" if is_set_up else f"{cluster} has no spec.backup.{method}"

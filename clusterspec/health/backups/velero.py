@@ -1,4 +1,4 @@
-"""Which claims the runs of Velero have copied, and why one has not.
+"""Determines which PVCs Velero has backed up, and why others were skipped.
 
 Velero completes a backup that has only the objects, so only an upload shows that it has the files:
 pkg/podvolume/backupper.go and pkg/backup/actions/csi/pvc_action.go, v1.18.3.
@@ -38,14 +38,14 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 _GROUP = "velero.io"
 _BACKUP, _LOCATION = (_GROUP, "Backup"), (_GROUP, "BackupStorageLocation")
 _BY_SNAPSHOTS = "snapshots"
-"""The `Backup.method` of all but the node agent."""
+"""The `Backup.method` of backups that do not use the node agent."""
 _UPLOADS = ("PodVolumeBackup", "DataUpload")
 _SNAPSHOT_COUNTS = (
     "volumeSnapshotsCompleted",
     "csiVolumeSnapshotsCompleted",
     "backupItemOperationsCompleted",
 )
-_OF_SERVER = ("defaultVolumesToFsBackup", "defaultVolumesToRestic", "snapshotMoveData")
+_SERVER_DEFAULT_FIELDS = ("defaultVolumesToFsBackup", "defaultVolumesToRestic", "snapshotMoveData")
 
 Method = Literal["files", "snapshot", "objects", "unknown"]
 
@@ -63,29 +63,29 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
             retention_seconds=_retention_seconds(snapshot, backup, spec),
             last_start=time_at(item, "status.lastBackup"),
         )
-        yield from _by_method(snapshot, backup, spec)
+        yield from _split_by_method(snapshot, backup, spec)
     for (_, schedule), refs in runs.items():
-        # Of a schedule that is gone, hundreds may be left.
+        # A deleted Schedule may leave hundreds of Backups behind.
         succeeded = [run.object for run in runs_of(snapshot, refs) if run.state == "succeeded"]
         for ref in succeeded[-1:] if schedule else refs:
             backup = backup_of(snapshot, ref, (), runs=[ref])
-            yield from _by_method(snapshot, backup, table(snapshot.get(ref), "spec"))
+            yield from _split_by_method(snapshot, backup, table(snapshot.get(ref), "spec"))
 
 
 def _with_default_location(snapshot: Snapshot, backup: Backup) -> Backup:
-    """An option of the server may name the default too, so only the lack of any location is certain."""
+    """Add the default storage location. A server flag can also set it, so only having none is an error."""
     namespace = backup.plan.namespace
-    every = of_kind(snapshot, _LOCATION)
-    locations = [ref for ref in every if ref.namespace == namespace]
+    all_locations = of_kind(snapshot, _LOCATION)
+    locations = [ref for ref in all_locations if ref.namespace == namespace]
     if not locations and snapshot.knows("BackupStorageLocation", namespace):
         return replace(backup, no_destination=f"there is no BackupStorageLocation in {namespace}")
-    marked = [ref for ref in locations if table(every[ref], "spec").get("default")]
+    marked = [ref for ref in locations if table(all_locations[ref], "spec").get("default")]
     default = marked or [ref for ref in locations if ref.name == "default"]
     return replace(backup, needs=tuple(needing(snapshot, backup.plan, default[0])) if default else ())
 
 
 def _retention_seconds(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> float:
-    """Without a ttl the server's default holds, which only a run shows."""
+    """Return the TTL. If the spec has none, infer the server's default from the last run."""
     if ttl := parse_go(spec.get("ttl")):
         return ttl
     for run in backup.succeeded[-1:]:
@@ -95,29 +95,37 @@ def _retention_seconds(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> 
     return 0
 
 
-def _by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator[Backup]:
+def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator[Backup]:
     last = next(reversed(backup.succeeded), None)
-    copied = [copy for run in backup.succeeded for copy in _uploaded(snapshot, run)]
-    copied += (copy for run in backup.runs for copy in _despite_errors(snapshot, run))
+    copied = [copy for run in backup.succeeded for copy in _read_upload_evidence(snapshot, run)]
+    copied += (copy for run in backup.runs for copy in _read_partial_run_evidence(snapshot, run))
     in_last = {copy.data for copy in copied if last is None or copy.started >= last.started}
-    ever = {copy.data for copy in copied}
-    of_last = snapshot.get(last.object) if last else {}
+    ever_uploaded = {copy.data for copy in copied}
+    last_backup = snapshot.get(last.object) if last else {}
     # The server has written its own defaults into the spec of the run.
-    settings = {key: value for key, value in table(of_last, "spec").items() if key in _OF_SERVER} | spec
+    settings = {
+        key: value for key, value in table(last_backup, "spec").items() if key in _SERVER_DEFAULT_FIELDS
+    } | spec
     claims = defaultdict[Method, list[Ref]](list)
     left_out: list[LeftOut] = []
     for claim in snapshot.of(CLAIM):
         is_selected = selection.is_selected(snapshot, spec, claim)
         if is_selected:
-            claims["files" if claim in in_last else _method(snapshot, settings, claim, of_last)].append(claim)
+            claims[
+                "files" if claim in in_last else _determine_method(snapshot, settings, claim, last_backup)
+            ].append(claim)
         if last is None or claim in in_last or not _had_a_volume(snapshot, claim, last):
             continue
-        if selection.is_selected(snapshot, table(of_last, "spec"), claim):
-            copied += _unseen(snapshot, last, claim)
+        if selection.is_selected(snapshot, table(last_backup, "spec"), claim):
+            copied += _infer_uncertain_evidence(snapshot, last, claim)
             if is_selected and selection.asks_for_files(snapshot, settings, claim):
-                left_out += _left_out(snapshot, last, claim, ever)
-            elif is_selected and claim in ever and _was_to_be_moved(snapshot, settings, last, claim):
-                left_out.append(_as_earlier_runs(last, claim))
+                left_out += _explain_skipped_pvc(snapshot, last, claim, ever_uploaded)
+            elif (
+                is_selected
+                and claim in ever_uploaded
+                and _expects_data_mover(snapshot, settings, last, claim)
+            ):
+                left_out.append(_report_missing_upload(last, claim))
     claims["files"] += sorted(ref for ref in in_last if ref.kind == INLINE_VOLUME)
     backup = replace(backup, method=_BY_SNAPSHOTS if settings.get("snapshotMoveData") else "")
     yield replace(backup, data=tuple(claims.pop("files", ())), copied=tuple(copied), left_out=tuple(left_out))
@@ -133,73 +141,71 @@ def _by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator
 
 
 def _had_a_volume(snapshot: Snapshot, claim: Ref, run: Run) -> bool:
-    """A claim that waits for its first pod has no data."""
+    """Whether a PVC had a volume when the run started. A pending PVC has no data."""
     item, volume = snapshot.get(claim), snapshot.get(volume_of(snapshot, claim))
     is_provisioned = "pv.kubernetes.io/provisioned-by" in table(volume, "metadata", "annotations")
     since = max(created(item), created(volume) if is_provisioned else "")
     return text_at(item, "status.phase") != "Pending" and since <= run.started
 
 
-def _was_to_be_moved(snapshot: Snapshot, settings: JsonObject, run: Run, claim: Ref) -> bool:
-    """Whether both a run and its schedule ask the data mover for a claim, and its uploads were read."""
+def _expects_data_mover(snapshot: Snapshot, settings: JsonObject, run: Run, claim: Ref) -> bool:
+    """Whether both the run and its schedule use the data mover for a PVC, and DataUploads were listed."""
     specs = (settings, table(snapshot.get(run.object), "spec"))
     return snapshot.knows("DataUpload", run.object.namespace) and all(
         selection.asks_for_files(snapshot, spec, claim) is False
-        and _method(snapshot, spec, claim, {}) == "files"
+        and _determine_method(snapshot, spec, claim, {}) == "files"
         for spec in specs
     )
 
 
-def _method(snapshot: Snapshot, spec: JsonObject, claim: Ref, last: JsonObject) -> Method:
-    """Return how a claim is to be copied. last: the last run that has succeeded, which has no upload of it."""
+def _determine_method(snapshot: Snapshot, spec: JsonObject, claim: Ref, last: JsonObject) -> Method:
+    """Return a PVC's backup method. `last` is the last successful run, which did not upload the PVC."""
     took_none = bool(last) and not any(table(last, "status").get(count) for count in _SNAPSHOT_COUNTS)
     # The rules of a policy are in a ConfigMap, of which a snapshot has no values.
-    wish = None if spec.get("resourcePolicy") else selection.asks_for_files(snapshot, spec, claim)
-    if wish is None:
+    wants_files = None if spec.get("resourcePolicy") else selection.asks_for_files(snapshot, spec, claim)
+    if wants_files is None:
         return "unknown"
-    if wish:
-        return "objects" if _beyond_node_agent(snapshot, claim) else "files"
+    if wants_files:
+        return "objects" if _name_unsupported_volume(snapshot, claim) else "files"
     volume = table(snapshot.get(volume_of(snapshot, claim)), "spec")
     if spec.get("snapshotVolumes") is False or took_none or volume.keys() & {"hostPath", "local", "nfs"}:
         return "objects"
     return "files" if spec.get("snapshotMoveData") else "snapshot"
 
 
-def _beyond_node_agent(snapshot: Snapshot, claim: Ref) -> str:
+def _name_unsupported_volume(snapshot: Snapshot, claim: Ref) -> str:
     if "hostPath" in table(snapshot.get(volume_of(snapshot, claim)), "spec"):
         return "hostPath volume"
     return "block volume" if table(snapshot.get(claim), "spec").get("volumeMode") == "Block" else ""
 
 
-def _copy_by(snapshot: Snapshot, run: Run, claim: Ref) -> Copied:
+def _build_evidence(snapshot: Snapshot, run: Run, claim: Ref) -> Copied:
     return replace(run.copy_of(claim), expires=time_at(snapshot.get(run.object), "status.expiration"))
 
 
-def _uploaded(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
-    """The files come back only into a claim that the run has too, and its pod is copied even without that."""
+def _read_upload_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
+    """Yield evidence from a run's uploads. Files are restorable only if the run also has the PVC object."""
     item = snapshot.get(run.object)
     spec, name = table(item, "spec"), text_at(item, "spec.storageLocation")
     location = named(snapshot, _LOCATION, run.object.namespace, name) if name else None
     if not selection.has_claims(spec) or (location and snapshot.lacks(location)):
         return
-    for claim, upload in snapshot.derived(_uploads).get((run.object.namespace, run.object.name), ()):
+    for claim, upload in snapshot.derived(_index_uploads).get((run.object.namespace, run.object.name), ()):
         if selection.is_excluded(snapshot.get(claim)):
             continue
         doubt = ""
         volume = snapshot.get(volume_of(snapshot, claim))
         if uploaded_bytes(upload) == 0:
-            doubt = f"{run.object} found it empty, and has stored nothing"
+            doubt = f"{run.object} found the volume empty and stored nothing"
         elif (
             claim.kind == CLAIM
             and upload["kind"] == "PodVolumeBackup"
             and (selection.excludes_volumes(spec) or selection.is_excluded(volume))
         ):
             # pvsToProvision in pkg/restore/restore.go
-            doubt = (
-                f"{run.object} lacks its PersistentVolume, so a restored claim gets no new one; try a restore"
-            )
+            doubt = f"{run.object} excludes the PersistentVolume, so a restored PVC gets no new volume; test a restore"
         uid = labels(upload).get("velero.io/pvc-uid", "")
-        copy = replace(_copy_by(snapshot, run, claim), uid=uid, store=location)
+        copy = replace(_build_evidence(snapshot, run, claim), uid=uid, store=location)
         password = Ref("Secret", run.object.namespace, "velero-repo-credentials")
         yield replace(copy, doubt=doubt or other_password(snapshot, password, "repository-password", copy))
 
@@ -219,11 +225,11 @@ def uploaded_bytes(upload: JsonObject) -> int | None:
     return total if isinstance(total, int) and total else None
 
 
-def _despite_errors(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
-    """Yield the copies of a run that has failed in part, if all its errors are of other claims.
+def _read_partial_run_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
+    """Yield evidence from a PartiallyFailed run if all its errors concern other PVCs.
 
-    Velero only counts them: one for each failed upload or hook. Any other may have cost a claim its pod, without
-    which its files do not return: pkg/backup/backup.go.
+    Velero only counts errors: one per failed upload or hook. Any further error may mean that a pod is missing from
+    the backup, in which case its files cannot be restored (pkg/backup/backup.go).
     """
     item = snapshot.get(run.object)
     if text_at(item, "status.phase") != "PartiallyFailed":
@@ -232,15 +238,15 @@ def _despite_errors(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     uploads = snapshot.derived(_failed_uploads)[run.object.namespace, run.object.name]
     if not 0 < table(item, "status").get("errors", 0) <= uploads + hooks:
         return
-    for copy in _uploaded(snapshot, run):
+    for copy in _read_upload_evidence(snapshot, run):
         if not (hooks and selection.may_have_hooks(snapshot, table(item, "spec"), copy.data)):
             yield copy
 
 
 def _run_of(snapshot: Snapshot, upload: Ref) -> tuple[str, str]:
-    """Return its namespace and its name. A label has only the beginning of a long name."""
-    above = owner(snapshot, upload)
-    return upload.namespace, above.name if above else labels(snapshot.get(upload)).get(
+    """Return the namespace and name of an upload's Backup. Prefer the owner: labels truncate long names."""
+    parent = owner(snapshot, upload)
+    return upload.namespace, parent.name if parent else labels(snapshot.get(upload)).get(
         "velero.io/backup-name", ""
     )
 
@@ -254,20 +260,20 @@ def _failed_uploads(snapshot: Snapshot) -> Counter[tuple[str, str]]:
     )
 
 
-def _uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, JsonObject]]]:
+def _index_uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, JsonObject]]]:
     """Return the completed uploads of existing volumes, by the namespace and the name of their run."""
     by_uid = {uid_of(claim): ref for ref, claim in snapshot.of(CLAIM).items() if uid_of(claim)}
-    found = defaultdict[tuple[str, str], list[tuple[Ref, JsonObject]]](list)
+    uploads_by_run = defaultdict[tuple[str, str], list[tuple[Ref, JsonObject]]](list)
     for kind in _UPLOADS:
         for run in runs_of(snapshot, of_kind(snapshot, (_GROUP, kind))):
             item = snapshot.get(run.object)
-            moved = Ref(CLAIM, text_at(item, "spec.sourceNamespace"), text_at(item, "spec.sourcePVC"))
+            source_pvc = Ref(CLAIM, text_at(item, "spec.sourceNamespace"), text_at(item, "spec.sourcePVC"))
             uid = labels(item).get("velero.io/pvc-uid")
-            if claim := by_uid.get(uid) if uid else moved:
-                found[_run_of(snapshot, run.object)].append((claim, item))
+            if claim := by_uid.get(uid) if uid else source_pvc:
+                uploads_by_run[_run_of(snapshot, run.object)].append((claim, item))
             for volume in () if uid else inline_copies.find_uploaded(snapshot, item):
-                found[_run_of(snapshot, run.object)].append((volume, item))
-    return found
+                uploads_by_run[_run_of(snapshot, run.object)].append((volume, item))
+    return uploads_by_run
 
 
 def _running_pods(snapshot: Snapshot, claim: Ref) -> list[JsonObject]:
@@ -275,36 +281,36 @@ def _running_pods(snapshot: Snapshot, claim: Ref) -> list[JsonObject]:
     return [pod for pod in pods if text_at(pod, "status.phase") == "Running"]
 
 
-def _unseen(snapshot: Snapshot, run: Run, claim: Ref) -> Iterator[Copied]:
-    """Yield that a run may have a claim of which the snapshot has no upload."""
+def _infer_uncertain_evidence(snapshot: Snapshot, run: Run, claim: Ref) -> Iterator[Copied]:
+    """Yield uncertain evidence for a PVC that a run may contain although no upload is visible."""
     item, namespace = snapshot.get(run.object), run.object.namespace
     spec = table(item, "spec")
-    method, doubt = _method(snapshot, spec, claim, item), ""
+    method, doubt = _determine_method(snapshot, spec, claim, item), ""
     by_node_agent = selection.asks_for_files(snapshot, spec, claim)
     kind = "PodVolumeBackup" if by_node_agent else "DataUpload"
     if method == "snapshot":
         # Velero deletes each VolumeSnapshot when the run ends, and keeps only their number.
         details = f"velero --namespace={namespace} backup describe {run.object.name} --details"
-        doubt = f"no object says which claims the snapshots of {run.object} are of; `{details}` does"
+        doubt = f"the API does not show which PVCs {run.object} snapshotted; run `{details}`"
     elif (
         method == "files"
         and not snapshot.knows(kind, namespace)
         and (not by_node_agent or _running_pods(snapshot, claim))
     ):
-        doubt = f"only a {kind} shows whether {run.object} has it, and these were not read"
+        doubt = f"{kind} objects were not read, so it is unknown whether {run.object} includes it"
     if doubt:
-        yield replace(_copy_by(snapshot, run, claim), doubt=doubt)
+        yield replace(_build_evidence(snapshot, run, claim), doubt=doubt)
 
 
-def _left_out(
+def _explain_skipped_pvc(
     snapshot: Snapshot, run: Run, claim: Ref, in_earlier_runs: Collection[Ref]
 ) -> Iterator[LeftOut]:
-    """No object says when a pod got its annotation, so a run is blamed only where the objects show an obstacle."""
+    """Report a skipped PVC only if the reason is visible, since its pod may have been annotated later."""
     spec = table(snapshot.get(run.object), "spec")
     if spec.get("resourcePolicy") or not selection.asks_for_files(snapshot, spec, claim):
         return
-    if volume := _beyond_node_agent(snapshot, claim):
-        remediation = "Move the data to another kind of volume, or back it up by another tool."
+    if volume := _name_unsupported_volume(snapshot, claim):
+        remediation = "Move the data to another kind of volume, or back it up with another tool."
         yield LeftOut(claim, run.object, f"Velero does not copy the files of a {volume}", remediation)
         return
     users = snapshot.derived(Users).workloads.get(claim, ())
@@ -312,25 +318,35 @@ def _left_out(
     if not (existed and snapshot.knows("PodVolumeBackup", run.object.namespace)):
         return
     pods, only_running = _running_pods(snapshot, claim), "Velero copies only the volumes of running pods"
-    remediation = "Keep a pod running that mounts it, or back it up by a snapshot."
+    remediation = "Keep a pod running that mounts the PVC, or use volume snapshots."
     if not pods:
-        yield LeftOut(claim, run.object, f"no pod that mounts it runs, and {only_running}", remediation)
+        yield LeftOut(claim, run.object, f"no running pod mounts it, and {only_running}", remediation)
     elif not any(_is_mounted(pod, claim) for pod in pods):
-        why = "Velero skips a volume that no container of its pod mounts"
-        yield LeftOut(claim, run.object, why, "Mount it in a container that is no init container.")
+        reason = "Velero skips a volume that no container of its pod mounts"
+        yield LeftOut(
+            claim,
+            run.object,
+            reason,
+            "Mount the volume in a regular container, not only in an init container.",
+        )
     elif all(created(pod) <= run.started < time_at(pod, "status.startTime") for pod in pods):
         yield LeftOut(claim, run.object, f"its pod was Pending, and {only_running}", "Start another run.")
     elif claim in in_earlier_runs:
-        yield _as_earlier_runs(run, claim)
+        yield _report_missing_upload(run, claim)
 
 
-def _as_earlier_runs(run: Run, claim: Ref) -> LeftOut:
+def _report_missing_upload(run: Run, claim: Ref) -> LeftOut:
     logs = f"velero --namespace={run.object.namespace} backup logs {run.object.name}"
-    return LeftOut(claim, run.object, "it has no upload of it, as earlier runs have", f"Read why: `{logs}`")
+    return LeftOut(
+        claim,
+        run.object,
+        "earlier runs uploaded the volume, but this run did not",
+        f"Check the backup log: `{logs}`",
+    )
 
 
 def _is_mounted(pod: JsonObject, claim: Ref) -> bool:
-    """A file may have pods without any of their mounts."""
+    """Whether a container mounts the PVC. True if the pod has no mounts, which some dumps omit."""
     mounted = texts_at(pod, "spec.containers.volumeMounts.name")
     return not mounted or any(
         text_at(volume, "persistentVolumeClaim.claimName") == claim.name and volume.get("name") in mounted

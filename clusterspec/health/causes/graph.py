@@ -1,4 +1,4 @@
-"""What each object depends on: from a host through its route and Service to the pods and all that they use."""
+"""The dependency graph: from a host through its route and Service to the pods and what they use."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _HOSTNAME_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """What failed. host, path: "" if the start is an object, or no path is known."""
+    """The failure to trace. `host` and `path` are "" if the start is an object or they are unknown."""
 
     start: Ref
     symptom: Symptom = ""
@@ -37,7 +37,7 @@ class Request:
 
     @classmethod
     def of(cls, start: Ref | str, symptom: Symptom = "") -> Request:
-        """start: an object, or as text also a host, an address or a URL."""
+        """Build a request from an object, a hostname, an IP address or a URL."""
         if not isinstance(start, Ref) and " " in start.strip():
             start = Ref.parse(start)
         if isinstance(start, Ref) and start.kind != "Host":
@@ -50,7 +50,7 @@ class Request:
 
 @dataclass(frozen=True, slots=True)
 class Edge:
-    """firm: the request cannot succeed while the target is broken. port: of a Service."""
+    """A dependency. `firm` means that the request fails if the target fails. `port` is a Service port."""
 
     target: Ref
     firm: bool
@@ -60,9 +60,9 @@ class Edge:
 def edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
     """Yield what an object depends on, the nearest first."""
     if ref.kind == "Host":
-        yield from _of_host(snapshot, ref.name, request)
+        yield from _list_host_edges(snapshot, ref.name, request)
     elif ref.kind in {*ROUTES, "Gateway"}:
-        yield from _of_route(snapshot, ref, request)
+        yield from _list_route_edges(snapshot, ref, request)
     elif ref.kind == "Service":
         yield from (Edge(workload, firm=True) for workload in Service(snapshot, ref).workloads())
         yield from (Edge(reference.target, firm=True) for reference in _references(snapshot, ref))
@@ -72,20 +72,20 @@ def edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
         yield from (Edge(member, firm=False) for member in snapshot.objects if member.namespace == ref.name)
     elif ref.kind == "Node":
         if part(snapshot.get(ref), "spec").get("unschedulable"):
-            yield from (Edge(budget, firm=False) for budget in snapshot.of("PodDisruptionBudget"))
+            yield from (Edge(pdb, firm=False) for pdb in snapshot.of("PodDisruptionBudget"))
     else:
-        yield from _of_any_object(snapshot, ref, request)
+        yield from _list_object_edges(snapshot, ref, request)
 
 
 def _references(snapshot: Snapshot, ref: Ref) -> tuple[Reference, ...]:
     return snapshot.derived(References).of.get(ref, ())
 
 
-def _of_any_object(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
+def _list_object_edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
     item, pods, references = snapshot.get(ref), snapshot.derived(Pods), snapshot.derived(References)
     yield from (Edge(maker, request.symptom == "tls") for maker in references.makers.get(ref, ()))
     for reference in _references(snapshot, ref):
-        # A Certificate that is itself in question fails by its issuer, however valid its Secret still is.
+        # When tracing a Certificate itself, its issuer is a hard dependency even if its Secret is still valid.
         supplies_start = ref == request.start and reference.role in SUPPLIERS
         yield Edge(reference.target, reference.need == "now" or supplies_start, reference.port)
     owned = (child for child in pods.owned.get(ref, ()) if child.kind not in {"Pod", "ReplicaSet"})
@@ -96,24 +96,26 @@ def _of_any_object(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[E
         Edge(other, firm=False) for other in (*applied(snapshot, ref, item), *owned, *nodes, *autoscalers)
     )
     if ref == request.start and template(item):
-        for budget, declared in snapshot.of("PodDisruptionBudget", ref.namespace).items():
+        for pdb, declared in snapshot.of("PodDisruptionBudget", ref.namespace).items():
             if selects(part(declared, "spec", "selector"), labels(template(item))):
-                yield Edge(budget, firm=False)
+                yield Edge(pdb, firm=False)
 
 
-def _of_host(snapshot: Snapshot, host: str, request: Request) -> Iterator[Edge]:
+def _list_host_edges(snapshot: Snapshot, host: str, request: Request) -> Iterator[Edge]:
     unresolved = request.symptom == "dns"
-    serving = routes(snapshot, host)
-    if not serving and (service := service_named(snapshot, host, "")):
+    host_routes = routes(snapshot, host)
+    if not host_routes and (service := service_named(snapshot, host, "")):
         yield Edge(service, firm=True)
         yield from (Edge(resolver, firm=True) for resolver in messages.resolvers(snapshot) if unresolved)
     elif unresolved:
-        # What stands behind a name has no part in its resolution.
+        # A host's backends play no part in DNS resolution.
         yield from (Edge(server, firm=False) for server in _name_servers(snapshot))
     else:
-        yield from (Edge(route, firm=True) for route in serving)
+        yield from (Edge(route, firm=True) for route in host_routes)
     named = () if unresolved else snapshot.derived(_services_by_hostname).get(host, ())
-    yield from (Edge(holder, firm=True) for holder in (*named, *snapshot.derived(_by_address).get(host, ())))
+    yield from (
+        Edge(holder, firm=True) for holder in (*named, *snapshot.derived(_index_by_address).get(host, ()))
+    )
 
 
 def _name_servers(snapshot: Snapshot) -> Iterator[Ref]:
@@ -134,13 +136,15 @@ def _services_by_hostname(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     return by_name
 
 
-def _by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
-    """Return the Services that ask for each address, and the nodes that have it."""
+def _index_by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
+    """Return the Services that request each address, and the nodes that have it."""
     holders = defaultdict[str, list[Ref]](list)
     for service, item in snapshot.of("Service").items():
         annotations = part(item, "metadata", "annotations")
-        asked = (value for key, value in annotations.items() if key.endswith("/loadBalancerIPs"))
-        for address in filter(None, {part(item, "spec").get("loadBalancerIP"), *asked}):
+        requested_addresses = (
+            value for key, value in annotations.items() if key.endswith("/loadBalancerIPs")
+        )
+        for address in filter(None, {part(item, "spec").get("loadBalancerIP"), *requested_addresses}):
             holders[address].append(service)
     for node, item in snapshot.of("Node").items():
         for address in {entry.get("address", "") for entry in parts(item, "status", "addresses")} | {
@@ -150,7 +154,7 @@ def _by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     return holders
 
 
-def _of_route(snapshot: Snapshot, route: Ref, request: Request) -> Iterator[Edge]:
+def _list_route_edges(snapshot: Snapshot, route: Ref, request: Request) -> Iterator[Edge]:
     for_host = [
         reference
         for reference in _references(snapshot, route)
@@ -205,7 +209,7 @@ def backends(snapshot: Snapshot, host: str) -> tuple[tuple[Ref, str, int], ...]:
         dict.fromkeys(
             endpoint
             for route in routes(snapshot, request.host)
-            for edge in _of_route(snapshot, route, request)
+            for edge in _list_route_edges(snapshot, route, request)
             if edge.port and edge.firm
             for endpoint in endpoints(Service(snapshot, edge.target), edge.port)
         )
@@ -213,7 +217,7 @@ def backends(snapshot: Snapshot, host: str) -> tuple[tuple[Ref, str, int], ...]:
 
 
 def endpoints(service: Service, service_port: int | str) -> Iterator[tuple[Ref, str, int]]:
-    """Yield each ready pod of a Service, with its address and the port behind one of the Service's."""
+    """Yield each ready pod of a Service with its IP address and the target port for `service_port`."""
     targets = [
         port.get("targetPort") or port["port"]
         for port in parts(service.spec, "ports")

@@ -16,29 +16,29 @@ from clusterspec.text import clean
 
 _KUBELET_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)")
 _STREAM = re.compile(r"std(?:out|err) ([FP])(?: |$)")
-"""After the time in a node's own file of a log. P: the line goes on in the next."""
-_MOST_LINES = 5000
+"""The stream marker in the CRI log format. P marks a partial line."""
+_MAX_LINES = 5000
 _ENTRY_LINES = 20
-"""So many lines without a time may belong to the line above them, as a traceback does."""
+"""Maximum number of lines without a timestamp that can continue an entry, as in a traceback."""
 _COLLECTION_SECONDS = 900
-"""A line without a zone that is later than the objects by more than this has the time of another zone."""
+"""A timestamp without a zone that is this far ahead of the snapshot is assumed to be local time."""
 
 
 class FileLogs:
-    """A `LogSource`. texts: the end of each log, with or without the kubelet's times."""
+    """A `LogSource` backed by `texts`, the log tails with or without kubelet timestamps."""
 
     def __init__(self, snapshot: Snapshot, texts: Mapping[Run, str]) -> None:
         self._snapshot, self._texts = snapshot, texts
         self._parsed: dict[Run, tuple[list[str], list[Line] | None]] = {}
 
     def read_at(self, run: Run) -> datetime | None:
-        """Return the time of the objects, or that of the last line: a log is saved after them."""
-        lines = self._lines(run)[1]
+        """Return the later of the snapshot time and the last line's time; None without timestamps."""
+        lines = self._parse_log(run)[1]
         return None if lines is None else max([self._snapshot.taken, *(line.at for line in lines[-1:])])
 
     def read(self, run: Run, **options: int | str) -> str:
         """As in `LogSource`."""
-        texts, lines = self._lines(run)
+        texts, lines = self._parse_log(run)
         tail = int(options["tailLines"])
         if not options.keys() & {"timestamps", "sinceSeconds", "sinceTime"}:
             return "\n".join(texts[-tail:])
@@ -56,52 +56,52 @@ class FileLogs:
         """Return the logs that have lines, and were not read."""
         return [run for run, text in self._texts.items() if run not in self._parsed and text.strip()]
 
-    def _lines(self, run: Run) -> tuple[list[str], list[Line] | None]:
-        """Return the lines of a log, and the same with their times if they have any."""
+    def _parse_log(self, run: Run) -> tuple[list[str], list[Line] | None]:
+        """Return a log's plain lines, and its timestamped lines if it has timestamps."""
         if run not in self._texts:
             raise NotRead(Why.NOT_IN_FILE)
         if run not in self._parsed:
-            texts = [text for text in clean(self._texts[run]).splitlines()[-_MOST_LINES:] if text.strip()]
-            lines = _with_kubelet_times(texts)
+            texts = [text for text in clean(self._texts[run]).splitlines()[-_MAX_LINES:] if text.strip()]
+            lines = _parse_kubelet_timestamps(texts)
             if lines is None:
-                self._parsed[run] = texts, self._with_own_times(run, texts)
+                self._parsed[run] = texts, self._parse_application_timestamps(run, texts)
             else:
                 self._parsed[run] = [line.text for line in lines], lines
         return self._parsed[run]
 
-    def _with_own_times(self, run: Run, texts: list[str]) -> list[Line] | None:
+    def _parse_application_timestamps(self, run: Run, texts: list[str]) -> list[Line] | None:
         taken = self._snapshot.taken
         lines: list[Line] = []
-        zoned, untimed = False, 0
+        has_zone, untimed = False, 0
         for text in texts:
-            if stated := own_time(text, taken):
-                lines.append(Line(stated[0], text))
-                zoned, untimed = stated[1], 0
+            if timestamp := own_time(text, taken):
+                lines.append(Line(timestamp[0], text))
+                has_zone, untimed = timestamp[1], 0
             elif lines:
                 lines.append(Line(lines[-1].at, text))
                 untimed += not text[0].isspace()
         if not lines or untimed > _ENTRY_LINES:
             return None
         local = self._has_own_zone(run) or self._snapshot.age(lines[-1].at) < -_COLLECTION_SECONDS
-        return lines if zoned or not local else None
+        return lines if has_zone or not local else None
 
     def _has_own_zone(self, run: Run) -> bool:
-        """Without TZ, the clock of a container is UTC."""
+        """Whether the container sets TZ. Otherwise its clock is UTC."""
         specs = (spec for spec in containers(self._snapshot.get(run.pod)) if spec["name"] == run.container)
         return any(variable.get("name") == "TZ" for spec in specs for variable in tables(spec.get("env")))
 
 
-def _with_kubelet_times(texts: list[str]) -> list[Line] | None:
+def _parse_kubelet_timestamps(texts: list[str]) -> list[Line] | None:
     lines: list[Line] = []
-    begun = ""
+    partial_line = ""
     for text in texts:
         stamp, _, rest = text.partition(" ")
         at = moment(stamp) if _KUBELET_TIME.fullmatch(stamp) else None
         if at is None:
             return None
         stream = _STREAM.match(rest)
-        begun += rest[stream.end() :] if stream else rest
+        partial_line += rest[stream.end() :] if stream else rest
         if not stream or stream[1] == "F":
-            lines.append(Line(at, begun))
-            begun = ""
+            lines.append(Line(at, partial_line))
+            partial_line = ""
     return lines

@@ -1,8 +1,8 @@
-"""Whose log a file is, by the names of a pod and its container anywhere in its path.
+"""Matches a log file to a pod and container by the names in its path.
 
 Each collector has its own layout: POD/CONTAINER.log, logs-POD-CONTAINER-TIME-prev.log, POD/logs/CONTAINER.txt,
 POD/CONTAINER/CONTAINER/logs/current.log, …_logs_POD_-c_CONTAINER, and the kubelet's NAMESPACE_POD_UID/CONTAINER/0.log.
-A name may be a part of another, so all that stands next to it must be explained.
+One name can be a substring of another, so the text around a match must be accounted for.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.objects import ref_of
 
 _FIELD_END = re.compile(r"[/_\s]")
-"""No name has these characters."""
+"""Separators that cannot occur in a Kubernetes name."""
 _FIELD = re.compile(r"[^/_\s]+")
 _WORD = re.compile(r"[A-Za-z0-9]+")
 _LONGEST_NAME = 253
-_NAMED = "\0"
-"""In place of a name that is known."""
+_NAME_PLACEHOLDER = "\0"
+"""The placeholder for a recognized name."""
 _LOG_WORD = re.compile(r"(?i)(?<![a-z])(?:pod|container)?logs?(?![a-z])")
 _FILLER = re.compile(
     r"(?i)(?:pod|container)?logs?|pods?|containers?|c|txt|out|stdout|current|insecure|prev|previous|"
@@ -35,11 +35,11 @@ _NUMBERED_RUN = re.compile(r"/(\d+)\.log$")
 _NO_WHOLE_LOG = re.compile(r"(?i)(?<![a-z])(?:errors?|describe|rotated)(?![a-z])|\.log\.\d\d")
 _STATED_NAMESPACE = re.compile(r"(?:pods/logs/|(?:^|/)(?:namespaces|ns)/|--namespace_|_-n_)([a-z0-9-]+)[/_]")
 _GENERATED = re.compile(r"-[bcdfghjklmnpqrstvwxz2456789]{5}$")
-"""The random end of a pod's name. Such a name is not the end of another."""
+"""A generated pod name suffix. A name that has one is not the tail of another pod's name."""
 
 
 class Match(NamedTuple):
-    """doubt: the lower, the better the path fits."""
+    """A candidate container for a path. A lower `doubt` is a better match."""
 
     doubt: tuple[int, ...]
     run: Run
@@ -66,8 +66,8 @@ class LogPaths:
 
     def match(self, path: str) -> Match | None:
         """Return the run whose log has this path; None if there is none, or if two fit equally well."""
-        found = sorted(set(self._matches(path)))
-        best = [match for match in found if match.doubt == found[0].doubt]
+        matches = sorted(set(self._matches(path)))
+        best = [match for match in matches if match.doubt == matches[0].doubt]
         return best[0] if len(best) == 1 else None
 
     def _matches(self, path: str) -> Iterator[Match]:
@@ -89,15 +89,15 @@ class LogPaths:
                 yield from ((first.start(), name) for name in names if name in self._pods)
 
     def _match(self, path: str, start: int, pod: JsonObject, container: str) -> Match | None:
-        """start: of the pod's name. container: "" for the only one of the pod, which the path need not name."""
+        """Score a path for one container; "" means the pod's only one. `start` is the pod name's offset."""
         ref, specs = ref_of(pod), tables(table(pod, "spec").get("containers"))
         before = path[:start]
         known = (ref.name, container, ref.namespace, table(pod, "metadata").get("uid") or "")
-        after, named = _masked(path[start + len(ref.name) :], known)
+        after, named = _mask_names(path[start + len(ref.name) :], known)
         if not (named[container] if container else len(specs) == 1):
             return None
         named[container] -= 1
-        prefix, named_before = _masked(_FIELD_END.split(before)[-1], (ref.namespace,))
+        prefix, named_before = _mask_names(_FIELD_END.split(before)[-1], (ref.namespace,))
         in_namespace = (
             named[ref.namespace] > 0 or bool(named_before) or ref.namespace in _FIELD.findall(before)
         )
@@ -105,13 +105,13 @@ class LogPaths:
             return None
         after = _TIME.sub("", after)
         previous = _is_previous(after, pod, container)
-        fields = _FIELD.findall(_NAMED + _PREVIOUS.sub(" ", _NUMBERED_RUN.sub("/log", after)))
+        fields = _FIELD.findall(_NAME_PLACEHOLDER + _PREVIOUS.sub(" ", _NUMBERED_RUN.sub("/log", after)))
         unexplained = [field for field in fields if not _is_filler(field)]
         if (
             previous is None
             or _NO_WHOLE_LOG.search(prefix + after)
             or "describe" in before.rpartition("/")[2]
-            or any(_NAMED in field for field in unexplained)
+            or any(_NAME_PLACEHOLDER in field for field in unexplained)
             or not (_is_filler(prefix) or _GENERATED.search(ref.name))
             or (unexplained and not (container and _LOG_WORD.search(before.rpartition("/")[2] + after)))
             or not (container or names_a_log(path))
@@ -128,11 +128,11 @@ class LogPaths:
         return not named and not self._namespaces.isdisjoint(_FIELD.findall(rest))
 
 
-def _masked(text: str, names: Iterable[str]) -> tuple[str, Counter[str]]:
-    """Return a text without these names where they are whole words, and how often it has each."""
+def _mask_names(text: str, names: Iterable[str]) -> tuple[str, Counter[str]]:
+    """Replace whole-word occurrences of the names with a placeholder, and count them."""
     longest_first = "|".join(map(re.escape, sorted(filter(None, names), key=len, reverse=True))) or "(?!)"
     name = re.compile(rf"(?<![A-Za-z0-9])(?:{longest_first})(?![A-Za-z0-9])")
-    return name.sub(_NAMED, text), Counter(name.findall(text))
+    return name.sub(_NAME_PLACEHOLDER, text), Counter(name.findall(text))
 
 
 def _is_filler(field: str) -> bool:
@@ -146,5 +146,12 @@ def _is_previous(rest: str, pod: JsonObject, container: str) -> bool | None:
     # The kubelet names a log by the number of restarts before it.
     status = table(pod, "status")
     statuses = (*tables(status.get("containerStatuses")), *tables(status.get("initContainerStatuses")))
-    restarts = next((one.get("restartCount", 0) for one in statuses if one.get("name") == container), 0)
+    restarts = next(
+        (
+            container_status.get("restartCount", 0)
+            for container_status in statuses
+            if container_status.get("name") == container
+        ),
+        0,
+    )
     return {restarts: False, restarts - 1: True}.get(int(numbered[1][:9]))

@@ -12,10 +12,10 @@ class _LogQuote(Evidence):
 
 def of_log(pod: Ref, container: str, text: str, *, is_termination_message: bool = False) -> Evidence:
     """Quote a log."""
-    how = ", as its termination message" if is_termination_message else ""
-    return _LogQuote(f"log of {pod}, container {container}{how}", text)
+    suffix = ", as its termination message" if is_termination_message else ""
+    return _LogQuote(f"log of {pod}, container {container}{suffix}", text)
 
 
 def log_quotes(finding: Finding) -> list[Evidence]:
-    """Return those of its quotations that are from a log."""
+    """Return a finding's evidence that comes from logs."""
     return [quote for quote in finding.evidence if isinstance(quote, _LogQuote)]

@@ -19,19 +19,19 @@ from clusterspec.probes.cluster.kubeapi import Api, refusal
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 from clusterspec.redaction import shapes
 
-_OF_KUBELET = "( pods/log "
-"""Ends a message in which the API server passes on the kubelet's answer."""
+_KUBELET_ERROR_MARKER = "( pods/log "
+"""Marks an error that the API server relays from the kubelet."""
 # Get "https://192.0.2.10:10250/containerLogs/…": tls: failed to verify certificate: x509: …
 _BAD_CERTIFICATE = re.compile(r"x509: |remote error: tls: ")
 # Get "https://192.0.2.10:10250/containerLogs/…": dial tcp 192.0.2.10:10250: connect: no route to host
 _NOT_REACHED = re.compile(r"/containerLogs/|no preferred addresses found")
 _REFUSALS_PER_NODE = 2
-_SHORTENINGS = 4
-_OF_NODE = (Why.KUBELET_REFUSES, Why.KUBELET_UNREACHABLE)
+_MAX_TAIL_REDUCTIONS = 4
+_KUBELET_FAILURES = (Why.KUBELET_REFUSES, Why.KUBELET_UNREACHABLE)
 
 
 class NoLogs:
-    """The source for a snapshot that is to have no logs."""
+    """A `LogSource` for when log collection is disabled."""
 
     def read(self, run: Run, **options: int | str) -> str:  # noqa: ARG002
         """Raises `NotRead`."""
@@ -43,7 +43,7 @@ class NoLogs:
 
 
 class ApiLogs:
-    """A `LogSource`. A kubelet that has served no log is not asked again after it was not reached, or has refused."""
+    """A `LogSource` for the API. It gives up on a failing kubelet that has not served any log."""
 
     def __init__(self, api: Api, snapshot: Snapshot) -> None:
         self._api, self._snapshot = api, snapshot
@@ -56,22 +56,22 @@ class ApiLogs:
 
     def read(self, run: Run, **options: int | str) -> str:
         """As in `LogSource`."""
-        data = self._from_node(run, options)
+        data = self._fetch_from_node(run, options)
         # The kubelet counts limitBytes from the beginning of the tail, and so cuts off the last lines.
-        for _ in range(_SHORTENINGS):
+        for _ in range(_MAX_TAIL_REDUCTIONS):
             if len(data) < int(options["limitBytes"]) or options["tailLines"] == 1:
                 break
             options["tailLines"] = max(1, data.count(b"\n") // 2)
-            data = self._from_node(run, options)
+            data = self._fetch_from_node(run, options)
         if data.startswith(b"unable to retrieve container logs"):
             raise NotRead(Why.REMOVED)
         return data.decode(errors="replace")
 
     def settled(self, unread: Iterable[UnreadLog]) -> list[UnreadLog]:
-        """Return them without blame for a kubelet that has served other logs."""
+        """Reclassify kubelet failures as plain request failures if that kubelet served other logs."""
         return [
             replace(log, why=Why.FAILED.value)
-            if log.why in _OF_NODE and self._node(log.pod) in self._serving
+            if log.why in _KUBELET_FAILURES and self._node(log.pod) in self._serving
             else log
             for log in unread
         ]
@@ -79,7 +79,7 @@ class ApiLogs:
     def _node(self, pod: Ref) -> str:
         return table(self._snapshot.get(pod), "spec").get("nodeName") or ""
 
-    def _from_node(self, run: Run, options: dict[str, int | str]) -> bytes:
+    def _fetch_from_node(self, run: Run, options: dict[str, int | str]) -> bytes:
         node = self._node(run.pod)
         if condition(self._snapshot.get(Ref("Node", "", node)), "Ready").get("status") == "Unknown":
             raise NotRead(Why.NODE_NOT_READY)
@@ -89,7 +89,7 @@ class ApiLogs:
         try:
             data = self._request(run, options)
         except NotRead as error:
-            if error.why in _OF_NODE:
+            if error.why in _KUBELET_FAILURES:
                 failures.append(error)
             raise
         if data is not None:
@@ -105,7 +105,7 @@ class ApiLogs:
         except CannotObserve as error:
             raise NotRead(Why.FAILED, error.because) from None
         if isinstance(reply, NetworkFailure):
-            # The API server, which has just listed the pods, waits longer for a kubelet than we wait for it.
+            # The API server has just listed the pods, so a timeout means that it is waiting for the kubelet.
             raise NotRead(Why.KUBELET_UNREACHABLE if isinstance(reply, TimedOut) else Why.FAILED, str(reply))
         if reply.status == HTTPStatus.OK:
             return reply.data
@@ -113,11 +113,11 @@ class ApiLogs:
         gone = reply.status == HTTPStatus.NOT_FOUND and run.pod.name in message
         if gone or reply.status in {HTTPStatus.BAD_REQUEST, HTTPStatus.NO_CONTENT}:
             return None
-        raise NotRead(_why(reply.status, message), message)
+        raise NotRead(_classify_failure(reply.status, message), message)
 
 
-def _why(status: int, message: str) -> Why:
-    if status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN} and _OF_KUBELET in message:
+def _classify_failure(status: int, message: str) -> Why:
+    if status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN} and _KUBELET_ERROR_MARKER in message:
         return Why.KUBELET_REFUSES
     if status == HTTPStatus.FORBIDDEN:
         return Why.FORBIDDEN

@@ -14,7 +14,7 @@ from clusterspec.health.snapshot import Snapshot
 CONVERSION_FAILS = Rule(
     "ConversionFails",
     summary="The objects of a custom kind cannot be listed, because its conversion webhook fails.",
-    remediation="Mend its conversion webhook.",
+    remediation="Fix the CRD's conversion webhook.",
     failing="The Service of the webhook has no endpoints.",
     harmless="The user may not list the kind.",
     check="conditions",
@@ -22,14 +22,14 @@ CONVERSION_FAILS = Rule(
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the definition of each such kind."""
-    for kind, why in snapshot.unread.items():
-        if "conversion webhook" not in why:
+    """Yield a finding for each CRD whose conversion webhook fails."""
+    for kind, error in snapshot.unread.items():
+        if "conversion webhook" not in error:
             continue
         # The plural may change the last letter: Policy, policies.example.org.
         stem = kind.lower()[:-1]
         definitions = (ref for ref in snapshot.of("CustomResourceDefinition") if ref.name.startswith(stem))
         definition = next(definitions, Ref("CustomResourceDefinition", "", kind))
         yield Finding.of(
-            CONVERSION_FAILS, definition, line(why), because=messages.unreached(snapshot, why, "")
+            CONVERSION_FAILS, definition, line(error), because=messages.unreached(snapshot, error, "")
         )

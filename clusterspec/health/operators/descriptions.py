@@ -1,4 +1,4 @@
-"""What is known of single operators, as data: the entries of ``operators.toml``, and those of the owner's files."""
+"""Loads and matches operator-specific rules from ``operators.toml`` and the user's own files."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ Patterns = Mapping[str, tuple[str, ...]]
 
 
 class BadOperatorFile(ValueError):
-    """A file of entries cannot be used. The message names the file, the entry and the cause."""
+    """An operator file is invalid. The message names the file, the entry and the cause."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,27 +67,29 @@ class Entry:
         return fnmatchcase(group, self.group) and any(fnmatchcase(kind, pattern) for pattern in self.kinds)
 
     def holds_for(self, snapshot: Snapshot, item: JsonObject) -> bool:
-        """Whether an object of its kinds has the values, labels and annotations that it asks for, long enough."""
+        """Whether an object matches this entry's values, labels, annotations and minimum age."""
         annotations = table(item, "metadata", "annotations")
         return (
-            all(_fits(values_at(item, path), patterns) for path, patterns in self.when.items())
-            and all(_fits([labels(item).get(key)], patterns) for key, patterns in self.labels.items())
-            and all(_fits([annotations.get(key)], patterns) for key, patterns in self.annotations.items())
+            all(_matches_any(values_at(item, path), patterns) for path, patterns in self.when.items())
+            and all(_matches_any([labels(item).get(key)], patterns) for key, patterns in self.labels.items())
+            and all(
+                _matches_any([annotations.get(key)], patterns) for key, patterns in self.annotations.items()
+            )
             and (not self.after or snapshot.age(self.began(item)) >= durations.seconds(self.after))
         )
 
     def began(self, item: JsonObject) -> str:
-        """Return the time at `since`; that of the object's creation if there is none."""
+        """Return the timestamp at the `since` path, or else the object's creation time."""
         times = [*values_at(item, self.since), table(item, "metadata").get("creationTimestamp")]
         return next((time for time in times if isinstance(time, str)), "")
 
 
-def _fits(values: Sequence[object], patterns: Sequence[str]) -> bool:
+def _matches_any(values: Sequence[object], patterns: Sequence[str]) -> bool:
     return any(fnmatchcase(as_text(value), pattern) for value in values or [None] for pattern in patterns)
 
 
 def as_text(value: object) -> str:
-    """Return a value as patterns are compared with it."""
+    """Convert a value to the string that patterns are matched against."""
     if isinstance(value, bool):
         return str(value).lower()
     return "" if value is None else str(value)
@@ -102,8 +104,8 @@ def values_at(item: JsonObject, path: str) -> list[Any]:
     """Return the values at a path such as "status.conditions[Ready].reason". A list stands for all its members."""
     nodes: list[Any] = [item] if path else []
     for key, condition_type in steps(path):
-        found = [value for node in nodes for name, value in table(node).items() if fnmatchcase(name, key)]
-        nodes = [member for value in found for member in _members(value)]
+        values = [value for node in nodes for name, value in table(node).items() if fnmatchcase(name, key)]
+        nodes = [member for value in values for member in _members(value)]
         if condition_type:
             nodes = [node for node in nodes if table(node).get("type") == condition_type]
     return nodes
@@ -114,8 +116,8 @@ def _members(value: object) -> list[Any]:
 
 
 def load(paths: Iterable[Path] = ()) -> tuple[Entry, ...]:
-    """Return the entries of the owner's files, then the shipped ones. Raises `BadOperatorFile`."""
-    return (*of_owner(paths), *_shipped())
+    """Return the entries of the user's files, then the shipped ones. Raises `BadOperatorFile`."""
+    return (*of_owner(paths), *_load_builtin_entries())
 
 
 def of_owner(paths: Iterable[Path]) -> tuple[Entry, ...]:
@@ -124,7 +126,7 @@ def of_owner(paths: Iterable[Path]) -> tuple[Entry, ...]:
 
 
 @cache
-def _shipped() -> tuple[Entry, ...]:
+def _load_builtin_entries() -> tuple[Entry, ...]:
     return tuple(_read(SHIPPED))
 
 
@@ -140,24 +142,24 @@ def _read(path: Path) -> Iterator[Entry]:
             f"; it has {key[:_LONGEST_QUOTE]!r}" for key in [*document.keys() - {"operator"}][:1]
         )
         raise BadOperatorFile(f"{path}: expected one or more tables [[operator]], and nothing else{others}")
-    for number, written in enumerate(_members(cast("object", document["operator"])), start=1):
+    for number, raw_entry in enumerate(_members(cast("object", document["operator"])), start=1):
         try:
-            yield _entry(table(written))
+            yield _parse_entry(table(raw_entry))
         except ValueError as error:
             raise BadOperatorFile(f"{path}: [[operator]] number {number}: {error}") from None
 
 
-def _entry(written: JsonObject) -> Entry:
-    fields = {key: _field(key, value) for key, value in written.items()}
+def _parse_entry(raw_entry: JsonObject) -> Entry:
+    fields = {key: _parse_field(key, value) for key, value in raw_entry.items()}
     for key in ("name", "group"):
         if key not in fields:
-            raise ValueError(f"it has no {key}")
+            raise ValueError(f"the key {key} is missing")
     entry = Entry(**fields)
     _validate(entry)
     return entry
 
 
-def _field(key: str, value: object) -> Any:
+def _parse_field(key: str, value: object) -> Any:
     if key in _TEXT_KEYS:
         if not isinstance(value, str):
             raise ValueError(f"{key} must be a string")
@@ -173,8 +175,8 @@ def _field(key: str, value: object) -> Any:
             raise ValueError(f'{key} must be like {{ "a.b" = "value" }}, with a key that has dots in quotes')
         return {name: tuple(map(as_text, patterns)) for name, patterns in wanted.items()}
     known = (*_TEXT_KEYS, *_LIST_KEYS, *_TABLE_KEYS)
-    alike = difflib.get_close_matches(key, known, 1)
-    hint = f"did you mean {alike[0]}?" if alike else f"the keys are {', '.join(known)}"
+    similar_keys = difflib.get_close_matches(key, known, 1)
+    hint = f"did you mean {similar_keys[0]}?" if similar_keys else f"the keys are {', '.join(known)}"
     raise ValueError(f"the key {key!r} is not known; {hint}")
 
 
@@ -187,29 +189,31 @@ def _validate(entry: Entry) -> None:
             )
         if any(_NO_CONDITION.search(selected) for _, selected in steps(path)):
             raise ValueError(
-                f"{path!r} can match nothing: brackets take the type of a condition, as in conditions[Ready]; "
+                f"{path!r} can never match: brackets take the type of a condition, as in conditions[Ready]; "
                 "without them a list stands for all its members"
             )
     if not _GROUP.fullmatch(entry.group):
         group = entry.group.partition("/")[0].strip().lower()
-        meant = f'; did you mean "{group if _GROUP.fullmatch(group) else ""}"?'
+        suggestion = f'; did you mean "{group if _GROUP.fullmatch(group) else ""}"?'
         raise ValueError(
-            f"the group {entry.group!r} can match nothing: it is apiVersion before its slash{meant}"
+            f"the group {entry.group!r} can never match: use the part of apiVersion before the slash{suggestion}"
         )
     for kind in (kind for kind in entry.kinds if not _KIND.fullmatch(kind)):
-        raise ValueError(f'the kind {kind!r} can match nothing: write kinds = ["Mirror", "Backup"]')
+        raise ValueError(f'the kind {kind!r} can never match: write kinds = ["Mirror", "Backup"]')
     selective = bool(entry.when or entry.labels or entry.annotations)
     flaws = {
-        f"it says nothing; give it one of {', '.join(_STATEMENTS)}": not any(
+        f"the entry has no effect; set one of {', '.join(_STATEMENTS)}": not any(
             getattr(entry, key) for key in _STATEMENTS
         ),
         f"means must be one of {', '.join(MEANINGS)}": entry.means not in {"", *MEANINGS},
-        "means needs a why": entry.means and not entry.why,
-        "a problem or a warning needs when, labels or annotations": entry.means in {"problem", "warning"}
+        "`means` requires `why`": entry.means and not entry.why,
+        "a problem or a warning requires `when`, `labels` or `annotations`": entry.means
+        in {"problem", "warning"}
         and not selective,
         'after must be like "1h30m"': entry.after and durations.parse(entry.after) is None,
-        "since needs after": entry.since and not entry.after,
-        "schedule and last_success need each other": bool(entry.schedule) != bool(entry.last_success),
+        "`since` requires `after`": entry.since and not entry.after,
+        "`schedule` and `last_success` must be set together": bool(entry.schedule)
+        != bool(entry.last_success),
         "ignore takes only paths below status": not all(path.startswith("status.") for path in entry.ignore),
         "balances takes two labels: of the Service's namespace, and of its name": len(entry.balances)
         not in {0, 2},
@@ -220,7 +224,7 @@ def _validate(entry: Entry) -> None:
 
 
 class _ByKind:
-    """The entries that a snapshot is judged by, sorted out once for each kind."""
+    """A per-kind cache of the entries that apply to a snapshot."""
 
     def __init__(self, snapshot: Snapshot) -> None:
         self._entries = load(snapshot.expectations.operator_files)
@@ -234,10 +238,10 @@ class _ByKind:
 
 
 def entries_for(snapshot: Snapshot, item: JsonObject) -> list[Entry]:
-    """Return the entries that hold for an object, the owner's first."""
+    """Return the entries that match an object, the user's entries first."""
     group = str(item.get("apiVersion") or "").rpartition("/")[0]
-    about = snapshot.derived(_ByKind).about(group, str(item.get("kind"))) if item else []
-    return [entry for entry in about if entry.holds_for(snapshot, item)]
+    candidates = snapshot.derived(_ByKind).about(group, str(item.get("kind"))) if item else []
+    return [entry for entry in candidates if entry.holds_for(snapshot, item)]
 
 
 def meaning(snapshot: Snapshot, item: JsonObject) -> Entry | None:

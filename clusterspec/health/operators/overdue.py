@@ -1,4 +1,4 @@
-"""Objects with a schedule, such as that of a backup, whose last run or last success is too long ago."""
+"""Finds scheduled objects, such as backups, whose last run or last success is too old."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from clusterspec.jsonobjects import JsonObject, table
 
 OVERDUE = Rule(
     "Overdue",
-    summary="An object with a schedule has let two starts pass since its last run or its last success.",
-    remediation="Find out what holds up its run.",
-    failing="An hourly ReplicationSource of VolSync last synced five days ago.",
+    summary="A scheduled object has missed two runs since it last ran or succeeded.",
+    remediation="Find out what is blocking the scheduled run.",
+    failing="An hourly VolSync ReplicationSource last synced five days ago.",
     harmless="It last synced ninety minutes ago, and the next sync is under way.",
     check="conditions",
     grace=3600,
@@ -33,7 +33,7 @@ _LAST_SUCCESS = re.compile(r"last\w*Succe\w*")
 # lastScheduleTime, lastExecutionTime, Velero's lastBackup and lastSkipped
 _LAST_RUN = re.compile(r"last(?:Scheduled?|Backup|Snapshot|Run|Execution|Skipped)(?:Time|Timestamp|Ts|At)?")
 _MISSED_STARTS = 2
-"""One start may be lost to a reboot, or to a run that outlasts it."""
+"""One missed run is tolerated, since a reboot or a long previous run can cause it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,9 +43,9 @@ class Timetable:
     Attributes:
         schedules: cron expressions.
         last: "" if it has never run.
-        of_success: `last` is that of a success, and not merely of a start.
+        of_success: `last` is the time of a success, not just of a start.
         not_before: the schedule is known to hold only since this time.
-        late_seconds: by which a run may be late, beyond the rule's grace.
+        late_seconds: the allowed delay in addition to the rule's grace period.
 
     """
 
@@ -57,31 +57,33 @@ class Timetable:
 
 
 def schedules_of(item: JsonObject) -> list[str]:
-    """Return the cron expressions of an object that has them where most kinds do."""
-    return _texts(item, *_SCHEDULE_PATHS)
+    """Return an object's cron expressions from the commonly used fields."""
+    return _read_strings(item, *_SCHEDULE_PATHS)
 
 
 def declared_schedules(snapshot: Snapshot, item: JsonObject) -> list[str]:
-    """Return the cron expressions of an object, also where only an entry about its operator finds them."""
+    """Return an object's cron expressions, using the path from its operator entry if there is one."""
     paths = [entry.schedule for entry in descriptions.entries_for(snapshot, item) if entry.schedule]
-    return _texts(item, paths[0]) if paths else schedules_of(item)
+    return _read_strings(item, paths[0]) if paths else schedules_of(item)
 
 
 def last_duration_seconds(item: JsonObject) -> float:
     """Return how long the last run of an object took; 0 if it does not say."""
-    return max((duration(time).total_seconds() for time in _texts(item, "status.last*Duration")), default=0)
+    return max(
+        (duration(time).total_seconds() for time in _read_strings(item, "status.last*Duration")), default=0
+    )
 
 
-def _texts(item: JsonObject, *paths: str) -> list[str]:
+def _read_strings(item: JsonObject, *paths: str) -> list[str]:
     values = (value for path in paths for value in descriptions.values_at(item, path))
     return [value for value in values if isinstance(value, str) and value]
 
 
-def _timetable(snapshot: Snapshot, item: JsonObject) -> Timetable | None:
+def _read_timetable(snapshot: Snapshot, item: JsonObject) -> Timetable | None:
     for entry in descriptions.entries_for(snapshot, item):
         if entry.schedule:
-            last = max(_texts(item, entry.last_success), default="")
-            return Timetable(_texts(item, entry.schedule), last, of_success=True)
+            last = max(_read_strings(item, entry.last_success), default="")
+            return Timetable(_read_strings(item, entry.schedule), last, of_success=True)
     status = table(item, "status")
     for pattern in (_LAST_SUCCESS, _LAST_RUN):
         if times := [str(time) for key, time in status.items() if pattern.fullmatch(key) and moment(time)]:
@@ -90,21 +92,21 @@ def _timetable(snapshot: Snapshot, item: JsonObject) -> Timetable | None:
 
 
 def finding(snapshot: Snapshot, ref: Ref) -> Finding | None:
-    """Return that an object has let two starts of its schedule pass."""
+    """Return a finding if an object has missed two scheduled runs."""
     item = snapshot.get(ref)
-    timetable = _timetable(snapshot, item) if table(item, "status") else None
+    timetable = _read_timetable(snapshot, item) if table(item, "status") else None
     if timetable is None or any(True in descriptions.values_at(item, path) for path in _OFF_PATHS):
         return None
     return of_timetable(snapshot, ref, timetable)
 
 
 def of_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Finding | None:
-    """Likewise, where the schedule or the last success stands in other objects."""
+    """Return a finding if two runs of the timetable were missed. The times may come from other objects."""
     item = snapshot.get(ref)
     # It may have been resumed, or given another schedule, since it last ran.
     start = max(timetable.last or created(item), reconciliation.last_edit(item), timetable.not_before)
     late_seconds = max(OVERDUE.grace, 2 * last_duration_seconds(item)) + timetable.late_seconds
-    zone = next(iter(_texts(item, *_ZONE_PATHS)), "")
+    zone = next(iter(_read_strings(item, *_ZONE_PATHS)), "")
     for schedule in timetable.schedules:
         if due := schedules.missed(
             snapshot, schedule, start, zone, starts=_MISSED_STARTS, late_seconds=late_seconds
@@ -116,7 +118,7 @@ def of_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Finding 
                 ref,
                 f'it has {history}, although its schedule is "{schedule}"',
                 Evidence(f"status of {ref}", f"it has {history}"),
-                remediation=f"Find out what holds up its run: `{ref.kubectl('describe')}`",
+                remediation=f"Find out what is blocking the scheduled run: `{ref.kubectl('describe')}`",
                 # A first copy may take days.
                 level="problem" if timetable.last else "warning",
                 because=(

@@ -1,4 +1,4 @@
-"""Failures that a status tells without a condition: by a phase, a state, a health, a result or an error."""
+"""Finds failures in status fields other than conditions: phase, state, health, result and error."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from clusterspec.jsonobjects import table
 
 STATUS_FAILED = Rule(
     "StatusFailed",
-    summary="A phase, state, health or result in the status of an object is a failure; the finding has that word.",
-    remediation="Correct what its status names.",
+    summary="An object's phase, state, health or result reports a failure. The finding uses that value as its reason.",
+    remediation="Fix the error reported in the object's status.",
     failing="Last night's Backup has the phase `PartiallyFailed`.",
     harmless="A later Backup of the same schedule has completed.",
     check="conditions",
@@ -26,9 +26,9 @@ STATUS_FAILED = Rule(
 )
 KNOWN_STATE = Rule(
     "KnownState",
-    summary="An object is in a state that an entry about its operator calls a problem or a warning.",
-    remediation="Correct what its status names.",
-    failing="An Application of Argo CD that syncs automatically has been `Missing` for days.",
+    summary="An object is in a state that an `[[operator]]` entry classifies as a problem or a warning.",
+    remediation="Fix the error reported in the object's status.",
+    failing="An Argo CD Application that syncs automatically has been `Missing` for days.",
     harmless="It is synced by hand, and nobody has done so yet.",
     check="conditions",
 )
@@ -45,7 +45,7 @@ _ERROR_KEYS = (
 )
 _TEXT_KEYS = (*_ERROR_KEYS, "message", "failureReason", "reason", "lastError", "description", "logs")
 _MEASURED = frozenset({"health", "robustness", "result", "sync", "backup", "last", "latest"})
-"""Words of a field that says how the work goes, while Ready may only say that the operator has set it all up."""
+"""Keywords of fields that report actual operation. Ready may only mean that setup has finished."""
 # Warning, HEALTH_WARN
 _WARNS = re.compile(r"(?i)(?:health_)?warn(?:ing)?")
 _WAITS = re.compile(r"(?i)pending|not ?ready")
@@ -58,20 +58,20 @@ def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> 
     for part in status.parts:
         for key, state in part.states().items():
             if names_failure(state) or (not at_rest and (names_ill_state(state) or _WARNS.fullmatch(state))):
-                yield _of_state(ref, part, key, _level(status, part, key))
+                yield _report_state(ref, part, key, _choose_level(status, part, key))
     if not (status.works or at_rest):
-        yield from _waiting(snapshot, ref, status.top)
+        yield from _check_pending(snapshot, ref, status.top)
     if not status.works:
-        yield from _of_error(snapshot, ref, status.top)
+        yield from _check_error_fields(snapshot, ref, status.top)
 
 
 def is_quoted(word: str) -> bool:
-    """Whether a state that is spelt so can become the reason of a finding."""
+    """Whether a state value can become the reason of a finding."""
     return names_ill_state(word) or bool(_WARNS.fullmatch("_".join(words(word))) or _WAITS.fullmatch(word))
 
 
-def _level(status: Status, part: Part, key: str) -> Level:
-    """A field against the object's own verdict is only a warning, unless it measures the work itself."""
+def _choose_level(status: Status, part: Part, key: str) -> Level:
+    """Return the severity. A field that contradicts a healthy summary only warns, unless in `_MEASURED`."""
     if _WARNS.fullmatch(part.fields[key]):
         return "warning"
     contradicted = status.works if part.path else status.is_ready
@@ -79,10 +79,10 @@ def _level(status: Status, part: Part, key: str) -> Level:
     return "problem" if measured or not contradicted else "warning"
 
 
-def _of_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
+def _report_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
     state = line(part.fields[key])
-    invalid = _joined(descriptions.values_at(part.fields, "validationErrors"))
-    text = invalid or _text(part) or (_texts_below(part) if part.path else "")
+    invalid = _join_messages(descriptions.values_at(part.fields, "validationErrors"))
+    text = invalid or _read_message(part) or (_read_nested_messages(part) if part.path else "")
     # "its health is Degraded" reads better than "its health.status is Degraded".
     field = ".".join(part.path if part.path and key == "status" else (*part.path, key))
     return Finding.of(
@@ -98,53 +98,53 @@ def _of_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
 
 
 def _advice(ref: Ref) -> str:
-    return f"Read its whole status: `{ref.kubectl('describe')}`"
+    return f"Inspect the full status: `{ref.kubectl('describe')}`"
 
 
-def _text(part: Part, keys: Iterable[str] = _TEXT_KEYS) -> str:
-    """Return the first explanation among its fields; an error may be a table with a message."""
+def _read_message(part: Part, keys: Iterable[str] = _TEXT_KEYS) -> str:
+    """Return the first explanatory text in a status part. An error may be a mapping with a message."""
     texts = (table(part.fields, key).get("message") or part.fields.get(key) for key in keys)
     return line(next((text for text in texts if isinstance(text, str) and text), ""))
 
 
-def _texts_below(part: Part) -> str:
+def _read_nested_messages(part: Part) -> str:
     """Return the messages of a table of details, such as Ceph's ``details.OSD_FULL.message``."""
-    return _joined(descriptions.values_at(part.fields, "*.*.message"))
+    return _join_messages(descriptions.values_at(part.fields, "*.*.message"))
 
 
-def _joined(values: Iterable[object]) -> str:
+def _join_messages(values: Iterable[object]) -> str:
     texts = [*dict.fromkeys(value for value in values if isinstance(value, str) and value)]
     return line("; ".join(texts[:_QUOTED_TEXTS]))
 
 
-def _waiting(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
-    """To be pending is no failure, unless the status or an Event says what is in the way."""
+def _check_pending(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
+    """Report a pending object only if its status or an Event says what is blocking it."""
     events = snapshot.events(ref)[:1]
     for key in ("phase", "state"):
         state = top.states().get(key, "")
-        if not _WAITS.fullmatch(state) or not (_text(top) or events):
+        if not _WAITS.fullmatch(state) or not (_read_message(top) or events):
             continue
-        text = _text(top) or line(events[0].get("message"))
+        text = _read_message(top) or line(events[0].get("message"))
         yield Finding.of(
             STATUS_FAILED,
             ref,
             f"its {key} is {state}: {text}",
-            Evidence(f"status of {ref}", text) if _text(top) else of_event(ref, events[0]),
+            Evidence(f"status of {ref}", text) if _read_message(top) else of_event(ref, events[0]),
             reason=camel_case(state),
             remediation=_advice(ref),
             young=not events and _is_new(snapshot, ref),
         )
 
 
-def _of_error(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
-    if text := _text(top, _ERROR_KEYS):
+def _check_error_fields(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
+    if text := _read_message(top, _ERROR_KEYS):
         evidence = Evidence(f"status of {ref}", text)
         yield Finding.of(STATUS_FAILED, ref, text, evidence, reason="Error", remediation=_advice(ref))
     elif top.fields.get("healthy") is False:
         yield Finding.of(
             STATUS_FAILED,
             ref,
-            ": ".join(filter(None, ("its status says that it is not healthy", _text(top)))),
+            ": ".join(filter(None, ("its status says that it is not healthy", _read_message(top)))),
             reason="Unhealthy",
             remediation=_advice(ref),
             young=_is_new(snapshot, ref),
@@ -156,12 +156,12 @@ def _is_new(snapshot: Snapshot, ref: Ref) -> bool:
 
 
 def known_failure(snapshot: Snapshot, ref: Ref) -> Finding | None:
-    """Return the finding of an entry about the object's operator."""
+    """Return a finding if an operator entry classifies the object's state as a problem or warning."""
     item = snapshot.get(ref)
     entry = descriptions.meaning(snapshot, item)
     if entry is None or entry.means not in {"problem", "warning"}:
         return None
-    text = _joined(value for path in entry.quote for value in descriptions.values_at(item, path))
+    text = _join_messages(value for path in entry.quote for value in descriptions.values_at(item, path))
     fields = (
         Evidence(f"{path} of {ref}", line(value))
         for path in entry.when

@@ -1,4 +1,4 @@
-"""Objects that stand for one run of something, such as a Backup, and when their failure has become history."""
+"""Decides when the failure of a one-time task, such as a Backup, is no longer relevant."""
 
 from __future__ import annotations
 
@@ -26,9 +26,9 @@ _NUMBERED_NAME = re.compile(r"(.*-)(?:\d{8,}|\d+-\d{6,})")
 # Labels: velero.io/schedule-name, cnpg.io/scheduled-backup, RecurringJob, workflows.argoproj.io/cron-workflow
 _SCHEDULE_LABEL = re.compile(r"(?i)(?:^|/)(?:schedule|recurring|cron)(?!r)[\w-]*$")
 _REPLACED_SECONDS = 86400
-"""A single task counts for so long if a later one of its kind has succeeded,"""
+"""How long a failed one-off task is reported if a later task of the same kind succeeded."""
 _EXPIRY_SECONDS = 14 * 86400
-"""and for so long if none has."""
+"""How long a failed one-off task is reported if no later task succeeded."""
 
 
 def _plain_kind(ref: Ref) -> str:
@@ -36,13 +36,17 @@ def _plain_kind(ref: Ref) -> str:
 
 
 def copies_data(ref: Ref) -> bool:
-    """Whether an object is a backup or a restore, which may rightly take hours."""
+    """Whether an object is a backup or a restore, which may legitimately take hours."""
     return bool(_COPYING_KIND.search(_plain_kind(ref)))
 
 
 def _is_task(ref: Ref, item: JsonObject) -> bool:
-    named_so = _TASK_KIND.search(_plain_kind(ref)) or Part((), table(item, "status")).ended()
-    return bool(item and named_so) and ref.kind not in {"Job", "CronJob"} and not overdue.schedules_of(item)
+    looks_like_task = _TASK_KIND.search(_plain_kind(ref)) or Part((), table(item, "status")).ended()
+    return (
+        bool(item and looks_like_task)
+        and ref.kind not in {"Job", "CronJob"}
+        and not overdue.schedules_of(item)
+    )
 
 
 def is_history(snapshot: Snapshot, ref: Ref) -> bool:
@@ -52,48 +56,53 @@ def is_history(snapshot: Snapshot, ref: Ref) -> bool:
     task that is old.
     """
     item, parent = snapshot.get(ref), owner(snapshot, ref)
-    above = snapshot.get(parent) if parent else {}
-    if above.get("kind") == "Certificate" and not condition(above, "Issuing"):
-        return condition(above, "Ready").get("status") == "True"
-    if parent and _is_task(parent, above) and (_has_succeeded(snapshot, above) or _is_over(snapshot, parent)):
+    parent_item = snapshot.get(parent) if parent else {}
+    if parent_item.get("kind") == "Certificate" and not condition(parent_item, "Issuing"):
+        return condition(parent_item, "Ready").get("status") == "True"
+    if (
+        parent
+        and _is_task(parent, parent_item)
+        and (_has_succeeded(snapshot, parent_item) or _is_obsolete(snapshot, parent))
+    ):
         return True
-    return _is_task(ref, item) and _is_over(snapshot, ref)
+    return _is_task(ref, item) and _is_obsolete(snapshot, ref)
 
 
-def _is_over(snapshot: Snapshot, ref: Ref) -> bool:
+def _is_obsolete(snapshot: Snapshot, ref: Ref) -> bool:
     item = snapshot.get(ref)
     series = _series_of(snapshot, ref)
-    if series and snapshot.derived(_newest_of_series)[series] > _began(item):
+    if series and snapshot.derived(_newest_of_series)[series] > _read_start_time(item):
         return True
     scheduled = _schedule_label(item) or _NUMBERED_NAME.fullmatch(ref.name) or owner(snapshot, ref)
-    # What Git declares is still wanted.
-    if scheduled or applier(item) or not _ended(item):
+    # A task that is declared in Git is still wanted.
+    if scheduled or applier(item) or not _read_end_time(item):
         return False
-    replaced = snapshot.derived(_newest_success).get((ref.kind, ref.namespace), "") > _began(item)
-    return snapshot.age(_ended(item)) > (_REPLACED_SECONDS if replaced else _EXPIRY_SECONDS)
+    replaced = snapshot.derived(_newest_success).get((ref.kind, ref.namespace), "") > _read_start_time(item)
+    return snapshot.age(_read_end_time(item)) > (_REPLACED_SECONDS if replaced else _EXPIRY_SECONDS)
 
 
-def _began(item: JsonObject) -> str:
-    """Velero makes the objects of old runs anew from its store, so their creation may be long after their start."""
+def _read_start_time(item: JsonObject) -> str:
+    """Return a task's start time, which can precede its creation: Velero recreates Backups from storage."""
     started = Part((), table(item, "status")).started()
     is_earlier = "1971" < started < created(item)  # Go writes the year 1 for no time
     return started if is_earlier else created(item)
 
 
-def _ended(item: JsonObject) -> str:
+def _read_end_time(item: JsonObject) -> str:
     """Return when a task ended; "" if its controller still tries, as for KEDA's ScaledJob, which is no single run."""
     status = Part((), table(item, "status"))
     summary = status.summary()
     if summary and summary.get("status") != "True":
         return status.ended()
-    changes = (str(said.get("lastTransitionTime") or "") for said in conditions(item))
+    changes = (str(task_condition.get("lastTransitionTime") or "") for task_condition in conditions(item))
     return status.ended() or max((*changes, created(item)))
 
 
 def _has_succeeded(snapshot: Snapshot, item: JsonObject) -> bool:
     ends = [condition(item, name) for name in ("Succeeded", "Complete", "Completed")]
     return Status(snapshot, item).has_succeeded or any(
-        said.get("status") == "True" and not has_failed_reason(said) for said in ends
+        task_condition.get("status") == "True" and not has_failed_reason(task_condition)
+        for task_condition in ends
     )
 
 
@@ -102,7 +111,7 @@ def _schedule_label(item: JsonObject) -> str:
 
 
 def _series_of(snapshot: Snapshot, ref: Ref) -> Hashable:
-    """Return what the runs of one task share: the stem of their names, or else their schedule. None for no series."""
+    """Return the key shared by all runs of a task (name prefix or schedule); None for a one-off task."""
     item = snapshot.get(ref)
     numbered = _NUMBERED_NAME.fullmatch(ref.name)
     if ref.kind.endswith("Request"):
@@ -116,21 +125,21 @@ def _series_of(snapshot: Snapshot, ref: Ref) -> Hashable:
     return (ref.kind, ref.namespace, shared, source) if shared else None
 
 
-def _tasks(snapshot: Snapshot) -> dict[Ref, JsonObject]:
+def _collect_tasks(snapshot: Snapshot) -> dict[Ref, JsonObject]:
     return {ref: item for ref, item in snapshot.objects.items() if _is_task(ref, item)}
 
 
 def _newest_of_series(snapshot: Snapshot) -> dict[Hashable, str]:
     newest = defaultdict[Hashable, str](str)
-    for ref, item in snapshot.derived(_tasks).items():
+    for ref, item in snapshot.derived(_collect_tasks).items():
         series = _series_of(snapshot, ref)
-        newest[series] = max(newest[series], _began(item))
+        newest[series] = max(newest[series], _read_start_time(item))
     return newest
 
 
 def _newest_success(snapshot: Snapshot) -> dict[tuple[str, str], str]:
     newest = defaultdict[tuple[str, str], str](str)
-    for ref, item in snapshot.derived(_tasks).items():
+    for ref, item in snapshot.derived(_collect_tasks).items():
         if _has_succeeded(snapshot, item):
-            newest[ref.kind, ref.namespace] = max(newest[ref.kind, ref.namespace], _began(item))
+            newest[ref.kind, ref.namespace] = max(newest[ref.kind, ref.namespace], _read_start_time(item))
     return newest

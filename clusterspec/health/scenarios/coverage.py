@@ -1,4 +1,4 @@
-"""What a scenario could not judge in a snapshot, and what it may say if it has found no problem."""
+"""Determines how much of a snapshot a scenario could check, which decides whether it can pass."""
 
 from __future__ import annotations
 
@@ -21,24 +21,25 @@ from clusterspec.reports.model import NotJudged
 from clusterspec.text import counted, listed
 
 Extent = Literal["all", "part", "none", "refused", "unknown"]
-"""How much of its subject a scenario has seen.
+"""How much of its subject a scenario checked.
 
-all: what could have been a problem now. part: some of that was not read. none: there is no such object.
-refused: it lies outside the namespace, the user's rights or the file. unknown: it should have been seen, and was not.
+all: everything relevant. part: some objects were not read. none: no such objects exist.
+refused: the objects are outside the namespace, the user's permissions or the file.
+unknown: the objects should have been readable but were not.
 """
 _NAMES_KEPT = 20
 _FORBIDDEN = "the user may not list"
 _UNDER_WAY = {
     "workloads": "may still be starting",
-    "terminating": "is being deleted, which may still be in time",
+    "terminating": "is being deleted and may be within its grace period",
 }
 
 
 @dataclass(frozen=True, slots=True)
 class Coverage:
-    """judged: the number of objects. why: the reason for any extent but "all".
+    """A scenario's coverage. `judged` counts the checked objects; `why` explains any extent but "all".
 
-    lacks_needed_kind: a kind that was not read is one without which the scenario cannot pass (`Subject.needs`).
+    `lacks_needed_kind` means that a kind in `Scenario.needs` was not read.
     """
 
     extent: Extent
@@ -49,43 +50,45 @@ class Coverage:
 
 
 def of(snapshot: Snapshot, check: Check) -> Coverage:
-    """Return how far a snapshot lets a scenario see."""
-    seen = _of_objects(snapshot, check)
+    """Return a scenario's coverage of a snapshot."""
+    coverage = _measure_objects(snapshot, check)
     if check == "references":
         # This scenario is about all objects, so no recording lacks its subject.
         left_out = (
             NotJudged(part.count, counted(part.count, part.noun), part.why, tuple(dict.fromkeys(part.names)))
             for part in snapshot.left_out
         )
-        seen = replace(seen, gaps=(*left_out, *seen.gaps))
-    if snapshot.incomplete and seen.extent != "refused":
-        return replace(seen, extent="unknown", why=f"the recording is incomplete: {snapshot.incomplete}")
-    return seen
+        coverage = replace(coverage, gaps=(*left_out, *coverage.gaps))
+    if snapshot.incomplete and coverage.extent != "refused":
+        return replace(coverage, extent="unknown", why=f"the recording is incomplete: {snapshot.incomplete}")
+    return coverage
 
 
-def _of_objects(snapshot: Snapshot, check: Check) -> Coverage:
+def _measure_objects(snapshot: Snapshot, check: Check) -> Coverage:
     subject = scenario_of(check)
-    if unseen := _out_of_reach(snapshot, check, subject):
-        return unseen
-    objects = _objects(snapshot, subject)
+    if unavailable := _check_access(snapshot, check, subject):
+        return unavailable
+    objects = _select_objects(snapshot, subject)
     if not objects:
-        return _without_objects(snapshot, subject)
-    unread = tuple(_unread(snapshot, check, subject, objects))
-    starting = _starting(snapshot, check)
+        return _explain_no_objects(snapshot, subject)
+    unread = tuple(_list_unread_gaps(snapshot, check, subject, objects))
+    starting = _find_starting_objects(snapshot, check)
     logs = tuple(_unread_logs(snapshot)) if check == "workloads" else ()
-    gaps = (*unread, *_as_gap(check, starting), *logs)
+    gaps = (*unread, *_list_starting_gaps(check, starting), *logs)
     top = snapshot.derived(Pods).top
     judged = sum(top(ref) not in starting for ref in objects) if starting else len(objects)
-    if why := _why_undecided(snapshot, check, objects, starting):
+    if why := _explain_undecided(snapshot, check, objects, starting):
         return Coverage("unknown", why, judged, gaps)
     # A log alone is only a warning, so an unread one hides a problem only if warnings count.
-    if hiding := (*unread, *(logs if snapshot.expectations.strict else ())):
+    if significant_gaps := (*unread, *(logs if snapshot.expectations.strict else ())):
         lacks_needed_kind = any(kind in snapshot.unread for kind in subject.needs)
-        return Coverage("part", f"it was judged only in part: {hiding[0]}", judged, gaps, lacks_needed_kind)
+        return Coverage(
+            "part", f"it was only partly checked: {significant_gaps[0]}", judged, gaps, lacks_needed_kind
+        )
     return Coverage("all", "", judged, gaps)
 
 
-def _why_undecided(
+def _explain_undecided(
     snapshot: Snapshot, check: Check, objects: Sequence[Ref], starting: dict[Ref, None]
 ) -> str:
     if check == "services" and _lacks_all_pods(snapshot, objects):
@@ -93,19 +96,19 @@ def _why_undecided(
     if not starting:
         return ""
     if snapshot.clock_inferred:
-        state = _UNDER_WAY.get(check, "is not ready yet, which may still be in time")
-        return f"{_some(starting)} {state}, and the file does not say when it was made"
+        state = _UNDER_WAY.get(check, "is not ready yet and may be within its grace period")
+        return f"{_summarize_refs(starting)} {state}, and the file does not say when it was made"
     top = snapshot.derived(Pods).top
     if any(top(ref) not in starting and _shows_health(snapshot, check, ref) for ref in objects):
         return ""
     if check == "workloads":
-        return f"{_some(starting)} is still starting, and nothing else runs"
+        return f"{_summarize_refs(starting)} is still starting, and nothing else runs"
     state = "is still being deleted" if check == "terminating" else "is not ready yet"
-    return f"{_some(starting)} {state}, and there is nothing else without a finding"
+    return f"{_summarize_refs(starting)} {state}, and there is nothing else without a finding"
 
 
 def _shows_health(snapshot: Snapshot, check: Check, ref: Ref) -> bool:
-    """Whether an object lets a scenario pass while others start. One that only brings a fault must not."""
+    """Whether an object is healthy, so that the scenario can pass while other objects are starting."""
     item = snapshot.get(ref)
     if check != "workloads":
         return all(finding.young or finding.suspect for finding in snapshot.derived(by_object).get(ref, ()))
@@ -114,7 +117,7 @@ def _shows_health(snapshot: Snapshot, check: Check, ref: Ref) -> bool:
 
 
 def unknown_kinds(snapshot: Snapshot) -> list[str]:
-    """Return the kinds that objects need, and of which the snapshot cannot say whether they exist."""
+    """Return the referenced kinds for which the snapshot cannot tell whether the target exists."""
     return sorted(snapshot.derived(_unknown_targets))
 
 
@@ -122,7 +125,7 @@ def _forbidden_kinds(snapshot: Snapshot) -> list[str]:
     return sorted(kind for kind, why in snapshot.unread.items() if why.startswith("forbidden"))
 
 
-def _out_of_reach(snapshot: Snapshot, check: Check, subject: Scenario) -> Coverage | None:
+def _check_access(snapshot: Snapshot, check: Check, subject: Scenario) -> Coverage | None:
     if snapshot.namespace and subject.whole_cluster:
         return Coverage("refused", f"the check is limited to the namespace {snapshot.namespace}")
     forbidden = _forbidden_kinds(snapshot)
@@ -137,16 +140,18 @@ def _out_of_reach(snapshot: Snapshot, check: Check, subject: Scenario) -> Covera
     return None
 
 
-def _objects(snapshot: Snapshot, subject: Scenario) -> list[Ref]:
-    every = (
+def _select_objects(snapshot: Snapshot, subject: Scenario) -> list[Ref]:
+    candidates = (
         (ref for kind in subject.kinds for ref in snapshot.of(kind)) if subject.kinds else snapshot.objects
     )
     return [
-        ref for ref in every if snapshot.namespace in {"", ref.namespace} and subject.judges(snapshot, ref)
+        ref
+        for ref in candidates
+        if snapshot.namespace in {"", ref.namespace} and subject.judges(snapshot, ref)
     ]
 
 
-def _without_objects(snapshot: Snapshot, subject: Scenario) -> Coverage:
+def _explain_no_objects(snapshot: Snapshot, subject: Scenario) -> Coverage:
     unlisted = [kind for kind in subject.kinds if kind not in snapshot.complete]
     if unlisted and snapshot.clock_inferred:
         return Coverage("refused", f"the file has no {subject.noun}")
@@ -157,7 +162,7 @@ def _without_objects(snapshot: Snapshot, subject: Scenario) -> Coverage:
     return Coverage("none", f"there is no {subject.noun}")
 
 
-def _why_unknown(snapshot: Snapshot, kind: str) -> str:
+def _explain_unknown_kind(snapshot: Snapshot, kind: str) -> str:
     if kind in _forbidden_kinds(snapshot):
         return f"{_FORBIDDEN} the kind {kind}"
     if kind in snapshot.unread:
@@ -165,29 +170,29 @@ def _why_unknown(snapshot: Snapshot, kind: str) -> str:
     if not snapshot.clock_inferred:
         return f"the kind {kind} was not read there"
     if snapshot.of(kind) or kind in snapshot.complete:
-        return f"the file has the kind {kind}, but no whole list of it for that namespace"
+        return f"the file has the kind {kind}, but no complete list of it for that namespace"
     return f"the file lacks the kind {kind}"
 
 
-def _gap(noun: str, why: str, names: Sequence[object]) -> NotJudged:
-    kept = tuple(map(str, names[:_NAMES_KEPT]))
+def _build_gap(noun: str, why: str, names: Sequence[object]) -> NotJudged:
+    sample_names = tuple(map(str, names[:_NAMES_KEPT]))
     return NotJudged(
-        len(names), counted(len(names), noun), why, kept, is_about_objects=isinstance(names[0], Ref)
+        len(names), counted(len(names), noun), why, sample_names, is_about_objects=isinstance(names[0], Ref)
     )
 
 
-def _unread(
+def _list_unread_gaps(
     snapshot: Snapshot, check: Check, subject: Scenario, objects: Sequence[Ref]
 ) -> Iterator[NotJudged]:
     forbidden = [kind for kind in _forbidden_kinds(snapshot) if not subject.kinds or kind in subject.kinds]
     if forbidden:
-        yield _gap("kind", f"{_FORBIDDEN} {listed(forbidden)}", forbidden)
+        yield _build_gap("kind", f"{_FORBIDDEN} {listed(forbidden)}", forbidden)
     for kind in subject.needs:
         if lacking := [ref for ref in objects if not _is_known(snapshot, kind, ref.namespace)]:
-            yield _gap("object", _why_unknown(snapshot, kind), lacking)
+            yield _build_gap("object", _explain_unknown_kind(snapshot, kind), lacking)
     if check == "references":
         for kind, targets in sorted(snapshot.derived(_unknown_targets).items()):
-            yield _gap("reference", _why_unknown(snapshot, kind), targets)
+            yield _build_gap("reference", _explain_unknown_kind(snapshot, kind), targets)
 
 
 def _is_known(snapshot: Snapshot, kind: str, namespace: str) -> bool:
@@ -211,19 +216,19 @@ def _unknown_targets(snapshot: Snapshot) -> dict[str, list[Ref]]:
 
 
 def _lacks_all_pods(snapshot: Snapshot, services: Sequence[Ref]) -> bool:
-    """Whether nothing runs, and the file says nothing of what some Service selects."""
+    """Whether nothing is running and the file has no pod information for at least one Service."""
     selectors = ((ref.namespace, table(snapshot.get(ref), "spec", "selector")) for ref in services)
-    unseen = any(
+    unavailable = any(
         selector
         and not snapshot.knows("Pod", namespace)
         and not snapshot.derived(Pods).labelled(namespace, selector)
         for namespace, selector in selectors
     )
     workloads = (ref for kind in scenario_of("workloads").kinds for ref in snapshot.of(kind))
-    return unseen and not any(_shows_health(snapshot, "workloads", ref) for ref in workloads)
+    return unavailable and not any(_shows_health(snapshot, "workloads", ref) for ref in workloads)
 
 
-def _starting(snapshot: Snapshot, check: Check) -> dict[Ref, None]:
+def _find_starting_objects(snapshot: Snapshot, check: Check) -> dict[Ref, None]:
     """Return the objects that have a finding within its grace period, and no problem. A warning decides nothing."""
     problems = (
         finding for finding in walk.findings(snapshot) if finding.level == "problem" and not finding.suspect
@@ -233,16 +238,16 @@ def _starting(snapshot: Snapshot, check: Check) -> dict[Ref, None]:
     return dict.fromkeys(finding.object for finding in within_grace if finding.object not in judged)
 
 
-def _as_gap(check: Check, starting: dict[Ref, None]) -> Iterator[NotJudged]:
+def _list_starting_gaps(check: Check, starting: dict[Ref, None]) -> Iterator[NotJudged]:
     if starting and check == "workloads":
-        yield _gap("workload", "still starting", list(starting))
+        yield _build_gap("workload", "still starting", list(starting))
     elif starting and check == "terminating":
-        yield _gap("object", "being deleted, and within the time that this may take", list(starting))
+        yield _build_gap("object", "being deleted, but within the grace period", list(starting))
     elif starting:
-        yield _gap("object", "not ready yet, and within the time that this may take", list(starting))
+        yield _build_gap("object", "not ready yet, but within the grace period", list(starting))
 
 
-def _some(refs: dict[Ref, None]) -> str:
+def _summarize_refs(refs: dict[Ref, None]) -> str:
     first = next(iter(refs))
     return f"{first} (and {len(refs) - 1} more)" if len(refs) > 1 else str(first)
 
@@ -253,4 +258,4 @@ def _unread_logs(snapshot: Snapshot) -> Iterator[NotJudged]:
         if snapshot.namespace in {"", log.pod.namespace}:
             containers[log.why].append(f"{log.pod}, container {log.container}")
     for why, names in containers.items():
-        yield _gap("log", why, names)
+        yield _build_gap("log", why, names)

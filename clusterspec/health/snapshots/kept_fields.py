@@ -1,4 +1,4 @@
-"""Fields of single kinds that a snapshot keeps, although their names do not show that they are no free values."""
+"""An allowlist of kind-specific fields that scrubbing would otherwise remove from a snapshot."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _LOGIN = re.compile(r"(?<=://)[^/]*@")
 
 @dataclass(frozen=True, slots=True)
 class _Kept:
-    """paths: in them, a list stands for its members, and `**` for any depth. only: the form that a value must have."""
+    """An allowlist entry. `paths` traverse lists, and `**` means any depth. Values must match `only`."""
 
     group: str
     kinds: tuple[str, ...]
@@ -71,31 +71,31 @@ _KEPT = (
     ),
 )
 _FREE = frozenset({"values", "valuesObject", "parameters", "elements", "annotations", "labels", "plugin"})
-"""Below these, people choose the keys too."""
+"""Fields whose keys are user-defined. `**` does not descend into them."""
 
 
 def taken_from(item: JsonObject) -> list[tuple[JsonObject, str, str | list[str]]]:
-    """Take these fields out of an object that is going to be scrubbed; return the table, key and value of each."""
+    """Remove the allowlisted fields before scrubbing, and return each as (mapping, key, value)."""
     if argocd.is_application(item):
         argocd.number_settings(item)
-    return [(holder, key, holder.pop(key)) for holder, key in _places(item) if key in holder]
+    return [(holder, key, holder.pop(key)) for holder, key in _locate_fields(item) if key in holder]
 
 
-def _places(item: JsonObject) -> list[tuple[JsonObject, str]]:
+def _locate_fields(item: JsonObject) -> list[tuple[JsonObject, str]]:
     group = str(item.get("apiVersion")).rpartition("/")[0]
     return [
         (holder, key)
         for kept in _KEPT
         if kept.group == group and item["kind"] in kept.kinds and kept.name in {"", item["metadata"]["name"]}
         for path in kept.paths
-        for holder, key in _at(item, _keys(path))
-        if _fits(holder[key], kept.only)
+        for holder, key in _resolve_path(item, _split_path(path))
+        if _is_allowed(holder[key], kept.only)
     ]
 
 
 @cache
-def _keys(path: str) -> list[str]:
-    """A backslash keeps a dot within a key."""
+def _split_path(path: str) -> list[str]:
+    """Split a path at its dots. A backslash escapes a dot."""
     return [key.replace("\\", "") for key in re.split(r"(?<!\\)\.", path)]
 
 
@@ -108,18 +108,18 @@ def without_login(address: str) -> str:
     )
 
 
-def _at(node: JsonObject, keys: Sequence[str]) -> Iterator[tuple[JsonObject, str]]:
+def _resolve_path(node: JsonObject, keys: Sequence[str]) -> Iterator[tuple[JsonObject, str]]:
     first, *rest = keys
     if not rest:
         yield from [(node, first)] if first in node else ()
         return
     if first == "**":
-        yield from _at(node, rest)
+        yield from _resolve_path(node, rest)
     for key in node.keys() - _FREE if first == "**" else node.keys() & {first}:
         for inner in tables(node[key]) or [table(node, key)]:
-            yield from _at(inner, keys if first == "**" else rest)
+            yield from _resolve_path(inner, keys if first == "**" else rest)
 
 
-def _fits(value: object, only: re.Pattern[str] | None) -> bool:
+def _is_allowed(value: object, only: re.Pattern[str] | None) -> bool:
     texts = cast("list[object]", value) if isinstance(value, list) else [value]
     return all(isinstance(text, str) and (only is None or only.fullmatch(text)) for text in texts)

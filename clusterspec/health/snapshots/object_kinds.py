@@ -1,4 +1,4 @@
-"""The kind of an object that does not state it. Go's typed clients leave it empty, and collectors save it so."""
+"""Infers an object's missing `kind`. Go's typed clients leave it empty, so many dumps lack it."""
 
 from __future__ import annotations
 
@@ -10,7 +10,11 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 
 
 class Kind(NamedTuple):
-    """fields: the paths that each such object has. telling: no other kind has them all. aliases: in file names."""
+    """How to recognize a kind.
+
+    `fields` are paths that every such object has, and `telling` means that they are unique to the kind. `aliases` are
+    short names used in file names.
+    """
 
     version: str
     name: str
@@ -97,15 +101,15 @@ def called(name: str) -> Kind | None:
 
 def named_by(path: str) -> list[Kind]:
     """Return the kinds that a path names, from its end: "config/pod/shop/web.json", "core_v1_pods.json"."""
-    found: list[Kind] = []
+    kinds: list[Kind] = []
     for component in reversed(path.lower().split("/")):
         names = (component.partition(".")[0], *reversed(_WORD.findall(component)))
-        found += filter(None, map(called, names))
-    return found
+        kinds += filter(None, map(called, names))
+    return kinds
 
 
 def of(item: JsonObject, path: str) -> Kind | None:
-    """Return the kind of an object by its link, by fields that only one kind has, or by the place of its file."""
+    """Infer an object's kind from its selfLink, its distinctive fields or its file path."""
     if link := _SELF_LINK.fullmatch(str(table(item, "metadata").get("selfLink"))):
         kind = _BY_WORD.get(link["plural"])
         groups = {"extensions", _group(kind.version)} if kind else set[str]()
@@ -116,7 +120,11 @@ def of(item: JsonObject, path: str) -> Kind | None:
         groups = {_group(str(item["apiVersion"]))}
     candidates = (*(kind for kind in _KINDS if kind.telling), *named_by(path))
     return next(
-        (kind for kind in candidates if (not groups or _group(kind.version) in groups) and _fits(item, kind)),
+        (
+            kind
+            for kind in candidates
+            if (not groups or _group(kind.version) in groups) and _has_fields(item, kind)
+        ),
         None,
     )
 
@@ -125,10 +133,10 @@ def _group(version: str) -> str:
     return version.rpartition("/")[0]
 
 
-def _fits(item: JsonObject, kind: Kind) -> bool:
+def _has_fields(item: JsonObject, kind: Kind) -> bool:
     if not kind.fields:
         return item.keys().isdisjoint(("spec", "status"))
     if kind.name in {"Namespace", "Node"} and table(item, "metadata").get("namespace"):
         return False
     paths = (path.split(".") for path in kind.fields.split())
-    return all(last in table(item, *above) for *above, last in paths)
+    return all(last in table(item, *parent_keys) for *parent_keys, last in paths)

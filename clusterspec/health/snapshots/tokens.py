@@ -1,4 +1,4 @@
-"""Words that look like a token or a password. A log may repeat one from a setting whose name does not tell."""
+"""Detects token-like words, since logs may repeat a secret from a setting with an innocuous name."""
 
 from __future__ import annotations
 
@@ -28,17 +28,21 @@ _SETTING_CHARACTERS = 200_000
 
 
 def repeated_in(text: str, settings: Iterable[str], public: Iterable[str]) -> Iterator[str]:
-    """Yield the settings, and the words of settings, that look like a token and stand in a text.
+    """Yield the settings, and the words of settings, that look like a token and occur in a text.
 
     public: the names of objects and hosts, which may have random parts too.
     """
-    known = {part for name in public for part in _PART.findall(name)}
-    words = {word for word in set(_WORD.findall(text)) if _is_token(word, known)}
+    public_parts = {part for name in public for part in _PART.findall(name)}
+    words = {word for word in set(_WORD.findall(text)) if _is_token(word, public_parts)}
     for setting in settings if words else ():
-        own = _WORD.findall(setting[:_SETTING_CHARACTERS])
-        yield from words.intersection(own)
-        # A whole value also counts inside a word, and with the characters that end one.
-        if _SCALAR.fullmatch(setting) and any(_is_token(word, known) for word in own) and setting in text:
+        setting_words = _WORD.findall(setting[:_SETTING_CHARACTERS])
+        yield from words.intersection(setting_words)
+        # A complete value also matches inside a longer word, and may contain word separators.
+        if (
+            _SCALAR.fullmatch(setting)
+            and any(_is_token(word, public_parts) for word in setting_words)
+            and setting in text
+        ):
             yield setting
 
 
@@ -51,8 +55,8 @@ def after_password_option(command: str) -> list[str]:
     ]
 
 
-def _is_token(word: str, known: Collection[str]) -> bool:
-    parts = [part for part in _PART.findall(word) if part not in known]
+def _is_token(word: str, public_parts: Collection[str]) -> bool:
+    parts = [part for part in _PART.findall(word) if part not in public_parts]
     if parts and (_GROUPS.fullmatch(word) or _SYMBOL_INSIDE.search(word)) and re.search(r"\d", word):
         return True
     return any(len(part) >= STRONG and _is_random(part) for part in parts)
