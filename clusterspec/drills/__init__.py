@@ -1,4 +1,5 @@
-"""Restore drills: a backup is restored into a scenario's namespace, and the application is asked on the copy.
+"""Restore tests: restore a backup into a scenario's namespace and query the application on the restored data.
 
-`drill.Drill` joins the parts. `restorers` chooses how a backup is read; `site.Site` is all that they may change.
+`drill.Drill` coordinates a test, `restorers` selects the restore method, and `site.Site` makes all cluster changes.
+In this package, "copy" means the restored data and "original" means the production data.
 """

@@ -1,4 +1,4 @@
-"""The way to the store of a backup: the pod in which its tool works, without the source."""
+"""Derives access to backup storage from the backup tool's pod, without mounting the source PVC."""
 
 from __future__ import annotations
 
@@ -15,25 +15,25 @@ from clusterspec.health.backups.model import CLAIM
 from clusterspec.health.fields import Pods, containers, created, template
 from clusterspec.jsonobjects import JsonObject, part, parts
 
-GIVE_THE_COMMAND = "give the command that restores it in the scenario"
+GIVE_THE_COMMAND = "specify a restore command in the scenario"
 
 
 @dataclass(frozen=True, slots=True)
 class Access:
-    """How a tool reaches its store.
+    """The pod configuration that a backup tool uses to reach its storage.
 
     Attributes:
-        namespace: of the Secrets, ConfigMaps and claims that the spec names.
-        spec: of a pod. Its volumes are not only settings if the store is a folder.
-        container: the one in which the tool runs; it does not mount the source.
-        call: of restic; None for another tool.
-        folder: where the tool sees the source; "" if it does not mount it, and so stores a dump.
-        sub_path: the folder of the claim that it has there, if that is not the whole claim.
-        usual_host: the beginning of the host name in its snapshots, if the call names none.
-        metadata: of the pod.
-        confidential: further variables, whose values come from another namespace.
-        init_container: its name as one, if a tool outside the pod fills the claim only while that runs.
-        claim_annotations: which that tool needs on the claim of the copy.
+        namespace: the namespace of the Secrets, ConfigMaps and PVCs that the spec references.
+        spec: the pod spec. It includes a data volume if backups are stored in a directory.
+        container: the tool's container, without the mount of the source PVC.
+        call: the restic invocation; None for other tools.
+        folder: the mount path of the source PVC; "" if the tool stores a dump instead of mounting it.
+        sub_path: the subPath of that mount, if any.
+        usual_host: the hostname prefix of the snapshots if the invocation sets no hostname.
+        metadata: the pod's metadata.
+        confidential: additional environment variables whose values come from another namespace.
+        init_container: the init container that must be running while an external tool fills the PVC, if any.
+        claim_annotations: the annotations that the external tool needs on the target PVC.
 
     """
 
@@ -51,12 +51,12 @@ class Access:
 
     @property
     def literals(self) -> Mapping[str, str]:
-        """The variables whose values stand in the spec."""
+        """The environment variables that have literal values in the spec."""
         return {env["name"]: env["value"] for env in parts(self.container, "env") if "value" in env}
 
     @property
     def stores(self) -> list[str]:
-        """The folders in which it mounts a claim, a share or a folder of the node."""
+        """The mount paths of PVCs, network shares and hostPath volumes."""
         lasting = {
             volume["name"] for volume in parts(self.spec, "volumes") if not pods.settings_volume(volume)
         }
@@ -66,7 +66,7 @@ class Access:
 
 
 def of_cron_job(site: Site, origin: Origin) -> Access:
-    """Return the container that calls ``restic backup`` for this data, or else the last one."""
+    """Return the storage access of a CronJob, preferring the container that runs ``restic backup`` for the data."""
     plan = origin.backup.plan
     pod = template(site.live(plan, origin.snapshot))
     spec, metadata = pod["spec"], part(pod, "metadata")
@@ -91,7 +91,7 @@ def of_cron_job(site: Site, origin: Origin) -> Access:
                 and not (folder and mount["mountPath"].startswith(f"{folder}/"))
             ],
         }
-        # An image may have the call in its own entry point.
+        # The image's entrypoint may run restic.
         is_restic = "restic" in member["image"] or any(
             env["name"] == "RESTIC_REPOSITORY" for env in own["env"]
         )
@@ -100,7 +100,7 @@ def of_cron_job(site: Site, origin: Origin) -> Access:
             Access(plan.namespace, spec, own, call, folder, part_of_claim, f"{plan.name}-", metadata)
             for call in calls
         )
-    # One CronJob may back up several claims, each by a call of its own.
+    # A CronJob may back up several PVCs with separate restic invocations.
     return max(found, key=lambda access: (bool(access.call), _reads_source(access), bool(access.folder)))
 
 
@@ -137,10 +137,10 @@ def _calls(site: Site, namespace: str, spec: JsonObject, member: JsonObject) -> 
 
 
 def volumes(site: Site, origin: Origin, access: Access) -> tuple[list[JsonObject], JsonObject]:
-    """Return the volumes of the tool's container for another namespace, and the placement that they demand.
+    """Return the tool's volumes, adapted to another namespace, and the node placement that they require.
 
     Raises:
-        CannotDrill: one of them can be mounted only in its own namespace.
+        CannotDrill: a volume can be mounted only in its own namespace.
 
     """
     mounted = {mount["name"] for mount in parts(access.container, "volumeMounts")}
@@ -159,7 +159,7 @@ def volumes(site: Site, origin: Origin, access: Access) -> tuple[list[JsonObject
 
 
 def _shared(site: Site, origin: Origin, access: Access, volume: JsonObject) -> tuple[JsonObject, JsonObject]:
-    """A share or a folder of a node can be mounted without its claim."""
+    """Return a volume source and node placement that mount an NFS share or host directory without its PVC."""
     spec, what = volume, f"its volume {volume['name']}"
     if name := part(volume, "persistentVolumeClaim").get("claimName"):
         claim = Ref(CLAIM, access.namespace, name)

@@ -1,4 +1,4 @@
-"""Starts a workload's own containers on copies of its claims, and on nothing else of the original."""
+"""Starts a workload's containers on restored PVCs, without access to production data."""
 
 from __future__ import annotations
 
@@ -20,16 +20,16 @@ from clusterspec.probes.waiting import Timeouts
 READER, _GATE = "clusterspec-reader", "clusterspec-gate"
 _OPEN = "/clusterspec/gate/open"
 _STAYS_UP_SECONDS = 3.0
-"""Without a probe, a container is ready from its first moment."""
+"""Minimum uptime of a container without a readiness probe, which is reported ready as soon as it starts."""
 _FIRST_WITH_SIDECARS = 29
 
 
 @dataclass(frozen=True, slots=True)
 class Application:
-    """A running copy of a workload.
+    """A workload running on restored data.
 
-    container: the first that mounts a copy. port: its first; 0 if it declares none.
-    names: by which others call the original. is_isolated: its NetworkPolicy was seen to work.
+    container: the first container that mounts a restored PVC. port: the first declared port, or 0.
+    names: the Service hostnames of the original. is_isolated: the NetworkPolicy was verified to block traffic.
     """
 
     workload: Ref
@@ -41,17 +41,17 @@ class Application:
     is_isolated: bool
 
     def __str__(self) -> str:
-        how = "a NetworkPolicy stopped its connections" if self.is_isolated else "not isolated, by consent"
+        how = "a NetworkPolicy stopped its connections" if self.is_isolated else "not isolated, as the inventory allows"
         return f"a copy of {self.workload} is ready; {how}"
 
 
 def folder_of(files: Files) -> str:
-    """Return where the containers of an application's pod have a claim, beside its usual place."""
+    """Return the additional mount path of a restored PVC in an application's pod."""
     return f"/clusterspec/{files.claim}"
 
 
 def claims_by_volume(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> dict[str, Ref]:
-    """Return which of these claims each volume of a workload is."""
+    """Map a workload's volume names to the given PVCs."""
     named = {
         volume["name"]: Ref(
             CLAIM, workload.namespace, part(volume, "persistentVolumeClaim").get("claimName", "")
@@ -71,7 +71,7 @@ def claims_by_volume(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> d
 
 
 def path_in_claim(workload: Ref, item: JsonObject, claim: Ref, path: str) -> PurePosixPath | None:
-    """Return the place in a claim of a path that a workload sees; None if that is not in the claim."""
+    """Convert a container path to a path within a PVC; return None if it is outside the PVC."""
     volumes, wanted = claims_by_volume(workload, item, [claim]), PurePosixPath(path)
     mounts = [
         mount
@@ -84,9 +84,10 @@ def path_in_claim(workload: Ref, item: JsonObject, claim: Ref, path: str) -> Pur
 
 
 def derived(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = True) -> JsonObject:
-    """Return the spec of a workload's copy. claims: the copies by the names of their volumes; other data is empty.
+    """Build the pod spec for a copy of a workload.
 
-    It has the containers that mount a copy; the others serve the original, as a tunnel or an exporter does.
+    claims: the restored PVCs by volume name. Other data volumes become emptyDirs. Containers that mount no restored
+    PVC, such as tunnels and exporters, only serve the original and are dropped.
     """
     source = template(item)["spec"]
 
@@ -107,7 +108,7 @@ def derived(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = 
 
     def copied(member: JsonObject) -> JsonObject:
         made = pods.container(member)
-        # The volume itself stays writable, for the watch.
+        # The volume stays writable so that the disk watchdog can empty it.
         for mount in parts(made, "volumeMounts"):
             if mount["name"] in read_only:
                 mount["readOnly"] = True
@@ -123,7 +124,7 @@ def derived(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = 
             else own.get(name) or {"name": name, "emptyDir": {}}
             for name in sorted(mounted)
         ],
-        # It asks only itself for names, so even an open network leads it to nothing that it knows by name.
+        # Without DNS, the copy cannot reach anything by hostname even if the network is open.
         "dnsPolicy": "None",
         "dnsConfig": {"nameservers": ["127.0.0.1"]},
     }
@@ -143,13 +144,13 @@ def start(
 ) -> Application:
     """Start a copy of a workload, and wait until it is ready.
 
-    claims: what stands for its own. files: further ones to mount in `folder_of`. tools: whose image has a shell.
-    others: the copies that it may call. initialised: its init containers run.
-    dedicated: the copies' claims that share their disk with nothing.
+    claims: the replacement for each PVC. files: restored files to mount at `folder_of` as well.
+    tools: provides an image with a shell. others: the copies that the workload may connect to.
+    initialised: whether to run init containers. dedicated: the restored PVCs that have their own file system.
 
     Raises:
-        Found: it does not become ready.
-        CannotDrill: it cannot be isolated.
+        Found: the pod does not become ready.
+        CannotDrill: the pod cannot be isolated.
 
     """
     item = site.live(workload, snapshot)
@@ -180,7 +181,7 @@ def start(
     for restored in files:
         if restored.owner and user not in {None, restored.owner}:
             gate('chown -R "$1" "$2"', str(user), folder_of(restored))
-    # A little later, because the end of the container would cut off the answer.
+    # Delay opening the gate: the container then exits, which would interrupt this exec call.
     gate('(sleep 0.3; touch "$1") >/dev/null 2>&1 &', _OPEN)
     hold = 0.0 if "readinessProbe" in main else _STAYS_UP_SECONDS
     timeouts = Timeouts(site.inventory.timeouts["restored"].within, hold=hold)
@@ -207,7 +208,7 @@ def _has_sidecars(snapshot: Snapshot) -> bool:
 def _add_tools(
     spec: JsonObject, files: Sequence[Files], tools: Files, dedicated: Collection[str], *, has_sidecars: bool
 ) -> None:
-    """Add the container that holds back all others until the pod is isolated, and the watch, which also reads files."""
+    """Add an init container that blocks startup until the pod is isolated, and the watchdog, which also reads files."""
     image = tools.tools["containers"][0]
     names = {
         part(volume, "persistentVolumeClaim").get("claimName"): volume["name"] for volume in spec["volumes"]
@@ -217,7 +218,7 @@ def _add_tools(
         volume = names.get(restored.claim, f"clusterspec-files-{number}")
         mounts.append({"name": volume, "mountPath": folder_of(restored), "subPath": restored.sub_path})
         if restored.claim not in names:
-            # It has a dump, which the server's own client reads.
+            # This PVC holds a dump, which the client in the server's container must read.
             spec["volumes"].append({"name": volume, "persistentVolumeClaim": {"claimName": restored.claim}})
             spec["containers"][0].setdefault("volumeMounts", []).append(mounts[-1])
     gate = {
@@ -232,7 +233,7 @@ def _add_tools(
     spec["initContainers"].insert(0, gate)
     spec["volumes"].append({"name": _GATE, "emptyDir": {}})
     if has_sidecars:
-        # So it begins before the application's first container, and ends after its last.
+        # A native sidecar starts before all application containers and stops after them.
         spec["initContainers"].insert(0, {**reader, "restartPolicy": "Always"})
     else:
         spec["containers"].append(reader)
@@ -247,7 +248,7 @@ def _require(site: Site, workload: Ref, name: str, obstacle: str) -> None:
         )
         output = (site.log(Place(name, late["name"])) if late else "") or site.warnings()
         raise rules.failed(
-            workload, rules.NOT_STARTING_ON_COPY, f"it does not start on the copy: {obstacle}", output
+            workload, rules.NOT_STARTING_ON_COPY, f"it does not start on the restored data: {obstacle}", output
         )
 
 

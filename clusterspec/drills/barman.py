@@ -1,4 +1,4 @@
-"""The store of a database of CloudNativePG: its own `barmanObjectStore`, or an ObjectStore of the plugin.
+"""Locates CloudNativePG backups, in a built-in `barmanObjectStore` or the Barman Cloud plugin's ObjectStore.
 
 Source: cloudnative-pg/plugin-barman-cloud v0.15.0, internal/cnpgi/operator/{config/config,lifecycle}.go.
 """
@@ -26,11 +26,11 @@ _IDENTITIES = ("inheritFromIAMRole", "inheritFromAzureAD", "useDefaultAzureCrede
 def of_plugin(site: Site, source: JsonObject, plan: JsonObject, ref: Ref) -> JsonObject:
     """Return the spec of the ObjectStore of a Backup or ScheduledBackup; empty if it does not use the plugin.
 
-    The plugin takes it from the Cluster, whatever the parameters of a Backup say.
+    The plugin reads the ObjectStore name from the Cluster and ignores the Backup's parameters.
 
     Raises:
-        Found: it does not exist.
-        CannotDrill: the Cluster names none.
+        Found: the ObjectStore does not exist.
+        CannotDrill: the Cluster names no ObjectStore.
 
     """
     if _method(plan) != PLUGIN:
@@ -56,17 +56,17 @@ def _parameters(source: JsonObject) -> JsonObject:
 def object_store(
     source: JsonObject, plan: JsonObject, ref: Ref, plugin: JsonObject | None = None
 ) -> JsonObject:
-    """Return where a Backup or ScheduledBackup stores its copies. plugin: see `of_plugin`. Raises CannotDrill."""
+    """Return the destination of a Backup or ScheduledBackup. plugin: see `of_plugin`. Raises CannotDrill."""
     if plugin:
         store, server = part(plugin, "configuration"), _parameters(source).get("serverName")
     elif _method(plan) != BUILT_IN:
-        raise CannotDrill(f"{ref} has the method {_method(plan)}, and a drill recovers only by barman-cloud")
+        raise CannotDrill(f"{ref} has the method {_method(plan)}, but restore tests only support barman-cloud")
     elif store := part(source, "spec", "backup", BUILT_IN):
         server = store.get("serverName")
     else:
         raise CannotDrill(f"{ref} has no destination: its Cluster lacks spec.backup.{BUILT_IN}")
     if identity := next((key for table in _credentials(store) for key in _IDENTITIES if table.get(key)), ""):
-        raise CannotDrill(f"{ref} reaches its store by {identity}, an identity that a copy does not have")
+        raise CannotDrill(f"{ref} authenticates to its object store with {identity}, which a restored Cluster cannot use")
     return {**copy.deepcopy(store), "serverName": server or source["metadata"]["name"]}
 
 
@@ -75,7 +75,7 @@ def _credentials(store: JsonObject) -> list[JsonObject]:
 
 
 def reachable(site: Site, namespace: str, store: JsonObject) -> JsonObject:
-    """Return the store as another namespace reaches it: its address may be the short name of a Service."""
+    """Expand a short Service name in the endpoint URL so that it resolves from another namespace."""
     url = urlsplit(store.get("endpointURL", ""))
     if not url.hostname or "." in url.hostname or not site.get(Ref("Service", namespace, url.hostname)):
         return store
@@ -86,11 +86,11 @@ def reachable(site: Site, namespace: str, store: JsonObject) -> JsonObject:
 def newest(
     backups: list[JsonObject], source: JsonObject, store: JsonObject, *, by_plugin: bool = False
 ) -> JsonObject:
-    """Return the status of the last completed Backup in this store; empty if no object tells of one."""
+    """Return the status of the latest completed Backup in this object store; empty if there is none."""
 
     def is_in_store(status: JsonObject) -> bool:
         if by_plugin:
-            # It does not say where it is, but the plugin deletes each that its present store lacks.
+            # A plugin Backup records no location, but the plugin deletes Backups that are not in its current store.
             said = part(status, "pluginMetadata")
             return (said.get("pluginName"), said.get("clusterUID")) == (PLUGIN, uid_of(source))
         return all(
@@ -111,9 +111,9 @@ def newest(
 
 
 def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonObject) -> None:
-    """Copy the credentials of an entry of `externalClusters`, and let it name the copies. plugin: see `of_plugin`.
+    """Copy the credentials of an `externalClusters` entry and update its references. plugin: see `of_plugin`.
 
-    The plugin archives, and deletes by a retention policy, only for a Cluster that has it in `spec.plugins`.
+    The plugin only archives WAL and applies retention for Clusters that list it in `spec.plugins`.
     """
     store = external[BUILT_IN]
     selectors = [

@@ -1,4 +1,4 @@
-"""The claims that hold copies, and whether there is room for them."""
+"""Creates the PVCs for restored data and checks for free space."""
 
 from __future__ import annotations
 
@@ -15,28 +15,28 @@ from clusterspec.kube.quantities import quantity
 from clusterspec.probes.outcomes import CannotObserve
 
 _GIB, _MIB, _KIB = 2**30, 2**20, 2**10
-_OTHER_CLASS = "name a class as drills.storage_class in the inventory"
+_OTHER_CLASS = "set drills.storage_class in the inventory to a suitable StorageClass"
 _STORAGE = "/apis/storage.k8s.io/v1"
 _DEFAULT = "storageclass.kubernetes.io/is-default-class"
 _FOLDER_PARAMETERS = ("pathpattern", "subdir")
-"""By these, local-path, nfs-subdir and the drivers for NFS and SMB name the folder of a volume."""
+"""StorageClass parameters that set a volume's directory in local-path, nfs-subdir and the NFS and SMB drivers."""
 _OWN_FOLDER = re.compile(r"\.PVC\.name\b|\.PVName\b|pvc?\.metadata\.name\b", re.IGNORECASE)
 _OVERHEAD = 1.25
-"""For the file system, and for what the application writes."""
+"""Headroom for file system metadata and for the application's writes."""
 RESERVE_PERCENT = 15
 """A kubelet evicts pods when less of its disk is free."""
 NEGLIGIBLE_PERCENT = 1
-"""So much of the free space may be taken of a disk that lacks its reserve."""
+"""Percentage of the free space that a restore may use on a disk that is already below its reserve."""
 _ARCHIVES_BY_DEFAULT = re.compile(r"nfs-subdir|nfs-client|fuseim\.pri/ifs")
-"""The names of nfs-subdir-external-provisioner, and of its forerunner."""
+"""Provisioner names of nfs-subdir-external-provisioner and its predecessor."""
 _OF_A_DEVICE = frozenset({"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs"})
 
 
 def storage_class(site: Site, of_source: str) -> str:
-    """Return the class for a copy: the inventory's, else that of the source if it provisions, else the default.
+    """Choose a dynamic StorageClass for a restore: the inventory's, the source PVC's, or the default, in this order.
 
     Raises:
-        CannotDrill: there is none, or a claim of it might get a volume or a folder that has data, or leave one.
+        CannotDrill: no class qualifies, or a new PVC could receive existing data or leave data behind.
 
     """
     classes = {
@@ -54,43 +54,43 @@ def storage_class(site: Site, of_source: str) -> str:
     ]
     name = next((name for name in (stated, of_source, *defaults) if name and name in classes), None)
     if name is None:
-        raise CannotDrill(f"no StorageClass is known to provision a volume for the copy: {_OTHER_CLASS}")
+        raise CannotDrill(f"no StorageClass can provision a volume for the restore: {_OTHER_CLASS}")
     for key, pattern in part(classes[name], "parameters").items():
         if key.lower() in _FOLDER_PARAMETERS and not _OWN_FOLDER.search(pattern):
             raise CannotDrill(
-                f"by its {key}, the StorageClass {name} may give two claims one folder: {_OTHER_CLASS}"
+                f"the {key} parameter of StorageClass {name} may give two PVCs the same directory: {_OTHER_CLASS}"
             )
     if how := _keeps_files(classes[name]):
         raise CannotDrill(
             f"{how}, the StorageClass {name} keeps the files of a deleted volume, "
-            f"and so a decrypted copy: {_OTHER_CLASS}"
+            f"which would leave decrypted data behind: {_OTHER_CLASS}"
         )
     for volume in site.api.list("the volumes", "/api/v1/persistentvolumes"):
         if volume["spec"].get("storageClassName") == name and not part(volume, "spec", "claimRef"):
             unbound = volume["metadata"]["name"]
             raise CannotDrill(
-                f"the copy might get the unbound volume {unbound}, which may have data: {_OTHER_CLASS}"
+                f"the restore might use the unbound volume {unbound}, which may contain data: {_OTHER_CLASS}"
             )
     return name
 
 
 def _keeps_files(item: JsonObject) -> str:
-    """Return by what a class says so; "" if it does not. For those that keep them silently there is the watch."""
+    """Explain why a StorageClass retains deleted volumes' files, or return "". The watchdog covers other cases."""
     stated = {key.lower(): (key, str(value).lower()) for key, value in part(item, "parameters").items()}
     for parameter, deletes in (("ondelete", {"delete"}), ("archiveondelete", {"false", "f", "0"})):
         key, value = stated.get(parameter, ("", ""))
         if value:
-            return "" if value in deletes else f"by its {key}"
-    return "by its provisioner's default" if _ARCHIVES_BY_DEFAULT.search(item.get("provisioner", "")) else ""
+            return "" if value in deletes else f"because of its {key}"
+    return "because of its provisioner's default" if _ARCHIVES_BY_DEFAULT.search(item.get("provisioner", "")) else ""
 
 
 def size_for(needed_bytes: float) -> int:
-    """Return the size in bytes of a claim for so much data."""
+    """Return the PVC size in bytes for this amount of data."""
     return math.ceil(needed_bytes * _OVERHEAD / _GIB) * _GIB or _GIB
 
 
 def create(site: Site, class_name: str, size_bytes: int, annotations: Mapping[str, str] | None = None) -> str:
-    """Create an empty claim, and return its name. Raises Found if the driver says that it has no room."""
+    """Create an empty PVC and return its name. Raises Found if the CSI driver reports insufficient capacity."""
     capacities = [
         quantity(item.get("maximumVolumeSize") or item.get("capacity"))
         for item in site.api.list("the free storage", f"{_STORAGE}/csistoragecapacities")
@@ -118,9 +118,9 @@ def space(shell: Shell, folder: str) -> tuple[int, int]:
 
 
 def is_dedicated(shell: Shell, folder: str, size_bytes: int) -> bool:
-    """Whether the claim of this size that is mounted here is a whole file system, which was made for it.
+    """Whether the PVC mounted at this path has its own file system of about the requested size.
 
-    The size alone says nothing: many provisioners give any claim a folder of one disk.
+    The size alone is not enough, because many provisioners give every PVC a directory on one shared disk.
     """
     for line in reversed(shell("cat /proc/self/mountinfo").stdout.splitlines()):
         mount, _, source = (half.split() for half in line.partition(" - "))
@@ -133,7 +133,7 @@ def is_dedicated(shell: Shell, folder: str, size_bytes: int) -> bool:
 def require_room(
     shell: Shell, folder: str, class_name: str, needed_bytes: int, *, dedicated: bool = False, note: str = ""
 ) -> None:
-    """Raise Found unless the data fits into the volume that has this folder, beside the reserve of a shared disk."""
+    """Raise Found unless the data fits on the volume at this path without using a shared disk's reserve."""
     whole, free = space(shell, folder)
     reserve = whole * RESERVE_PERCENT / 100
     spare = free - reserve if free >= reserve else free * NEGLIGIBLE_PERCENT / 100
@@ -145,13 +145,13 @@ def require_room(
 def require_room_beside(
     shell: Shell, folder: str, class_name: str, size_bytes: int, needed_bytes: int
 ) -> None:
-    """The same for a further volume, unless this one for so many bytes is dedicated."""
+    """Require free space for an additional volume, unless the volume at this path is dedicated."""
     if not is_dedicated(shell, folder, size_for(size_bytes)):
         require_room(shell, folder, class_name, needed_bytes)
 
 
 def _no_room(class_name: str, needed_bytes: float, usable_bytes: float, note: str = "") -> Exception:
     message = (
-        f"the copy needs {needed_bytes / _MIB:,.0f} MiB, and {usable_bytes / _MIB:,.0f} MiB can be spared"
+        f"the restore needs {needed_bytes / _MIB:,.0f} MiB, but only {usable_bytes / _MIB:,.0f} MiB is available"
     )
     return rules.failed(Ref("StorageClass", "", class_name), rules.NO_ROOM_FOR_RESTORE, message + note)

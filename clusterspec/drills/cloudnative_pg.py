@@ -1,6 +1,6 @@
-"""Restores a database of CloudNativePG as its manual does: a new Cluster recovers from the object store.
+"""Restores a CloudNativePG database the documented way: a new Cluster recovers from the object store.
 
-The copy has neither `backup` nor `plugins`, so it archives nothing into the path of its source.
+The new Cluster has neither `backup` nor `plugins`, so it never archives into the source's path.
 """
 
 from __future__ import annotations
@@ -42,15 +42,15 @@ _OF_THE_SOURCE = (
     *("seccompProfile", "ephemeralVolumesSizeLimit"),
 )
 _STAYS = {"cnpg.io/reconcilePodSpec": "disabled"}
-"""Otherwise the operator restarts the recovered server, to remove the plugin's container."""
+"""Stops the operator from restarting the recovered server to remove the plugin's container."""
 _POD_PATCH = "cnpg.io/podPatch"
 _CONFINING_PATCH = re.compile(r"/spec/(?:hostUsers|runtimeClassName)")
 _NO_WORKERS = {"max_logical_replication_workers": "0", "cron.launch_active_jobs": "off"}
-"""A subscription of the copy would take the changes that the publisher keeps for the original."""
+"""Disables workers: a restored subscription would consume changes that the publisher keeps for the original."""
 _NO_JOBS = {"timescaledb": {"timescaledb.max_background_workers": "0", "timescaledb.telemetry_level": "off"}}
-"""By the preloaded library."""
+"""Settings that disable background jobs, by preloaded library."""
 _ONLY_SENDS = frozenset({"pg_net"})
-"""Preloaded for nothing but a worker that sends what the backup has in its queue."""
+"""Libraries that are only preloaded for a worker, which would send the requests queued in the backup."""
 _RULES = (
     ("no target backup found", rules.BACKUP_MISSING, "its object store has no backup"),
     (
@@ -67,19 +67,19 @@ _RULES = (
     ("Can't connect to cloud provider", rules.REPOSITORY_UNREADABLE, "its object store does not answer"),
     ("barman-cloud-backup-list", rules.REPOSITORY_UNREADABLE, "its object store cannot be read"),
 )
-"""By words in the errors of the operator and of barman-cloud."""
-_NEW_BACKUP = "Find out what has removed the WAL, or kept it from being archived. Then take a new backup."
+"""Maps text in operator and barman-cloud errors to a rule and a message."""
+_NEW_BACKUP = "Find out why the WAL was deleted or not archived. Then take a new backup."
 _LOG_LINES = 200
-"""A container that is stopped says much after its last error."""
+"""A stopping container logs many lines after its last error."""
 
 
 def restore(site: Site, origin: Origin) -> Copy:
     """Recover the newest backup with all archived WAL, and return the server of the copy.
 
     Raises:
-        Found: there is no room, or the recovery fails.
+        Found: there is not enough disk space, or the recovery fails.
         CannotDrill: the backup is not in an object store that a copy can read, or the copy cannot be isolated.
-        CannotObserve: the recovery neither ends nor fails in time.
+        CannotObserve: the recovery times out.
 
     """
     source, plan = (site.live(ref, origin.snapshot) for ref in (origin.data.ref, origin.backup.plan))
@@ -95,7 +95,7 @@ def restore(site: Site, origin: Origin) -> Copy:
     store = barman.reachable(site, namespace, store)
     cluster = recovering(name, source, store, backup, class_name)
     cluster["spec"]["affinity"]["nodeAffinity"] = part(trial.placement, "affinity", "nodeAffinity")
-    # All that holds the copy exists before it does.
+    # Create the NetworkPolicies and the owning Job before the Cluster that they constrain.
     site.create(policy(name, recovery_network.api_servers(site)))
     variables = [*parts(source, "spec", "env"), *parts(plugin, "instanceSidecarConfiguration", "env")]
     to_the_store = recovery_network.to_the_store(site, name, store, variables)
@@ -129,7 +129,7 @@ def _class_of(origin: Origin) -> str:
 
 
 def _try_room_and_isolation(site: Site, origin: Origin, source: JsonObject, used_bytes: int) -> Files:
-    """In a pod of the same image: in that of the operator, the server would start before either is known."""
+    """Check disk space and isolation in a trial pod, because the operator's pod would start the server first."""
     spec = source["spec"]
     container = {"image": part(source, "status").get("image") or spec.get("imageName")}
     container |= {key: spec[key] for key in ("imagePullPolicy",) if key in spec}
@@ -149,7 +149,7 @@ def _try_room_and_isolation(site: Site, origin: Origin, source: JsonObject, used
 
 
 def _claims(cluster: JsonObject) -> list[str]:
-    """Return the names that the operator gives the claims of the first instance (pkg/specs/volumes.go)."""
+    """Return the PVC names that the operator uses for the first instance (pkg/specs/volumes.go)."""
     spec, first = cluster["spec"], f"{cluster['metadata']['name']}-1"
     spaces = (
         re.sub(r"[_$]", "-", re.sub(r"^_", "1", space["name"])).lower() for space in spec["tablespaces"]
@@ -158,7 +158,7 @@ def _claims(cluster: JsonObject) -> list[str]:
 
 
 def _used_bytes(site: Site, origin: Origin, source: JsonObject) -> int:
-    """Return the size of the primary's files; of its volumes, if it cannot be asked. No Backup tells its size."""
+    """Return the primary's disk usage, falling back to its volume sizes. Backup objects record no size."""
     primary = Place(part(source, "status").get("currentPrimary", ""), _CONTAINER)
     if used := sizes.measured(site.moved_to(origin.data.ref.namespace), primary, 'du -skL "$PGDATA"'):
         return used
@@ -184,7 +184,7 @@ def _application(source: JsonObject) -> JsonObject:
 def recovering(
     name: str, source: JsonObject, store: JsonObject, backup: JsonObject, class_name: str
 ) -> JsonObject:
-    """Return a Cluster of one instance that recovers from a store. Of its source it has only what the data needs."""
+    """Build a single-instance recovery Cluster with only the source's settings that the data needs."""
     spec = copy.deepcopy(source["spec"])
     settings, limits = part(spec, "postgresql"), part(spec, "resources", "limits")
 
@@ -203,7 +203,7 @@ def recovering(
         },
         "instances": 1,
         "enablePDB": False,
-        # Nobody misses the copy, so its namespace need not wait for a clean shutdown.
+        # The copy is disposable, so deleting the namespace need not wait for a clean shutdown.
         "smartShutdownTimeout": 0,
         "stopDelay": 15,
         "inheritedMetadata": exclusions.marked({"labels": {pods.ROLE: "copy"}}, is_claim=True),
@@ -212,7 +212,7 @@ def recovering(
             for key, value in part(spec, "affinity").items()
             if key in {"nodeSelector", "nodeAffinity", "tolerations"}
         },
-        # The operator refuses a request of memory that is less than shared_buffers.
+        # The operator rejects a memory request below shared_buffers.
         "resources": {"limits": limits, "requests": {**part(spec, "resources", "requests"), "cpu": "10m"}},
         "postgresql": _without_workers(settings),
         **{key: storage(spec[key]) for key in ("storage", "walStorage") if key in spec},
@@ -227,7 +227,7 @@ def recovering(
 
 
 def _without_workers(settings: JsonObject) -> JsonObject:
-    """The operator promotes the server while that still has the way to the store."""
+    """Disable background workers, because the operator promotes the server while egress is still allowed."""
     kept = {key: settings[key] for key in ("shared_preload_libraries", "extensions") if key in settings}
     parameters = {**part(settings, "parameters"), **_NO_WORKERS}
     if libraries := kept.get("shared_preload_libraries"):
@@ -238,7 +238,7 @@ def _without_workers(settings: JsonObject) -> JsonObject:
 
 
 def _restricting_annotations(source: JsonObject) -> dict[str, str]:
-    """By these the operator confines its pods: AppArmor's profiles, and a patch of the instance's spec."""
+    """Return the annotations that confine the operator's pods: AppArmor profiles and the pod patch."""
     containers = (_CONTAINER, "bootstrap-controller", "full-recovery")
     kept = pods.restricting_annotations(source, {name: name for name in containers})
     patch = json.loads(part(source, "metadata", "annotations").get(_POD_PATCH) or "[]")
@@ -248,7 +248,7 @@ def _restricting_annotations(source: JsonObject) -> dict[str, str]:
 
 
 def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
-    """Copy what a Cluster names into the drill's namespace, and let it name the copies."""
+    """Copy the objects that a Cluster references into the test namespace and update the references."""
     variables = {key: spec[key] for key in ("env", "envFrom") if key in spec}
     pod = pods.with_own_settings(
         site, namespace, {"containers": [variables], "imagePullSecrets": parts(spec, "imagePullSecrets")}
@@ -288,17 +288,17 @@ def _wait_for(site: Site, origin: Origin, name: str, condition: str, expected: s
     if pod:
         return pod
     if failed:
-        # With the plugin, only its own log has the words of barman-cloud.
+        # With the plugin, barman-cloud's output appears only in the sidecar's log.
         places = dict.fromkeys((Place(failed.pod, barman.SIDECAR), failed))
         raise failure(origin.backup.plan, "\n".join(site.log(place, _LOG_LINES) for place in places))
     status = part(site.get(Ref("Cluster", site.namespace, name), _VERSION) or {}, "status")
     said = f"{status.get('phase', 'the operator has not begun')} {status.get('phaseReason', '')}".strip()
-    why = f'the timeout "restored" has passed, and the copy says: {said}\n{site.warnings()}'
+    why = f'the timeout "restored" expired; the restored Cluster reports: {said}\n{site.warnings()}'
     raise CannotObserve("the recovery", "the drill's namespace", why.strip())
 
 
 def instance_with(found: list[JsonObject], condition: str) -> str:
-    """Return the name of the instance's pod if it has this condition. The pod of a recovering Job is none."""
+    """Return the name of the instance pod with this condition, ignoring the recovery Job's pod."""
     for pod in found:
         is_instance = any(container["name"] == _CONTAINER for container in parts(pod, "spec", "containers"))
         if is_instance and any(
@@ -310,10 +310,10 @@ def instance_with(found: list[JsonObject], condition: str) -> str:
 
 
 def failed_container(found: list[JsonObject]) -> Place | None:
-    """Return the first that has failed. A Job recovers, or from release 1.31 an init container, which is restarted."""
+    """Return the first failed container. Recovery runs in a Job or, from 1.31, in a restarting init container."""
     for pod in found:
         for status in statuses(pod):
-            # The plugin's container is stopped with its pod, however the recovery has gone.
+            # The plugin's container is always terminated with its pod, even after a successful recovery.
             ended = (status["name"] != barman.SIDECAR and part(status, "state", "terminated")) or (
                 "waiting" in part(status, "state") and part(status, "lastState", "terminated")
             )
@@ -333,7 +333,7 @@ def failure(plan: Ref, log: str) -> Exception:
 
 
 def _errors(log: str) -> Iterator[str]:
-    """The manager logs JSON, in which it wraps the lines of barman-cloud and of PostgreSQL."""
+    """Yield the errors in the instance manager's JSON log, which wraps barman-cloud and PostgreSQL output."""
     for line in log.splitlines():
         try:
             entry: JsonObject = dict(json.loads(line))

@@ -1,4 +1,4 @@
-"""The clients of database servers, run in the server's own container with the account that its variables name."""
+"""Runs database clients in the server's container, with credentials from its environment variables."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from clusterspec.drills.site import NO_PROGRAM, Shell
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.vantage import Completed
 
-# The variables are those of the official images and of Bitnami's. Each may stand in a file.
+# The variable names come from the official and Bitnami images. Each has a _FILE variant.
 _SETTING = """
 setting() {
   for name; do
@@ -22,7 +22,7 @@ setting() {
   return 1
 }
 """
-# By TCP: while an image prepares its data, a passing server listens on the socket only.
+# Connect over TCP: during initialization, the images run a temporary server that only listens on the socket.
 _CLIENTS: Mapping[Engine, str] = {
     "mariadb": """
 if MYSQL_PWD=$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD); then user=root
@@ -47,7 +47,7 @@ server() { psql -X -w -q -A -t -F "$(printf '\\t')" -U "$user" -d postgres "$@";
 client() { server -d "$database" -v ON_ERROR_STOP=1 "$@"; }
 """,
 }
-# What the image or its scripts have put into the database must not pass for restored.
+# Recreate the database so that data from the image's init scripts is not mistaken for restored data.
 _LOADERS: Mapping[Engine, str] = {
     "mariadb": """
 [ -z "$database" ] || server -e "drop database if exists \\`$database\\`; create database \\`$database\\`" || exit
@@ -62,7 +62,7 @@ server -d template1 -c "drop database if exists \\"$database\\"" \\
 }
 _SQLSTATE = re.compile(r"ERROR: +(\w{5})$", re.MULTILINE)
 _OF_ANOTHER_SERVER = frozenset({"42710", "42P04", "42P06", "42704", "55006", "2BP01", "3D000"})
-"""A role, database, schema or extension exists already, is in use, or is absent: no row is lost by these alone."""
+"""Errors that lose no rows: a role, database, schema or extension already exists, is in use, or is missing."""
 
 
 def _run(
@@ -74,7 +74,7 @@ def _run(
 
 
 def engine_of(shell: Shell) -> Engine | None:
-    """Return the server that a container has the programs of."""
+    """Detect the database engine from the executables in a container."""
     found = shell("command -v postgres || command -v psql || command -v mariadb || command -v mysql").stdout
     return (
         "postgresql" if found.strip().endswith(("postgres", "psql")) else "mariadb" if found.strip() else None
@@ -92,7 +92,7 @@ def query(shell: Shell, engine: Engine, database: str, statement: str) -> Comple
 
 
 def query_each(shell: Shell, engine: Engine, database: str, statements: str) -> Completed:
-    """As `query`, but it goes on after a statement that fails."""
+    """Run statements like `query`, but continue after a failure."""
     # A new connection would lack the limits of the session.
     option = "--force --skip-reconnect" if engine == "mariadb" else "-v ON_ERROR_STOP=0"
     return _run(shell, engine, database, f"client {option}", stdin=statements)
@@ -109,7 +109,7 @@ def query_sqlite(shell: Shell, file: str, statement: str) -> Completed:
 
 
 def load(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
-    """Load a dump into an empty database. folder: where the container has its claim. Raises Found."""
+    """Load a dump into an empty database. folder: the mount path of the dump's PVC. Raises Found."""
     script = (
         f'unpack=$1 file=$2 archive=$3\ncommand -v "${{1%% *}}" >/dev/null || exit 127{_LOADERS[dump.engine]}'
     )
@@ -123,6 +123,6 @@ def load(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
         raise rules.failed(plan, rules.DUMP_NOT_LOADED, message, done.stderr)
     if done.returncode or set(_SQLSTATE.findall(done.stderr)) - _OF_ANOTHER_SERVER:
         message = f"a new server does not accept its dump {dump.file}"
-        # The client of MariaDB repeats the statement, which has rows.
+        # The MariaDB client echoes the failed statement, which contains row data.
         errors = [line for line in done.stderr.splitlines() if "error" in line[:80].lower()]
         raise rules.failed(plan, rules.DUMP_NOT_LOADED, message, "\n".join(errors[:5]))

@@ -1,4 +1,4 @@
-"""One drill: its copies, the applications that run on them, and their answers."""
+"""Coordinates one restore test: restores backups and starts applications on the restored data."""
 
 from __future__ import annotations
 
@@ -24,17 +24,17 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.text import listed
 
 _GROWTH_OF_A_DUMP = 20
-"""A server may need so many times the bytes of a compressed dump."""
+"""Assumed ratio of a loaded database's size to the size of its compressed dump."""
 
 
 class Drill:
     """Restores backups into one namespace.
 
     Attributes:
-        copies: in the order of their restores. Questions about files and rows concern the last.
-        applications: in the order of their starts. Questions about pages concern the last.
-        tried: the data of which a restore has begun.
-        is_refuted: an answer was wrong, so nothing is proven even if its finding is accepted.
+        copies: the restored backups, in order. File and row checks use the last one.
+        applications: the started applications, in order. Page checks use the last one.
+        tried: the PVCs and databases for which a restore was attempted.
+        is_refuted: a check failed, so the backup is unverified even if the finding is accepted.
 
     """
 
@@ -49,7 +49,7 @@ class Drill:
 
     @contextlib.contextmanager
     def watched(self) -> Generator[None]:
-        """Raise the finding of a watch in place of a failure that it has caused."""
+        """Replace a failure that the disk watchdog caused with the watchdog's finding."""
         try:
             yield
         except (Found, CannotObserve, CannotDrill):
@@ -60,7 +60,7 @@ class Drill:
 
     @property
     def seconds(self) -> float:
-        """Since the drill has begun."""
+        """The elapsed time since the restore test started."""
         return time.monotonic() - self._begun
 
     @property
@@ -68,18 +68,18 @@ class Drill:
         """The last copy. Raises ValueError if there is none."""
         if not self.copies:
             raise ValueError(
-                'there is no copy: begin with `Given the newest backup of "NAMESPACE/NAME" is restored`'
+                'nothing has been restored: begin with `Given the newest backup of "NAMESPACE/NAME" is restored`'
             )
         return self.copies[-1]
 
     def restore(self, name: str, plan: str = "", path: str = "") -> Copy:
         """Restore the newest backup of "NAMESPACE/NAME"; a dump is loaded into a new server.
 
-        plan: the name of the object that makes it, if there are several. path: a pattern for its dump.
+        plan: the name of the backup object, if there are several. path: a pattern for the dump file.
 
         Raises:
-            Found: it has no backup, or that cannot be restored.
-            CannotDrill: none of its backups can be restored by a drill.
+            Found: there is no backup, or the restore fails.
+            CannotDrill: restore tests support none of the backups.
 
         """
         refusals: list[str] = []
@@ -96,16 +96,16 @@ class Drill:
     def restore_by(
         self, script: str, name: str, plan: str, path: str, image: str, *, secrets: Sequence[str]
     ) -> Copy:
-        """As `restore`, by a script: see `restorers.by_command`."""
+        """Restore like `restore`, but with a script; see `restorers.by_command`."""
         origin = max(self._origins(name, plan, path), key=lambda origin: origin.backup.tool == "CronJob")
         with self.watched():
             copy = restorers.by_command(self.site, origin, script, image, secrets)
         return self._keep(copy)
 
     def restore_in_place(self, name: str, variables: Mapping[str, str] | None = None) -> Copy:
-        """Replace the files of a claim by its newest backup, for a cluster that was just built again.
+        """Overwrite a PVC's files with its newest backup, after a cluster rebuild.
 
-        Stop its application first. No shared step does this. See `restorers.in_place`.
+        Stop the application first. No built-in step calls this method. See `restorers.in_place`.
         """
         snapshot = self._snapshot()
         stored = _named(snapshot, name)
@@ -132,7 +132,7 @@ class Drill:
         if not (dump and files):
             return
         shell = site.shell(files.reader)
-        # The server's user must be able to read it.
+        # The server's user must be able to read the dump.
         size = shell('chmod -R a+rX "$1"; wc -c <"$1/$2"', files.folder, dump.file).stdout
         source = part(origin.snapshot.get(origin.data.claims[0]), "spec")
         class_name = claims.storage_class(site, source.get("storageClassName", ""))
@@ -148,13 +148,13 @@ class Drill:
         answer = site.wait(
             lambda: databases.ping(server, dump.engine),
             lambda done: done.returncode in {0, NO_PROGRAM},
-            "the new server accepts its own account",
+            "the new server accepts its configured credentials",
             "pod_ready",
         )
         if answer.returncode == NO_PROGRAM:
             raise CannotDrill(f"the image of {running.workload} has no client to load the dump")
         if answer.returncode:
-            message = "a new server does not accept the account that its variables name"
+            message = "a new server rejects the credentials in its environment variables"
             raise rules.failed(running.workload, rules.NOT_STARTING_ON_COPY, message, answer.stderr)
         databases.load(server, origin.backup.plan, dump, applications.folder_of(files))
         self.copies[-1] = replace(
@@ -172,11 +172,11 @@ class Drill:
         return origin.applications[0]
 
     def start(self, workload: Ref | None = None, *, initialised: bool = True) -> Application | Server:
-        """Start a workload on its restored claims; by default the one that mounts the last. Raises as `restore`."""
+        """Start a workload on restored PVCs; by default the workload of the last one. Raises as `restore`."""
         if workload is None and self.copy.server:
             return self.copy.server
         if workload is not None and workload not in self.copy.origin.snapshot.objects:
-            raise rules.failed(workload, NOT_FOUND, "it does not exist, and the drill names it")
+            raise rules.failed(workload, NOT_FOUND, "it does not exist, but the restore test refers to it")
         restored = {
             copy.origin.data.ref: copy.files.claim for copy in self.copies if copy.files and not copy.dump
         }
@@ -196,7 +196,7 @@ class Drill:
         )
         if tools is None:
             raise CannotDrill(
-                f"no restore of this drill has an image in which to try the isolation of {workload}"
+                f"no restore in this test provides an image for checking the isolation of {workload}"
             )
         running = applications.start(
             site,
@@ -217,7 +217,7 @@ class Drill:
 
 
 def _named(snapshot: Snapshot, name: str) -> Data:
-    """A database goes before a claim of the same name."""
+    """Find a database or PVC by "NAMESPACE/NAME". A database takes precedence over a PVC of the same name."""
     every = sorted(all_data.every(snapshot), key=lambda stored: stored.ref not in stored.claims)
     known = {all_data.place(stored.ref): stored for stored in every if stored.claims}
     if name in known:
@@ -226,14 +226,14 @@ def _named(snapshot: Snapshot, name: str) -> Data:
     if not slash:
         raise ValueError(f'write "NAMESPACE/{name}", as `clusterspec backups` lists it')
     if not snapshot.knows("PersistentVolumeClaim", namespace):
-        raise CannotObserve(f"the claims of {namespace}", "the workstation", "they could not be listed")
+        raise CannotObserve(f"the PVCs in {namespace}", "the workstation", "they could not be listed")
     near = difflib.get_close_matches(name, known, n=1)
-    message = f"there is no such claim or database{f'; did you mean {near[0]}?' if near else ''}"
+    message = f"there is no such PVC or database{f'; did you mean {near[0]}?' if near else ''}"
     raise rules.failed(Ref("PersistentVolumeClaim", namespace, own_name), NOT_FOUND, message)
 
 
 def _origins(snapshot: Snapshot, stored: Data, plan: str, path: str) -> list[Origin]:
-    """Return its backups, the one that has succeeded last first."""
+    """Return the data's backups, the most recently successful first."""
     backups = [backup for backup in stored.backups if plan in {"", backup.plan.name}]
     if not backups and stored.doubt:
         raise CannotObserve(f"the backups of {stored.ref}", "the workstation", stored.doubt)

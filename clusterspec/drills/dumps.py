@@ -1,4 +1,4 @@
-"""Finds the dump among restored files, and whether it is whole. A client loads half a dump without complaint."""
+"""Finds a dump among restored files and checks that it is complete. Clients load truncated dumps without error."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _UNPACKERS: Mapping[str, str] = {
     "fd37": "xz -dc",
     "425a": "bzip2 -dc",
 }
-"""By the first two bytes of a file."""
+"""Decompression commands by the first two bytes of a file."""
 _ENDS: tuple[tuple[Engine, str, str], ...] = (
     ("postgresql", "-- PostgreSQL database cluster dump\n", "-- PostgreSQL database cluster dump complete"),
     ("postgresql", "-- PostgreSQL database dump\n", "-- PostgreSQL database dump complete"),
@@ -31,7 +31,7 @@ _ENDS: tuple[tuple[Engine, str, str], ...] = (
     ("mariadb", "SET @OLD_SQL_NOTES=", "SET SQL_NOTES=@OLD_SQL_NOTES"),
     ("mariadb", "SET @OLD_NOTE_VERBOSITY=", "SET NOTE_VERBOSITY=@OLD_NOTE_VERBOSITY"),
 )
-"""The engine, what a dump of it begins with, and what it then ends with."""
+"""The engine, start marker and end marker of each dump format."""
 _DATABASE = re.compile(r"^-- Host: .* Database: (\S+)$", re.MULTILINE)
 _LIST = 'cd "$1" && find . -type f -exec stat -c "%Y %s %n" {} +'
 _MAGIC_AND_TIME = 'od -An -tx1 -N2 "$1"; stat -c :%Y "$1"'
@@ -40,7 +40,7 @@ _TAIL = 'command -v "${1%% *}" >/dev/null || exit 127; { $1 <"$2" || echo failed
 
 
 def newest(shell: Shell, plan: Ref, folder: str, pattern: str = "") -> tuple[str, int, int]:
-    """Return the newest dump in a folder: its path there, its time in seconds since 1970, and its bytes.
+    """Return the relative path, Unix mtime and size in bytes of the newest dump in a folder.
 
     Raises:
         Found: the folder has no file.
@@ -55,19 +55,19 @@ def newest(shell: Shell, plan: Ref, folder: str, pattern: str = "") -> tuple[str
         file for file in files if (fnmatchcase(file[1], f"*{pattern}") if pattern else _NAME.search(file[1]))
     ]
     if pattern and not named:
-        raise rules.failed(plan, rules.BACKUP_MISSING, f"none of its {len(files)} files is like {pattern}")
+        raise rules.failed(plan, rules.BACKUP_MISSING, f"none of its {len(files)} files matches {pattern}")
     if not named and files[1:]:
-        raise CannotDrill(f'no file of {plan} is named like a dump: add `from "PATTERN"` to the sentence')
+        raise CannotDrill(f'no file of {plan} is named like a dump: add `from "PATTERN"` to the step')
     seconds, path, size = (named or files)[-1]
     return path.lstrip("/"), seconds, size
 
 
 def whole(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
-    """Return a dump that has its end.
+    """Verify that a dump is complete and return its description.
 
     Raises:
-        Found: it is empty, or cut short.
-        CannotDrill: its format is not known, or has no mark at its end.
+        Found: the dump is empty or truncated.
+        CannotDrill: the format is unknown or has no end marker.
 
     """
     path = f"{folder}/{file}"
@@ -77,7 +77,7 @@ def whole(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
     if tail.returncode == NO_PROGRAM:
         raise CannotDrill(f"the image of {plan} has no {unpack.split()[0]} to unpack {file}")
     if tail.stderr.strip():
-        raise rules.failed(plan, rules.DUMP_TRUNCATED, f"its dump {file} cannot be unpacked to its end")
+        raise rules.failed(plan, rules.DUMP_TRUNCATED, f"its dump {file} cannot be fully decompressed")
     if not tail.stdout.strip():
         raise rules.failed(plan, rules.BACKUP_EMPTY, f"its dump {file} is empty")
     head = shell(_HEAD, unpack, path).stdout
@@ -87,11 +87,11 @@ def whole(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
     for engine, beginning, end in _ENDS:
         if beginning in head:
             if end not in tail.stdout:
-                message = f"its dump {file} is cut short: it does not end with “{end}”"
+                message = f"its dump {file} is truncated: it does not end with “{end}”"
                 raise rules.failed(plan, rules.DUMP_TRUNCATED, message)
             database = _DATABASE.search(head)
             return Dump(file, unpack, engine, database[1] if database else "", written=written)
     raise CannotDrill(
-        f"{file} does not begin like a dump of MariaDB, MySQL or PostgreSQL whose end can be recognised: "
+        f"{file} is not a MariaDB, MySQL or PostgreSQL dump with a known end marker: "
         f"{GIVE_THE_COMMAND}"
     )

@@ -1,8 +1,8 @@
-"""The marks by which backup tools leave out a drill, whose objects have decrypted data and copies of Secrets.
+"""Labels and annotations that keep a restore test's decrypted data and copied Secrets out of backups.
 
 Sources: vmware-tanzu/velero, pkg/apis/velero/v1/labels_annotations.go; longhorn/longhorn-manager,
 datastore/longhorn.go; k8up-io/k8up, api/v1; libopenstorage/stork, pkg/resourcecollector.
-VolSync and Kopiur take only the claims that they are told to.
+VolSync and Kopiur only back up explicitly configured PVCs.
 """
 
 from __future__ import annotations
@@ -17,11 +17,11 @@ OF_A_CLAIM: Mapping[str, str] = {
     "recurring-job.longhorn.io/source": "enabled",
     "recurring-job-group.longhorn.io/clusterspec-no-jobs": "enabled",
 }
-"""Further labels. Longhorn puts a volume into the group "default" unless it is in another."""
+"""Additional PVC labels. Longhorn adds a volume to the "default" group unless it belongs to another group."""
 
 
 def marked(metadata: JsonObject, *, is_claim: bool = False) -> JsonObject:
-    """Return the metadata of an object with the marks."""
+    """Return the metadata with the exclusion labels and annotations added."""
     return {
         **metadata,
         "labels": {**part(metadata, "labels"), **LABELS, **(OF_A_CLAIM if is_claim else {})},

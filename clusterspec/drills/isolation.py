@@ -1,4 +1,4 @@
-"""A copy reaches nothing but other copies. That is observed in its own pod, before the application starts."""
+"""Restricts a restored pod's traffic to other restored pods, and verifies this before the application starts."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from clusterspec.kube.ports import KUBELET_PORT
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.text import listed
 
-# Every pod is told the address of the API server, and needs no name for it.
+# Every pod has the API server's address in its environment, so no DNS is needed.
 _CONNECT = """
 connect() {
   if command -v bash >/dev/null && command -v timeout >/dev/null; then
@@ -30,7 +30,7 @@ connect "${2:-$KUBERNETES_SERVICE_HOST}" "${1:-$KUBERNETES_SERVICE_PORT}"
 """
 _CONNECTS = Timeouts(within=10.0)
 _TAKES_EFFECT = Timeouts(within=15.0, hold=1.0)
-"""With the hold, one lost packet is not taken for a policy."""
+"""The hold time prevents a single lost packet from being mistaken for an enforced policy."""
 _API_SERVER = "the API server"
 _OTHER_POLICIES = (
     ("cilium.io", "v2", "ciliumnetworkpolicies"),
@@ -39,23 +39,23 @@ _OTHER_POLICIES = (
 
 
 def has_consent(site: Site, workload: Ref) -> bool:
-    """Whether the inventory lets a workload start on a copy that may reach others."""
+    """Whether the inventory allows a copy of this workload to start without network isolation."""
     return any(fnmatchcase(place(workload), pattern) for pattern in site.inventory.drills.without_isolation)
 
 
 def require_consent(site: Site, workload: Ref, why: str) -> None:
-    """Raise CannotDrill without that consent. why: the copy is not isolated."""
+    """Raise CannotDrill unless the inventory waives isolation. why: the reason that the copy is not isolated."""
     if not has_consent(site, workload):
         raise CannotDrill(
-            f"{why}, so a copy of {workload} could reach what the original does; "
+            f"{why}, so a copy of {workload} could reach production services; "
             f'to allow that, add "{place(workload)}" to drills.without_isolation in the inventory'
         )
 
 
 def isolate(site: Site, gate: Place, workload: Ref) -> bool:
-    """Close a pod by a NetworkPolicy; return whether that was seen to work. Raises as `require_consent` if not.
+    """Isolate a pod with a NetworkPolicy and return whether isolation was verified. Raises as `require_consent`.
 
-    gate: a container of the pod that has a shell. workload: what the pod is a copy of.
+    gate: a container of the pod that has a shell. workload: the original workload.
     """
     if has_consent(site, workload) and not site.inventory.cni.enforces_policies:
         _create_policy(site, gate.pod)
@@ -76,9 +76,9 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
     )
     _create_policy(site, gate.pod)
     if before == NO_PROGRAM:
-        why = "the backup's image has neither nc nor bash to try the NetworkPolicy"
+        why = "the backup's image has neither nc nor bash to test the NetworkPolicy"
     elif before:
-        why = "the API server was out of reach before the NetworkPolicy, whose effect was therefore not seen"
+        why = "the NetworkPolicy could not be verified because the API server was already unreachable"
     else:
         seen: list[list[str]] = []
 
@@ -91,9 +91,9 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
         if len(reached) == len(witnesses):
             why = "the network does not enforce a NetworkPolicy"
         elif reached:
-            why = f"in spite of its NetworkPolicy, a pod reaches {listed(reached)}"
+            why = f"despite its NetworkPolicy, a pod reaches {listed(reached)}"
         elif foreign := _foreign_policies(site, pod):
-            why = f"policies add up, and the drill's namespace was given {listed(foreign)}"
+            why = f"network policies are additive, and the restore test's namespace also has {listed(foreign)}"
         else:
             return True
     require_consent(site, workload, why)
@@ -101,7 +101,7 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
 
 
 def _witnesses(site: Site, pod: JsonObject) -> dict[str, tuple[str, ...]]:
-    """Return the port and the address of each, by its name: networks treat pods, nodes and the own node differently."""
+    """Return the port and address of each test target. CNI plugins treat pods, local and remote nodes differently."""
     found: dict[str, tuple[str, ...]] = {_API_SERVER: ()}
     path = "/api/v1/namespaces/kube-system/services"
     for service in site.api.list("the cluster's DNS", path, labelSelector="k8s-app=kube-dns"):
@@ -117,7 +117,7 @@ def _witnesses(site: Site, pod: JsonObject) -> dict[str, tuple[str, ...]]:
 
 
 def _foreign_policies(site: Site, pod: JsonObject) -> list[str]:
-    """Return the policies that a controller has put into the namespace, and that may allow the pod something."""
+    """Return policies that a controller added to the namespace and that may allow the pod's traffic."""
     place = f"namespaces/{site.namespace}"
     found = [
         f"the NetworkPolicy {policy['metadata']['name']}"

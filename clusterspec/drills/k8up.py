@@ -1,6 +1,6 @@
 """The pod in which K8up runs restic, rebuilt from its Backup, its PodConfig and the settings of its operator.
 
-A Restore of K8up would lock the repository, and could not write into another namespace.
+A K8up Restore would lock the repository, and could not write into another namespace.
 
 Sources: k8up-io/k8up v2.13.1, api/v1/backend.go, operator/executor/envvarconverter.go, operator/job/job.go,
 cmd/operator/main.go and cmd/restic/main.go.
@@ -42,7 +42,7 @@ _GLOBAL_CREDENTIALS = {
     "AWS_ACCESS_KEY_ID": "globalaccesskeyid",
     "AWS_SECRET_ACCESS_KEY": "globalsecretaccesskey",
 }
-"""The options of the operator, by the variable of restic."""
+"""Maps restic environment variables to operator options."""
 _ARGUMENTS = "k8up.io/backup-restic-args"
 _EXCLUSIONS = {
     "exclude": ("RESTIC_EXCLUDE", "--exclude"),
@@ -51,7 +51,7 @@ _EXCLUSIONS = {
     "iExcludeFile": ("RESTIC_IEXCLUDE_FILE", "--iexclude-file"),
     "excludeIfPresent": ("RESTIC_EXCLUDE_IF_PRESENT", "--exclude-if-present"),
 }
-"""By an option of K8up: its variable, and the option of restic that it becomes."""
+"""Maps each K8up option to its environment variable and the equivalent restic option."""
 _KEY = "AWS_ACCESS_KEY_ID"
 _COMMAND, _CONTAINER, _EXTENSION = (
     f"k8up.io/{name}" for name in ("backupcommand", "backupcommand-container", "file-extension")
@@ -59,13 +59,13 @@ _COMMAND, _CONTAINER, _EXTENSION = (
 
 
 class _Operator:
-    """The settings of K8up's operator. A Secret is read only for a setting that is asked for."""
+    """The K8up operator's settings. Secrets are only read on demand."""
 
     def __init__(self, site: Site, origin: Origin) -> None:
         self._site = site
         self.namespace, self.container = next(self._candidates(origin), ("", {}))
         if not self.container:
-            raise CannotDrill(f"no Deployment of K8up says which image runs restic: {GIVE_THE_COMMAND}")
+            raise CannotDrill(f"no K8up Deployment specifies the restic image: {GIVE_THE_COMMAND}")
 
     def _candidates(self, origin: Origin) -> Iterator[tuple[str, JsonObject]]:
         def is_operator(member: JsonObject) -> bool:
@@ -113,7 +113,7 @@ class _Operator:
 
 
 def of_k8up(site: Site, origin: Origin) -> Access:
-    """Return the access of a Schedule or a Backup. Raises CannotDrill if the objects do not show it."""
+    """Return the storage access of a Schedule or Backup. Raises CannotDrill if it cannot be derived."""
     plan, operator = origin.backup.plan, _Operator(site, origin)
     own = _settings(site, origin)
     backend, pod = part(own, "backend"), _pod_config(site, plan, own)
@@ -144,7 +144,7 @@ def of_k8up(site: Site, origin: Origin) -> Access:
         and not (secrets[_KEY] or _KEY in inherited or container["envFrom"])
     ):
         raise CannotDrill(
-            f"{plan} has no access key, and a drill lacks its service account: {GIVE_THE_COMMAND}"
+            f"{plan} has no access key, and a restore test cannot use its ServiceAccount: {GIVE_THE_COMMAND}"
         )
     spec = {"securityContext": part(own, "podSecurityContext"), **pod}
     spec["volumes"] = [*parts(pod, "volumes"), *parts(own, "volumes")]
@@ -158,7 +158,7 @@ def of_k8up(site: Site, origin: Origin) -> Access:
 
 
 def _settings(site: Site, origin: Origin) -> JsonObject:
-    """Return the spec of its next Backup: a Schedule fills the gaps of its section `backup`, table by table."""
+    """Return the spec of the next Backup. A Schedule's top-level fields are deep-merged into `backup` as defaults."""
 
     def merged(defaults: JsonObject, own: JsonObject) -> JsonObject:
         shared = (key for key in own if isinstance(own[key], dict) and key in defaults)
@@ -195,14 +195,14 @@ def _repository(plan: Ref, kind: str, store: JsonObject, operator: _Operator) ->
 def _connection(plan: Ref, backend: JsonObject, operator: _Operator) -> tuple[str, ...]:
     tls = part(backend, "tlsOptions")
     if tls.get("clientCert") and tls.get("clientKey"):
-        raise CannotDrill(f"{plan} signs in to its store by a client certificate: {GIVE_THE_COMMAND}")
+        raise CannotDrill(f"{plan} authenticates to its storage with a client certificate: {GIVE_THE_COMMAND}")
     options = [("--option", option) for option in operator.setting("restic-options").split(",") if option]
     options += [("--cacert", tls["caCert"])] if tls.get("caCert") else []
     return tuple(word for option in options for word in option)
 
 
 def selecting(site: Site, origin: Origin) -> tuple[Access, str]:
-    """Return what decides on the content of a backup: restic's exclusions, and the command that prints its dump."""
+    """Return the settings that determine a backup's content: restic's exclusions and the dump command."""
     plan, claim = origin.backup.plan, origin.data.ref
     own = _settings(site, origin)
     pod = _pod_config(site, plan, own)
@@ -239,13 +239,13 @@ def _is_dumped(origin: Origin) -> bool:
 
 
 def _dumping(site: Site, claim: Ref) -> list[tuple[str, JsonObject]]:
-    """Return the pods of its namespace that print a dump, each after the path of that."""
+    """Return the dump path and the pod for each pod with a backup command in the PVC's namespace."""
     pods = site.api.list("the pods that K8up dumps", f"/api/v1/namespaces/{claim.namespace}/pods")
     return [(path, pod) for pod in pods if (path := _path_of_dump(pod))]
 
 
 def _dump(site: Site, origin: Origin) -> str:
-    """Return a pattern for the dump that stands for the claim; "" if its files are restored."""
+    """Return the path pattern of the PVC's dump; "" if the PVC is backed up as files."""
     claim = origin.data.ref
     if origin.path:
         return f"/{claim.namespace}-*"
@@ -272,5 +272,5 @@ def _mounts(pod: JsonObject, claim: Ref) -> bool:
 
 
 def _first_owner(pod: JsonObject) -> str:
-    """K8up asks only one pod of each."""
+    """Return the name of a pod's first owner. K8up runs the backup command in only one pod per owner."""
     return next(iter(parts(pod, "metadata", "ownerReferences")), pod["metadata"])["name"]

@@ -1,7 +1,7 @@
-"""The Job that holds a copy whose pods an operator makes, and would make again when they end.
+"""The Job that limits the lifetime of an operator-managed copy, whose pods would otherwise be recreated.
 
-Its pod is the copy's watch. It owns the copy, and Kubernetes deletes both once it has ended: at its deadline, or
-because the watch has stopped it.
+The Job runs the disk watchdog and owns the copy. Kubernetes deletes both when the Job reaches its deadline or the
+watchdog stops it.
 """
 
 from __future__ import annotations
@@ -19,14 +19,15 @@ _VERSION, _CONTAINER = "batch/v1", "watch"
 
 
 def create(site: Site, trial: Files, claims: Sequence[str], user: int) -> JsonObject:
-    """Create it, and return it as the API has it. Raises CannotObserve.
+    """Create the Job and return it as stored by the API server. Raises CannotObserve.
 
-    trial: a claim of the same class, on the copy's node. claims: which the operator will create. user: of their files.
+    trial: a PVC of the same StorageClass on the copy's node. claims: the PVCs that the operator will create.
+    user: the UID that owns their files.
     """
     name = site.new_name("keeper")
     context = {"runAsUser": user, "allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}
     container = {**trial.tools["containers"][0], "name": _CONTAINER, "securityContext": context}
-    # A dedicated volume fills nothing else, and some drivers attach it to one pod only.
+    # A dedicated volume cannot fill a shared disk, and some drivers attach it to one pod only.
     volumes = [
         {"name": f"copy-{number}", "persistentVolumeClaim": {"claimName": claim}}
         for number, claim in enumerate(() if trial.is_dedicated else claims)
@@ -47,15 +48,15 @@ def create(site: Site, trial: Files, claims: Sequence[str], user: int) -> JsonOb
 
 
 def wait_for(site: Site, job: JsonObject, trial: Files) -> None:
-    """Wait until the watch runs; it needs the claims, as the copy's first pod does. Raises CannotObserve."""
+    """Wait until the watchdog runs. Like the copy's first pod, it needs the PVCs. Raises CannotObserve."""
     path, selector = f"/api/v1/namespaces/{site.namespace}/pods", f"clusterspec/pod={job['metadata']['name']}"
 
     def running() -> list[str]:
-        found = site.api.list("the watch of the copy", path, labelSelector=selector)
+        found = site.api.list("the disk watchdog", path, labelSelector=selector)
         return [pod["metadata"]["name"] for pod in found if is_running(_CONTAINER)(pod)]
 
-    if not (names := site.wait(running, bool, "the watch of the copy runs", "volume_mounted")):
+    if not (names := site.wait(running, bool, "the disk watchdog runs", "volume_mounted")):
         why = f"its pod does not start\n{site.warnings()}"
-        raise CannotObserve("the watch of the copy", "the drill's namespace", why.strip())
+        raise CannotObserve("the disk watchdog", "the drill's namespace", why.strip())
     site.scratch.discard_volumes()
     site.watches.append(Watched(Place(names[0], _CONTAINER), Ref("StorageClass", "", trial.class_name)))

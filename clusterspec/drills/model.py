@@ -1,4 +1,4 @@
-"""What a drill restores, and what it has restored."""
+"""Data types for the sources and results of a restore test."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ Engine = Literal["mariadb", "postgresql"]
 
 
 class CannotDrill(Exception):
-    """This backup or application cannot be tried safely (verdict `unsupported`); the text says why."""
+    """The backup or application cannot be tested safely (verdict `unsupported`); the message gives the reason."""
 
 
 @dataclass(frozen=True, slots=True)
 class Origin:
-    """A row of the table of backups, and the one of its backups that is restored.
+    """A PVC or database, and the backup to restore it from.
 
-    path: a pattern of the path in the backup, if the scenario names one.
+    path: a pattern for a path within the backup, if the scenario specifies one.
     """
 
     snapshot: Snapshot = field(repr=False)
@@ -49,7 +49,7 @@ class Place:
 
 @dataclass(frozen=True, slots=True)
 class Watched:
-    """A container that watches the disk of a copy, and the class of the copy's volumes."""
+    """A disk watchdog container and the StorageClass of the volumes that it monitors."""
 
     place: Place
     storage_class: Ref
@@ -57,7 +57,7 @@ class Watched:
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """A database server on a copy. database: the one that a query asks by default; "" for the server's own default."""
+    """A database server on restored data. database: the default for queries; "" for the server's default."""
 
     pod: str
     container: str
@@ -70,9 +70,10 @@ class Server:
 
 @dataclass(frozen=True, slots=True)
 class Dump:
-    """A complete dump. file: below the root of its claim. unpack: the program that prints it, such as "gzip -dc".
+    """A complete database dump.
 
-    written: its mtime, in seconds since 1970.
+    file: the path relative to the PVC root. unpack: the command that prints the dump, such as "gzip -dc".
+    written: the file's mtime as a Unix timestamp.
     """
 
     file: str
@@ -85,13 +86,13 @@ class Dump:
 
 @dataclass(frozen=True, slots=True)
 class Files:
-    """A claim in the drill's namespace with restored files.
+    """A PVC with restored files in the test namespace.
 
-    reader: has them in ``folder``, until an application needs the claim.
-    tools: the spec of a pod whose one container has a shell, and no credential. placement: where the claim can be used.
-    sub_path: the folder of the claim that has them, if the backup has only this one.
-    owner: the user of all files, if they were not restored by root and so have lost their own; otherwise 0.
-    class_name: of the claim. is_dedicated: its volume shares its file system with nothing.
+    reader: the container that mounts the files at ``folder`` until an application needs the PVC.
+    tools: a pod spec with one container that has a shell and no credentials. placement: the PVC's node constraints.
+    sub_path: the PVC directory that holds the files, if the backup covers only that directory.
+    owner: the UID of all files if a non-root restore lost their ownership; otherwise 0.
+    class_name: the PVC's StorageClass. is_dedicated: the volume has its own file system.
     """
 
     claim: str
@@ -107,12 +108,12 @@ class Files:
 
 @dataclass(frozen=True, slots=True)
 class Copy:
-    """A restored backup: files, a dump among them, or a running server.
+    """A restored backup: files, a dump file, or a running server.
 
-    taken: when the backup was made, in ISO 8601; "" if its store does not say. name: the store's own for it.
-    began: when its run began to read the original, or earlier; "" if only the table's runs can tell.
-    excluded: patterns for the files that the backup is told to leave out. One that begins with "/" begins at the root
-        of the claim, and any other fits at any depth.
+    taken: the backup time in ISO 8601; "" if unknown. name: the backup's name in storage.
+    began: a time no later than the backup's first read; "" if it must be derived from the backup's runs.
+    excluded: the backup's exclusion patterns. A leading "/" anchors a pattern at the PVC root; other patterns match
+    at any depth.
     """
 
     origin: Origin

@@ -20,11 +20,11 @@ _GOOGLE = "GOOGLE_APPLICATION_CREDENTIALS"
 
 
 def of_volsync(site: Site, origin: Origin) -> Access:
-    """Return the access of a ReplicationSource. Raises CannotDrill for another mover than restic."""
+    """Return the storage access of a ReplicationSource. Raises CannotDrill unless it uses the restic mover."""
     plan = origin.backup.plan
     mover = part(site.live(plan, origin.snapshot), "spec", "restic")
     if not mover:
-        raise CannotDrill(f"{plan} does not use the mover restic: {GIVE_THE_COMMAND}")
+        raise CannotDrill(f"{plan} does not use the restic mover: {GIVE_THE_COMMAND}")
     secret, authority = mover.get("repository", ""), part(mover, "customCA")
     files = {
         f"/mnt/{volume['mountPath']}": part(volume, "volumeSource") for volume in parts(mover, "moverVolumes")
@@ -66,7 +66,7 @@ def _image(site: Site, origin: Origin) -> str:
             members = containers(template(site.live(ref, origin.snapshot)))
             if image := next((image for member in members for image in _stated(member)), ""):
                 return image
-    raise CannotDrill(f"no Deployment of VolSync says which image runs restic: {GIVE_THE_COMMAND}")
+    raise CannotDrill(f"no VolSync Deployment specifies the restic image: {GIVE_THE_COMMAND}")
 
 
 def _stated(member: JsonObject) -> Iterator[str]:

@@ -1,4 +1,4 @@
-"""The pods of a drill, made from the templates of others. They keep all that is not listed here, so lose no limit."""
+"""Builds restore test pods from existing templates. Fields not listed here are kept, so no restriction is lost."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes import deadlines
 
 ROLE = "clusterspec/drill"
-"""The label that tells a "restorer", which has the way to the backups, from a "copy" of an application."""
+"""The label that distinguishes a "restorer" pod, which can access backups, from a "copy" of an application."""
 IDLE = ("sh", "-c", "trap exit TERM; while :; do sleep 1; done")
 AS_ROOT: JsonObject = {
     "runAsUser": 0,
@@ -45,7 +45,7 @@ _NOT_OF_A_POD = frozenset(
     }
     | {"subdomain", "setHostnameAsFQDN", "activeDeadlineSeconds"}
 )
-"""What a drill sets itself, what gives a pod more, and what would hold it up. So does all that begins with "host"."""
+"""Fields that the test sets itself, that grant privileges, or that could block the pod. "host*" is dropped too."""
 _NOT_OF_A_CONTAINER = frozenset(
     {
         "volumeDevices",
@@ -60,13 +60,13 @@ _NOT_OF_A_CONTAINER = frozenset(
 )
 _NOT_OF_A_SECURITY_CONTEXT = frozenset({"privileged", "procMount", "sysctls", "windowsOptions"})
 _UNCONFINED = {"appArmorProfile": {"Unconfined"}, "seLinuxOptions": {"spc_t", "unconfined_t"}}
-"""By their types."""
+"""The profile types that disable confinement."""
 _RESTRICTING_ANNOTATION = re.compile(
     r"container\.(?:apparmor|seccomp)\.security\.\w+\.kubernetes\.io/(?P<container>.+)"
     r"|seccomp\.security\.alpha\.kubernetes\.io/pod|kubernetes\.io/(?:in|e)gress-bandwidth"
     r"|io\.kubernetes\.cri-o\.userns-mode|io\.kubernetes\.cri\.untrusted-workload"
 )
-"""Other annotations ask for more: a further network, a sidecar, a credential."""
+"""Annotations to keep. Others may request an additional network, a sidecar or credentials."""
 _HARMLESS_CAPABILITIES = frozenset(
     {"AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "NET_BIND_SERVICE"}
     | {"SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT", "IPC_LOCK"}
@@ -75,9 +75,9 @@ _SETTINGS = ("configMap", "secret", "projected", "downwardAPI", "emptyDir")
 _PROJECTED_SETTINGS = ("configMap", "secret", "downwardAPI", "clusterTrustBundle")
 """Any other source may issue a credential, as serviceAccountToken and podCertificate do."""
 _WAITS_OF_A_DRILL = 6
-"""A pod ends by itself after so many timeouts "restored", in case its run is killed."""
+"""A pod's deadline as a multiple of the "restored" timeout, in case the run is killed."""
 _EMPTYING_SECONDS = 120
-"""The time of an ending pod, in which its watch empties the volumes."""
+"""The termination grace period, during which the watchdog empties the volumes."""
 
 
 def _only(item: JsonObject, keys: tuple[str, ...]) -> JsonObject:
@@ -89,7 +89,7 @@ def _without(item: JsonObject, keys: frozenset[str]) -> JsonObject:
 
 
 def _limits(owner: JsonObject) -> JsonObject:
-    """Requests may not fit twice, and other resources are devices."""
+    """Keep CPU, memory and storage limits but no devices. Zero the requests, which may not fit on a node twice."""
     limits = _only(part(owner, "resources", "limits"), ("cpu", "memory", "ephemeral-storage"))
     return {"limits": limits, "requests": dict.fromkeys(limits, "0")}
 
@@ -106,7 +106,7 @@ def confinement(spec: JsonObject) -> JsonObject:
 
 
 def restricting_annotations(item: JsonObject, names: Mapping[str, str]) -> dict[str, str]:
-    """Return those of a pod or a template. names: of the copy's containers, by those of the original."""
+    """Return the annotations that restrict a pod. names: maps original container names to the copy's."""
     kept: dict[str, str] = {}
     for key, value in part(item, "metadata", "annotations").items():
         found = _RESTRICTING_ANNOTATION.fullmatch(key)
@@ -120,7 +120,7 @@ def restricting_annotations(item: JsonObject, names: Mapping[str, str]) -> dict[
 
 
 def security_context(owner: JsonObject) -> JsonObject:
-    """Return that of a pod or a container, without what gives power over the node or its network."""
+    """Return a pod's or container's security context without privileges over the node or its network."""
     context = _without(part(owner, "securityContext"), _NOT_OF_A_SECURITY_CONTEXT)
     for key, types in _UNCONFINED.items():
         if part(context, key).get("type") in types:
@@ -131,19 +131,19 @@ def security_context(owner: JsonObject) -> JsonObject:
 
 
 def user_of(spec: JsonObject, container: JsonObject) -> int | None:
-    """Return the user that a container is told to run as."""
+    """Return a container's effective `runAsUser`."""
     return {**part(spec, "securityContext"), **part(container, "securityContext")}.get("runAsUser")
 
 
 def container(source: JsonObject) -> JsonObject:
-    """Return a container without devices, ports of the node, hooks, and requests, which may not fit twice."""
+    """Copy a container without devices, host ports, lifecycle hooks and resource requests."""
     made = _without(source, _NOT_OF_A_CONTAINER) | {"securityContext": security_context(source)}
     made["ports"] = [_only(port, ("name", "containerPort", "protocol")) for port in parts(source, "ports")]
     made["resources"] = _limits(source)
     for mount in parts(made, "volumeMounts"):
         mount.pop("mountPropagation", None)
     for probe in (part(made, "readinessProbe"), part(made, "startupProbe")):
-        # The kubelet would connect to this host, past any policy.
+        # The kubelet would connect to this host, bypassing NetworkPolicies.
         for action in ("httpGet", "tcpSocket"):
             part(probe, action).pop("host", None)
     if "readinessProbe" in made:
@@ -152,7 +152,7 @@ def container(source: JsonObject) -> JsonObject:
 
 
 def settings_volume(volume: JsonObject) -> JsonObject | None:
-    """Return a volume that has only settings or is empty, without issued credentials; None for any other."""
+    """Copy a configuration or emptyDir volume without issued credentials; return None for other volume types."""
     if not (made := _only(volume, _SETTINGS)):
         return None
     if "projected" in made:
@@ -164,7 +164,7 @@ def settings_volume(volume: JsonObject) -> JsonObject | None:
 
 
 def placement(spec: JsonObject) -> JsonObject:
-    """Return the nodes on which a pod may run. Its affinity to other pods means nothing in another namespace."""
+    """Return a pod's node constraints. Pod affinity is dropped because it is meaningless in another namespace."""
     found = _only(spec, ("nodeSelector", "tolerations"))
     if affinity := _only(part(spec, "affinity"), ("nodeAffinity",)):
         found["affinity"] = affinity
@@ -172,7 +172,7 @@ def placement(spec: JsonObject) -> JsonObject:
 
 
 def on_node(spec: JsonObject, node: str) -> JsonObject:
-    """Return the placement of a pod on one node; without a node, its own. The scheduler must still bind its claims."""
+    """Return a placement that pins a pod to the node, if given. Affinity lets the scheduler still bind the PVCs."""
     if not node:
         return placement(spec)
     terms = [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}]
@@ -181,13 +181,13 @@ def on_node(spec: JsonObject, node: str) -> JsonObject:
 
 
 def pull_secrets(site: Site, namespace: str, spec: JsonObject) -> list[JsonObject]:
-    """Return those of a pod, or else of its service account."""
+    """Return the image pull Secrets of a pod, or else of its ServiceAccount."""
     account = Ref("ServiceAccount", namespace, spec.get("serviceAccountName") or "default")
     return parts(spec, "imagePullSecrets") or parts(site.get(account) or {}, "imagePullSecrets")
 
 
 def _references(spec: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
-    """Yield the kind of each Secret and ConfigMap that a pod needs, the table that names it, and the field."""
+    """Yield the kind, reference object and name field of each Secret and ConfigMap reference in a pod."""
     for kind, word in (("Secret", "secret"), ("ConfigMap", "configMap")):
         for member in (*parts(spec, "initContainers"), *parts(spec, "containers")):
             yield from (
@@ -202,7 +202,7 @@ def _references(spec: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
 
 
 def with_own_settings(site: Site, namespace: str, source: JsonObject) -> JsonObject:
-    """Copy the keys of Secrets and ConfigMaps that a pod of a namespace reads; return its spec with the copies."""
+    """Copy the Secret and ConfigMap keys that a pod uses, and return a spec that references the copies."""
     spec = copy.deepcopy(source)
     for member in (*parts(spec, "initContainers"), *parts(spec, "containers")):
         site.hide_variables({env["name"]: env.get("value", "") for env in parts(member, "env")})
@@ -226,12 +226,12 @@ def with_own_settings(site: Site, namespace: str, source: JsonObject) -> JsonObj
 
 
 def deadline_seconds(site: Site) -> int:
-    """Return after how long a copy ends by itself."""
+    """Return the `activeDeadlineSeconds` of a restore test pod."""
     return round(_WAITS_OF_A_DRILL * deadlines.compute_cap(site.inventory.timeouts["restored"].within))
 
 
 def transient(site: Site, spec: Mapping[str, object]) -> JsonObject:
-    """Return the spec of a pod that has no token, learns of no Service, is never restarted, and ends by itself."""
+    """Return the pod spec with a deadline, and without ServiceAccount token, Service links and restarts."""
     return {
         **spec,
         "automountServiceAccountToken": False,

@@ -1,4 +1,4 @@
-"""Asks a copy. Each function returns what is wrong with the answer, and never the content of a file."""
+"""Checks on restored data. Each check returns findings, which never include file contents."""
 
 from __future__ import annotations
 
@@ -56,13 +56,13 @@ def _wrong(drill: Drill, message: str, output: str = "") -> list[Finding]:
 def _files(drill: Drill) -> Files:
     if drill.copy.files is None or drill.copy.dump:
         raise ValueError(
-            f"the backup of {drill.copy.origin.data.ref} is a database, and has no files: ask it a query"
+            f"the backup of {drill.copy.origin.data.ref} is a database and has no files: use a query step"
         )
     return drill.copy.files
 
 
 def _restored_path(drill: Drill, path: str) -> str:
-    """Return where the reader has a file. path: as the application sees it, or relative to the root of the claim."""
+    """Return a file's path in the reader container. path: as the application sees it, or relative to the PVC root."""
     origin, files = drill.copy.origin, _files(drill)
     places = (
         applications.path_in_claim(user, drill.site.live(user, origin.snapshot), origin.data.ref, path)
@@ -76,30 +76,30 @@ def _restored_path(drill: Drill, path: str) -> str:
 
 
 def file(drill: Drill, path: str, text: str = "") -> list[Finding]:
-    """Whether a file has a text, or without one any content."""
+    """Check that a file contains the text or, if no text is given, is not empty."""
     done = drill.site.shell(_files(drill).reader)(_HAS, _restored_path(drill, path), text)
     if not done.returncode:
         return []
-    state = {_ABSENT: "does not exist", _EMPTY: "is empty"}.get(done.returncode, f"does not have “{text}”")
+    state = {_ABSENT: "does not exist", _EMPTY: "is empty"}.get(done.returncode, f"does not contain “{text}”")
     return _wrong(drill, f"the file {path} {state}", done.stderr)
 
 
 def row(drill: Drill, statement: str, wanted: str, database: str = "", sqlite: str = "") -> list[Finding]:
-    """Whether a query gives a row, whose columns are written with " | " between them.
+    """Check that a query returns a row, written with " | " between its columns.
 
-    sqlite: the path of a database file; without it, the server on the copy is asked.
+    sqlite: the path of a database file. By default, the query goes to the restored server.
     """
     done = _of_sqlite(drill, sqlite, statement) if sqlite else _of_server(drill, database, statement)
     if done.returncode:
         return _wrong(drill, f"the query “{statement}” fails", done.stderr)
     rows = [line.replace("\t", _COLUMNS) for line in done.stdout.splitlines()]
-    # A server may go on answering while its files are cut.
+    # A server may keep responding while the watchdog truncates its files.
     if not watch.is_calm(drill.site) and (stopped := watch.stopped(drill.site)):
         drill.is_refuted = True
         return [*stopped.findings]
     if wanted in rows:
         return []
-    return _wrong(drill, f"the query “{statement}” gives {_shown(rows)}, and not “{wanted}”")
+    return _wrong(drill, f"the query “{statement}” returns {_shown(rows)}; expected “{wanted}”")
 
 
 def _shown(rows: Sequence[str]) -> str:
@@ -114,19 +114,19 @@ def _of_sqlite(drill: Drill, path: str, statement: str) -> Completed:
         if done.returncode == NO_PROGRAM and running.pod == files.reader.pod and path.startswith("/"):
             done = databases.query_sqlite(site.shell(Place(running.pod, running.container)), path, statement)
     if done.returncode == NO_PROGRAM:
-        raise CannotDrill("neither the backup's image nor that of a started application has sqlite3")
+        raise CannotDrill("neither the backup's image nor a started application's image has sqlite3")
     return done
 
 
 def started_server(drill: Drill, running: Application) -> Server | None:
-    """Return the database server that an application on restored files is, once it has replayed its log."""
+    """Return the application as a database server once it has replayed its log; None if it is not a server."""
     shell = drill.site.shell(Place(running.pod, running.container))
     if not (engine := databases.engine_of(shell)):
         return None
     drill.site.wait(
         lambda: databases.ping(shell, engine).returncode,
         lambda status: status in {0, NO_PROGRAM},
-        "the server accepts its own account",
+        "the server accepts its configured credentials",
         "pod_ready",
     )
     return Server(running.pod, running.container, engine)
@@ -139,7 +139,7 @@ def _server(drill: Drill) -> Server:
         if server := started_server(drill, running):
             return server
     raise ValueError(
-        "no server of MariaDB, MySQL or PostgreSQL runs on the copy: start its application first, "
+        "no MariaDB, MySQL or PostgreSQL server runs on the copy: start its application first, "
         'or write `in the SQLite file "PATH"`'
     )
 
@@ -154,12 +154,12 @@ def _of_server(drill: Drill, database: str, statement: str) -> Completed:
 
 
 def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
-    """Whether the last application serves a page with a text.
+    """Check that the last started application serves a page containing the text.
 
-    path: or "http://HOST/PATH", for an application that answers only to its own name. port: by default its first.
+    path: "/PATH", or "http://HOST/PATH" if the application needs its hostname. port: defaults to the first port.
     """
     if not drill.applications:
-        raise ValueError("nothing serves pages: first write `When its application is started on the copy`")
+        raise ValueError("no application is running: first add the step `When its application is started on the copy`")
     running, site = drill.applications[-1], drill.site
     if not path.startswith(("/", "http://")):
         raise ValueError(f'write the page {path} as "/PATH" or "http://HOST/PATH"')
@@ -174,25 +174,25 @@ def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
         "website_answers",
     )
     if not isinstance(answer, pages.Page):
-        message = f"on the copy it does not answer on port {port or running.port}: {answer}"
+        message = f"the restored application does not respond on port {port or running.port}: {answer}"
         drill.is_refuted = True
         if stopped := watch.stopped(site):
             return [*stopped.findings]
         log = site.log(Place(running.pod, running.container))
         return [rules.finding(running.workload, rules.NOT_STARTING_ON_COPY, message, log)]
     if not answer.served:
-        return _wrong(drill, f"the page {path} answers with the status {answer.response.status}")
+        return _wrong(drill, f"the page {path} returns HTTP status {answer.response.status}")
     if barrier := answer.interception.description:
         # A login shows nothing about the restored data, so the backup is not blamed.
         raise CannotObserve(f"the page {path}", "the restore test", f"the request ends at {barrier}")
-    return [] if answer.has(text) else _wrong(drill, f"the page {path} does not have “{text}”")
+    return [] if answer.has(text) else _wrong(drill, f"the page {path} does not contain “{text}”")
 
 
 def age(drill: Drill, at_most: timedelta) -> list[Finding]:
-    """Whether the restored backup is young enough, by the time that its store has."""
+    """Check the age of the restored backup, using the timestamp in backup storage."""
     copy = drill.copy
     if not copy.taken:
-        raise CannotDrill("a command of the scenario does not tell when its backup was taken")
+        raise CannotDrill("the backup time is unknown because the scenario uses a custom restore command")
     if datetime.now(UTC) - datetime.fromisoformat(copy.taken) <= at_most:
         return []
     message = f"the newest backup in its store was taken at {copy.taken}"

@@ -1,4 +1,4 @@
-"""The NetworkPolicies of a copy that CloudNativePG recovers. Both exist before its Cluster."""
+"""The two NetworkPolicies for a CloudNativePG recovery. Both are created before the Cluster."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 
 CLUSTER_LABEL = "cnpg.io/cluster"
 _ROLE_LABEL = "cnpg.io/instanceRole"
-"""The operator gives it to the pod of a server that has started."""
+"""The label that the operator adds to a pod once its server has started."""
 _STATUS_PORT, _HTTP_PORT, _HTTPS_PORT, _DNS_PORT = 8000, 80, 443, 53
 _PROXIES = frozenset({"http_proxy", "https_proxy", "all_proxy"})
 
@@ -24,7 +24,7 @@ def api_servers(site: Site) -> list[JsonObject]:
 
 
 def policy(name: str, api_servers: list[JsonObject]) -> JsonObject:
-    """Return the NetworkPolicy of a copy: its manager needs the API server, and the operator asks for its status."""
+    """Build the copy's NetworkPolicy. The instance manager needs the API server, and the operator polls its status."""
     copies = [{"podSelector": {"matchLabels": {pods.ROLE: "copy"}}}]
     spec = {
         "podSelector": {"matchLabels": {CLUSTER_LABEL: name}},
@@ -49,7 +49,7 @@ def _rules_to(endpoints: JsonObject) -> Iterator[JsonObject]:
         _block(address) for endpoint in parts(endpoints, "endpoints") for address in endpoint["addresses"]
     ]
     for port in (port["port"] for port in parts(endpoints, "ports")):
-        # With Cilium no ipBlock matches a node, so the port stands alone, unless it is that of every website.
+        # In Cilium, ipBlock never matches nodes, so allow the port alone, unless that would open all HTTPS traffic.
         if port != _HTTPS_PORT:
             yield {"ports": [{"port": port}]}
         elif blocks:
@@ -57,9 +57,9 @@ def _rules_to(endpoints: JsonObject) -> Iterator[JsonObject]:
 
 
 def to_the_store(site: Site, name: str, store: JsonObject, env: Sequence[JsonObject]) -> JsonObject:
-    """Return the policy that adds DNS and the store, until the recovered server has started.
+    """Build the policy that allows DNS and object store traffic until the recovered server has started.
 
-    env: of the Cluster, which may name a proxy.
+    env: the Cluster's environment variables, which may set a proxy.
     """
     path = store.get("destinationPath", "")
     urls = [store.get("endpointURL") or (path if path.startswith("http") else "https://")]
@@ -77,7 +77,7 @@ def to_the_store(site: Site, name: str, store: JsonObject, env: Sequence[JsonObj
     for url in (urlsplit(url if "://" in url else f"http://{url}") for url in urls):
         host, port = url.hostname or "", url.port or (_HTTP_PORT if url.scheme == "http" else _HTTPS_PORT)
         behind = [rule for service in services for rule in _rules_behind(service, host, port)]
-        # No policy can name a host, and with Cilium no ipBlock matches a node or a pod.
+        # NetworkPolicies cannot match hostnames, and in Cilium ipBlock never matches nodes or pods.
         is_elsewhere = _is_address(host) and host not in of_nodes
         rules += [{**({"to": [_block(host)]} if is_elsewhere else {}), "ports": [{"port": port}]}, *behind]
     selector = {
@@ -96,7 +96,7 @@ def _is_address(host: str) -> bool:
 
 
 def _rules_behind(service: JsonObject, host: str, port: int) -> Iterator[JsonObject]:
-    """A policy sees the pod and the port to which a Service leads. Any name may lead to one that is exposed."""
+    """Yield egress rules for a Service's pods and target ports. Any hostname may resolve to an exposed Service."""
     spec, metadata = part(service, "spec"), service["metadata"]
     is_named = host.split(".")[:2] == [metadata["name"], metadata.get("namespace")] or host == spec.get(
         "clusterIP"

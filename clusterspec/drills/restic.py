@@ -24,7 +24,7 @@ from clusterspec.text import listed as in_words
 _NO_REPOSITORY, _WRONG_PASSWORD = 10, 12
 """Exit statuses of restic, since 0.17 and 0.17.1."""
 _NO_KEY = "wrong password or no key found"
-"""K8up's image has an earlier restic, which only says so."""
+"""K8up's image has an older restic, which reports a wrong password only with this message."""
 _SETTINGS = {
     "$RESTIC_REPOSITORY$RESTIC_REPOSITORY_FILE": {"-r", "--repo", "--repository-file"},
     "$RESTIC_PASSWORD$RESTIC_PASSWORD_FILE$RESTIC_PASSWORD_COMMAND": {
@@ -34,16 +34,16 @@ _SETTINGS = {
 """Without one of these variables or options, a failure says nothing about the backup."""
 _NOT_TOLD = 120
 _LISTING_SECONDS = 120
-"""restic tries a store that does not answer for a quarter of an hour."""
+"""Timeout for listings. Without it, restic retries unreachable storage for 15 minutes."""
 _ROOT, _ITSELF = PurePosixPath("/"), PurePosixPath()
 
 
 @dataclass(frozen=True, slots=True)
 class Stored:
-    """A snapshot, and where it has the data.
+    """A restic snapshot and the location of the data in it.
 
-    inside: the folder of its tree that has the data. below: the folder of the source that this one stands for.
-    owner: "UID:GID" of its files, if it lacks the folder that holds them. size_bytes: of all its files.
+    inside: the snapshot directory with the data. below: the corresponding directory of the source.
+    owner: the files' "UID:GID" if the snapshot lacks their parent directory. size_bytes: the total file size.
     """
 
     id: str
@@ -67,9 +67,9 @@ class Repository:
         return self.access.call or Call()
 
     def _run(self, *arguments: str, limit: str = "", output: str = "") -> Completed:
-        """The script comes by standard input: it may have a password, which no command line must show."""
+        """Run restic. The script is passed on stdin because it may contain a password."""
         if any(UNKNOWN in word for word in self._call.connection):
-            raise CannotDrill(f"only a run of {self.plan} would tell its repository: {GIVE_THE_COMMAND}")
+            raise CannotDrill(f"{self.plan} determines its repository only at run time: {GIVE_THE_COMMAND}")
         known = {name: value for name, value in self._call.variables.items() if UNKNOWN not in value}
         lines = [f"export {name}={scripts.for_shell(value)}" for name, value in known.items()]
         connection = " ".join(map(scripts.for_shell, self._call.connection))
@@ -98,7 +98,7 @@ class Repository:
         if done.returncode == _WRONG_PASSWORD or _NO_KEY in done.stderr:
             rule, message = rules.REPOSITORY_PASSWORD_WRONG, "its password does not open its repository"
         elif unknown := sorted(name for name, value in self._call.variables.items() if _is_lost(name, value)):
-            raise CannotDrill(f"only a run of {self.plan} would tell {in_words(unknown)}: {GIVE_THE_COMMAND}")
+            raise CannotDrill(f"{self.plan} determines {in_words(unknown)} only at run time: {GIVE_THE_COMMAND}")
         elif done.returncode == _NO_REPOSITORY:
             rule, message = rules.REPOSITORY_MISSING, "there is no repository at its address"
         elif arguments[0] == "snapshots":
@@ -118,7 +118,7 @@ class Repository:
 
         Raises:
             Found: there is none, it is empty, or the repository cannot be read.
-            CannotDrill: the backup's command does not say enough.
+            CannotDrill: the backup's command does not identify the repository and credentials.
 
         """
         try:
@@ -155,7 +155,7 @@ class Repository:
         return Stored(name, taken, size, _ROOT, start.relative_to(folder), owner)
 
     def _own(self, every: Sequence[JsonObject], path: str) -> list[JsonObject]:
-        """Several backups may share a repository."""
+        """Select this backup's snapshots, because several backups may share a repository."""
         call, literals = self._call, self.access.literals
         host = scripts.pattern(call.host or call.variables.get("RESTIC_HOST", "${RESTIC_HOST}"), literals)
         tags = [scripts.pattern(tag, literals) for tag in call.tags]
@@ -195,19 +195,19 @@ class Repository:
         raise rules.failed(self.plan, rules.RESTORE_FAILED, message, done.stderr)
 
     def require_readable(self, stored: Stored) -> None:
-        """Read all its data without writing, which tells a repository's faults from a volume's. Raises Found."""
-        # `dump` ends with 0 at a folder whose list is damaged (seen in restic 0.18.1); `ls` does not.
+        """Read a whole snapshot without writing, to distinguish repository errors from volume errors. Raises Found."""
+        # In restic 0.18.1, `dump` exits with 0 on a damaged directory tree, but `ls` fails.
         read = self._run("ls", stored.id, output=">/dev/null")
         if not read.returncode:
             read = self._run("dump", stored.id, str(stored.inside), output=">/dev/null")
         if read.returncode:
             self._read("snapshots")
-            message = f"its newest snapshot, {stored.id} of {stored.taken}, cannot be read to its end"
+            message = f"its newest snapshot, {stored.id} of {stored.taken}, cannot be read completely"
             raise rules.failed(self.plan, rules.BACKUP_DAMAGED, message, read.stderr)
 
 
 def require_source(plan: Ref, access: Access) -> None:
-    """Raise CannotDrill if the backup mounts the claim, and stores something else, such as an export of it."""
+    """Raise CannotDrill if the backup mounts the PVC but stores something else, such as an export of it."""
     written = [scripts.pattern(path, access.literals) for path in access.call.paths] if access.call else []
     folder = PurePosixPath(access.folder)
     elsewhere = [
@@ -217,7 +217,7 @@ def require_source(plan: Ref, access: Access) -> None:
         if not folder.is_relative_to(str(path).partition("*")[0])
     ]
     if access.folder and written and len(elsewhere) == len(written):
-        raise CannotDrill(f"{plan} stores {elsewhere[0]}, and not the claim in {folder}: {GIVE_THE_COMMAND}")
+        raise CannotDrill(f"{plan} stores {elsewhere[0]} instead of the PVC mounted at {folder}: {GIVE_THE_COMMAND}")
 
 
 def _is_lost(name: str, value: str) -> bool:
@@ -231,7 +231,7 @@ def _time(snapshot: JsonObject) -> datetime:
 
 
 def _prose(stderr: str) -> str:
-    """With ``--json``, restic reports errors as objects."""
+    """Extract the error messages, which restic prints as objects with ``--json``."""
     return "\n".join(str((parsed(line.encode()) or {}).get("message", line)) for line in stderr.splitlines())
 
 

@@ -1,4 +1,4 @@
-"""How each way of storing is read. What a drill cannot read safely is refused, with the reason."""
+"""The restore method for each backup tool. Backups that cannot be read safely are rejected with a reason."""
 
 from __future__ import annotations
 
@@ -20,15 +20,15 @@ ACCESSES: Mapping[str, Callable[[Site, Origin], Access]] = {
     "CronJob": accesses.of_cron_job,
     **movers.BY_TOOL,
 }
-"""By the tool."""
+"""Functions that derive storage access, by backup tool."""
 _OF_WHOLE_NAMESPACES = frozenset({"Velero", "K8up"})
-"""These take whatever claims they find, and complete a run without one."""
+"""Tools that back up whole namespaces, and report success even if a run skips a PVC."""
 _REFUSALS: Mapping[str, str] = {
-    "Longhorn": "Longhorn restores only by a Volume in its own namespace, or by a StorageClass for that one backup, "
+    "Longhorn": "a Longhorn restore needs a Volume in Longhorn's namespace or a StorageClass for the specific backup, "
     "and a drill creates neither",
-    "VolumeSnapshot": "a VolumeSnapshot serves another namespace only by a ReferenceGrant or a VolumeSnapshotContent, "
+    "VolumeSnapshot": "restoring a VolumeSnapshot into another namespace needs a ReferenceGrant or a VolumeSnapshotContent, "
     "and a drill creates neither",
-    "Kopiur": "Kopiur's repository is Kopia's, which a drill cannot read by itself",
+    "Kopiur": "Kopiur uses a Kopia repository, which a restore test cannot read directly",
 }
 
 
@@ -39,7 +39,7 @@ def _by_access(site: Site, origin: Origin) -> Copy:
     if access.stores and not access.folder:
         return _of_dump_file(site, origin, access)
     raise CannotDrill(
-        f"{origin.backup.plan} shows no `restic backup`, and no dump on a volume: {GIVE_THE_COMMAND}"
+        f"{origin.backup.plan} has no recognizable `restic backup` command and no dump on a volume: {GIVE_THE_COMMAND}"
     )
 
 
@@ -48,20 +48,20 @@ RESTORERS: Mapping[str, Restorer] = {
     "CloudNativePG": cloudnative_pg.restore,
     "Velero": velero.restore,
 }
-"""By the tool."""
+"""Restore functions by backup tool."""
 
 
 def restore(site: Site, origin: Origin) -> Copy:
     """Restore the newest backup.
 
     Raises:
-        Found: it cannot be restored.
-        CannotDrill: not by a drill.
+        Found: the restore fails.
+        CannotDrill: restore tests do not support this backup.
 
     """
     tool = origin.backup.tool
     if tool not in RESTORERS:
-        why = _REFUSALS.get(tool, f"the drill does not know how {tool} restores")
+        why = _REFUSALS.get(tool, f"restore tests do not support {tool}")
         raise CannotDrill(f"{why}; {GIVE_THE_COMMAND}")
     if tool in _OF_WHOLE_NAMESPACES:
         _require_claim_in_run(origin)
@@ -71,8 +71,8 @@ def restore(site: Site, origin: Origin) -> Copy:
 def _require_claim_in_run(origin: Origin) -> None:
     plan, data = origin.backup.plan, origin.data.ref
     if data not in origin.data.claims:
-        raise CannotDrill(f"{plan} has only the files of {data}, on which a drill starts no database")
-    # An older copy may be whole, but it is not the one that would be restored.
+        raise CannotDrill(f"{plan} has only the files of {data}, and a restore test cannot start a database from them")
+    # An older backup may be complete, but a real restore would use the newest.
     for left in origin.backup.left_out:
         if left.data == data:
             message = f"its newest completed run, {left.run.name}, lacks {data}: {left.why}"
@@ -84,7 +84,7 @@ def _of_restic(site: Site, origin: Origin, access: Access) -> Copy:
     restic.require_source(plan, access)
     with workshop.without_claim() as shell:
         stored = restic.Repository(plan, access, shell).newest(origin.path)
-    # The claim is mounted where the tree has the data, so that its root gets its owner and mode too.
+    # Mount the PVC at the data's path in the snapshot, so that restic also restores the root's owner and mode.
     folder = PurePosixPath(RESTORED, stored.inside.relative_to("/"))
     files, shell = workshop.with_claim(stored.size_bytes, str(folder), access.sub_path)
     restic.Repository(plan, access, shell).restore(stored, str(PurePosixPath(RESTORED, stored.below)))
@@ -110,9 +110,9 @@ def _of_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
 
 
 def by_command(site: Site, origin: Origin, script: str, image: str = "", secrets: Sequence[str] = ()) -> Copy:
-    """Restore by the owner's script, which fills the folder $TARGET. Raises as `restore`.
+    """Restore with a user-provided script that fills the directory $TARGET. Raises as `restore`.
 
-    It runs in the backup's own container, or in an image with the variables of these Secrets of the data's namespace.
+    The script runs in the backup's container, or in `image` with variables from `secrets` in the data's namespace.
     """
     plan, namespace = origin.backup.plan, origin.data.ref.namespace
     if image:
@@ -121,9 +121,9 @@ def by_command(site: Site, origin: Origin, script: str, image: str = "", secrets
     elif origin.backup.tool == "CronJob":
         access = accesses.of_cron_job(site, origin)
     else:
-        raise ValueError(f'{plan} has no container of its own: add `in the image "IMAGE"` to the sentence')
+        raise ValueError(f'{plan} has no container of its own: add `in the image "IMAGE"` to the step')
     workshop = Workshop(site, origin, access)
-    # What it restores is not known before, so it is taken to be as large as the source.
+    # The restored size is unknown in advance, so assume the size of the source.
     capacity, used = sizes.of_claim(origin), sizes.of_files(site, origin)
     files, shell = workshop.with_claim(
         capacity if used is None else used, size_bytes=capacity, is_assumed=used is None
@@ -132,9 +132,9 @@ def by_command(site: Site, origin: Origin, script: str, image: str = "", secrets
         'export TARGET="$1"; script=$(cat); sh -ec "$script" </dev/null 1>&2', files.folder, stdin=script
     )
     if done.returncode:
-        ended = "lacks a program" if done.returncode == NO_PROGRAM else f"ended with {done.returncode}"
-        raise rules.failed(plan, rules.RESTORE_FAILED, f"the command that restores it {ended}", done.stderr)
-    workshop.require_data(files, "what the command has restored")
+        ended = "calls a missing program" if done.returncode == NO_PROGRAM else f"exited with status {done.returncode}"
+        raise rules.failed(plan, rules.RESTORE_FAILED, f"the restore command {ended}", done.stderr)
+    workshop.require_data(files, "the restore command's target directory")
     copy = Copy(origin, files=files)
     if not origin.path:
         return copy
@@ -143,14 +143,14 @@ def by_command(site: Site, origin: Origin, script: str, image: str = "", secrets
 
 
 def in_place(site: Site, origin: Origin, variables: Mapping[str, str]) -> Copy:
-    """Replace the files of the source by those of its newest snapshot. This is no drill: it destroys data.
+    """Overwrite the source PVC with its newest snapshot. Unlike a restore test, this destroys data.
 
-    variables: instead of the backup's own, such as the repository of an earlier cluster. Raises as `restore`.
+    variables: overrides for the backup's environment, such as a previous cluster's repository. Raises as `restore`.
     """
     plan, tool = origin.backup.plan, origin.backup.tool
     access = ACCESSES[tool](site, origin) if tool in ACCESSES else None
     if not (access and access.call and access.folder):
-        raise CannotDrill(f"{plan} does not store the files of a claim by restic")
+        raise CannotDrill(f"{plan} does not back up a PVC's files with restic")
     access = replace(access, call=replace(access.call, variables={**access.call.variables, **variables}))
     restic.require_source(plan, access)
     with Workshop(site, origin, access).without_claim() as shell:

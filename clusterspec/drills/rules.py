@@ -1,4 +1,4 @@
-"""The ways in which a drill fails."""
+"""Rules for restore test failures."""
 
 from __future__ import annotations
 
@@ -9,100 +9,100 @@ from clusterspec.findings.rule import Rule
 REPOSITORY_PASSWORD_WRONG = Rule(
     "RepositoryPasswordWrong",
     summary="The password of a backup does not open its repository.",
-    remediation="Put back the password with which the repository was created.",
-    failing="The Secret was generated anew.",
+    remediation="Restore the password that the repository was created with.",
+    failing="The Secret was regenerated.",
     harmless="The repository cannot be reached at all.",
 )
 REPOSITORY_MISSING = Rule(
     "RepositoryMissing",
-    summary="There is no repository at the address of a backup.",
-    remediation="Compare the repository's address with what its store has.",
+    summary="No repository exists at the backup's configured address.",
+    remediation="Check the repository address against the contents of the backup storage.",
     failing="The bucket was emptied.",
-    harmless="The repository exists, and has no snapshot.",
+    harmless="The repository exists but has no snapshots.",
 )
 REPOSITORY_UNREADABLE = Rule(
     "RepositoryUnreadable",
-    summary="The store of a backup cannot be listed from the drill's namespace.",
+    summary="The backup storage cannot be listed from the restore test's namespace.",
     remediation="",
-    failing="The store admits only certain namespaces.",
-    harmless="The store answers, and refuses the repository's password.",
+    failing="The storage only accepts connections from certain namespaces.",
+    harmless="The storage is reachable, but the repository password is wrong.",
 )
 NOT_BACKED_UP = Rule(
     "NotBackedUp",
-    summary="Nothing backs up the claim or database that a drill is to restore.",
+    summary="The PVC or database in a restore test has no backup.",
     remediation="",
-    failing="The claim's backup was removed.",
-    harmless="A backup exists, and has never succeeded.",
+    failing="The PVC's backup was removed.",
+    harmless="A backup is configured but has never succeeded.",
 )
 BACKUP_MISSING = Rule(
     "BackupMissing",
-    summary="The store has no snapshot or dump of a backup.",
+    summary="The backup storage contains no snapshot or dump for this backup.",
     remediation="Run the backup, and read its log.",
-    failing="The newest run has completed, and has left out the claim.",
+    failing="The newest backup run completed but skipped the PVC.",
     harmless="The newest snapshot is a month old.",
 )
 BACKUP_EMPTY = Rule(
     "BackupEmpty",
-    summary="The newest backup has no file with content.",
-    remediation="Compare the folder that the backup reads with the one that the application writes.",
-    failing="The backup reads a folder beside the data.",
+    summary="The newest backup contains no files, or only empty files.",
+    remediation="Check that the backup reads the directory that the application writes to.",
+    failing="The backup reads the wrong directory.",
     harmless="Some of its files are empty.",
 )
 BACKUP_DAMAGED = Rule(
     "BackupDamaged",
-    summary="The newest snapshot cannot be read to its end.",
+    summary="The newest snapshot cannot be read completely.",
     remediation="Find out how much is damaged: `restic check --read-data`",
-    failing="A pack of the repository is lost.",
-    harmless="The snapshot can be read, and the new volume refuses it.",
+    failing="A pack file is missing from the repository.",
+    harmless="The snapshot is readable but cannot be written to the new volume.",
 )
 BACKUP_TOO_OLD = Rule(
     "BackupTooOld",
     summary="The newest backup in the store is older than the scenario allows.",
     remediation="",
-    failing="The job succeeds every night, and writes elsewhere.",
+    failing="The Job succeeds every night but writes to another location.",
     harmless="Old snapshots are kept beside last night's.",
 )
 DUMP_TRUNCATED = Rule(
     "DumpTruncated",
-    summary="The dump of a database is cut short.",
+    summary="A database dump is truncated.",
     remediation="Make the backup fail when its dump fails, as `set -o pipefail` does.",
-    failing="`pg_dump` failed, and `gzip` ended well.",
-    harmless="The dump is small, and has its last line.",
+    failing="`pg_dump` failed, but `gzip` exited with status 0.",
+    harmless="The dump is small but has its end marker.",
 )
 DUMP_NOT_LOADED = Rule(
     "DumpNotLoaded",
-    summary="A new server does not accept the dump of a database.",
+    summary="A database dump cannot be loaded into a new server.",
     remediation="",
     failing="The dump needs an extension that the image lacks.",
     harmless="The dump names a role that only the source has.",
 )
 NO_ROOM_FOR_RESTORE = Rule(
     "NoRoomForRestore",
-    summary="The copy does not fit into its StorageClass, or was stopped near a disk's reserve.",
-    remediation="Make room, or name another class as drills.storage_class in the inventory.",
-    failing="The backup has 40 GiB, and the node has 30 free.",
-    harmless="The claim has 100 GiB, and its backup 2.",
+    summary="There is not enough free space for the restore, or it was stopped because a disk was nearly full.",
+    remediation="Free up disk space, or set drills.storage_class in the inventory to another StorageClass.",
+    failing="The backup is 40 GiB, but the node has only 30 GiB free.",
+    harmless="The PVC is 100 GiB, but its backup is only 2 GiB.",
 )
 RESTORE_FAILED = Rule(
     "RestoreFailed",
-    summary="A backup can be read, and was not restored.",
+    summary="A backup is readable, but restoring it failed.",
     remediation="",
-    failing="The owner's command for the restore ends with an error.",
-    harmless="The command warns, and ends with 0.",
+    failing="The custom restore command exits with an error.",
+    harmless="The command prints a warning and exits with status 0.",
 )
 NOT_STARTING_ON_COPY = Rule(
     "NotStartingOnCopy",
     summary="The application does not start on the restored data.",
     remediation="",
-    failing="Its container ends, since a file is missing.",
-    harmless="It starts after a recovery of its database.",
+    failing="The container exits because a file is missing.",
+    harmless="The application starts after database crash recovery.",
 )
 RESTORED_DATA_WRONG = Rule(
     "RestoredDataWrong",
-    summary="The restored copy does not give the answer that the scenario expects.",
+    summary="The restored data does not have the content that the scenario expects.",
     remediation="",
-    failing="A table has no rows in the copy.",
-    harmless="The copy lacks what was written after the backup.",
+    failing="A restored table has no rows.",
+    harmless="Data written after the backup is missing from the restore.",
 )
 
 
@@ -112,7 +112,7 @@ _LAST_LINES, _LONGEST_LINE = 8, 300
 def finding(
     about: Ref, rule: Rule, message: str, output: str = "", *, remediation: str | None = None
 ) -> Finding:
-    """Return a finding. output: of a program, whose last lines are the evidence. remediation: if not the rule's."""
+    """Build a finding with the last lines of `output` as evidence. remediation: overrides the rule's advice."""
     lines = [line.strip()[:_LONGEST_LINE] for line in output.splitlines() if line.strip()]
     evidence = ("\n".join(lines[-_LAST_LINES:]),) if lines else ()
     return Finding.of(rule, about, message, *evidence, remediation=remediation)
@@ -121,5 +121,5 @@ def finding(
 def failed(
     about: Ref, rule: Rule, message: str, output: str = "", *, remediation: str | None = None
 ) -> Found:
-    """Return the exception for a finding after which a drill cannot go on."""
+    """Build the exception for a finding that aborts the restore test."""
     return Found([finding(about, rule, message, output, remediation=remediation)])

@@ -1,4 +1,4 @@
-"""What the command of a container says about its call of ``restic backup``. Nothing is run."""
+"""Statically parses the ``restic backup`` invocations in a container's command and scripts."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ _VARIABLE = re.compile(r"\$(?:\{(\w+)(?::?[-?][^{}$]*)?\}|(\w+))")
 _READS_A_FILE = re.compile(r"\$\(\s*(?:cat\s+|<\s*)[\"']?(/[\w./-]+)[\"']?\s*\)")
 _SUBSTITUTION = re.compile(r"\$\([^()]*\)|`[^`]*`")
 _FILE = re.compile("\x01([^\x01]*)\x01")
-"""Stands for the content of the file that it names."""
+"""Placeholder for the content of the named file."""
 _VARIABLE_OR_FILE = re.compile(r"(\$\{\w+(?::?[-?][^{}$]*)?\}|\$\w+|\x01[^\x01]*\x01)")
 UNKNOWN = "\x00"
-"""Stands for what only a run of the script would tell."""
+"""Placeholder for a value that is only known at run time."""
 _CONNECTION = {
     *("-r", "--repo", "--repository-file", "-p", "--password-file", "--key-hint", "-o", "--option"),
     *("--cacert", "--tls-client-cert", "--password-command"),
@@ -49,10 +49,10 @@ _OTHER_WITH_VALUE = {
 
 @dataclass(frozen=True, slots=True)
 class Call:
-    """One ``restic backup``. Words may have the variables of the container, and `UNKNOWN`.
+    """A ``restic backup`` invocation. Values may contain environment variable references and `UNKNOWN`.
 
-    variables: what the script has assigned before. connection: the options that lead to the repository.
-    paths: as they are written; the name of the file for standard input. exclusions: each option, and its value.
+    variables: the script's earlier assignments. connection: the repository access options.
+    paths: the paths as written, or the file name for stdin. exclusions: pairs of option and value.
     """
 
     variables: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
@@ -95,7 +95,7 @@ def _commands(script: str) -> Iterator[list[str]]:
                     words = []
                 else:
                     words.append(word)
-        except ValueError:  # a quotation goes on in the next line
+        except ValueError:  # a quoted string continues on the next line
             continue
         yield words
 
@@ -151,12 +151,12 @@ def _call(words: Sequence[str], variables: Mapping[str, str]) -> Call | None:
 
 
 def expanded(word: str, variables: Mapping[str, str]) -> str:
-    """Return a word with the values of these variables; others stay."""
+    """Expand the given variables in a shell word, leaving other references unchanged."""
     return _VARIABLE.sub(lambda found: variables.get(found[1] or found[2], found[0]), word)
 
 
 def pattern(word: str, variables: Mapping[str, str]) -> str:
-    """Return what a word may stand for, as a pattern of `fnmatch`."""
+    """Return an `fnmatch` pattern for all possible values of a shell word."""
     return _FILE.sub("*", _VARIABLE.sub("*", expanded(word, variables))).replace(UNKNOWN, "*")
 
 

@@ -1,4 +1,4 @@
-"""The namespace of a drill: what is created there, and the programs that run there."""
+"""Creates objects and runs commands in a restore test's namespace."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts
 
 T = TypeVar("T")
 NO_PROGRAM = 125
-"""The exit status of a script that lacks a program."""
+"""The exit status of a script that calls a missing program."""
 _CONFIDENTIAL_KEY = re.compile(r"pass|pwd|secret|token|key|credential", re.IGNORECASE)
 _SHORTEST_HIDDEN, _SHORTEST_LITERAL = 4, 8
 _NEVER_STARTS = frozenset(
@@ -41,23 +41,23 @@ class Scratch(Protocol):
     namespace: str
 
     def create(self, document: dict[str, Any]) -> None:
-        """Create an object in it."""
+        """Create an object in the namespace."""
 
     def create_in(self, namespace: str, document: dict[str, Any]) -> None:
-        """Create an object elsewhere, which is deleted with it."""
+        """Create an object in another namespace, to be deleted with this one."""
 
     def delete(self, kind: str, name: str) -> None:
         """Delete an object that was created."""
 
     def discard_volumes(self) -> None:
-        """Let the volumes of its claims be deleted with them."""
+        """Ensure that volumes are deleted along with the namespace's PVCs."""
 
 
 class Shell(Protocol):
     """Runs a script by `sh`, with arguments, in one container."""
 
     def __call__(self, script: str, *arguments: str, stdin: str = "") -> Completed:
-        """Return how it has ended. Raises CannotObserve."""
+        """Run the script and return its status and output. Raises CannotObserve."""
         ...
 
 
@@ -65,8 +65,8 @@ class Site:
     """Reads the whole cluster, and changes one namespace.
 
     Attributes:
-        nodes: where the copies of each workload's claims are; a volume may serve only one node.
-        watches: the containers that may have stopped a copy (`watch.py`).
+        nodes: the node of each workload's restored PVCs, because volumes may be node-local.
+        watches: the disk watchdog containers that may have stopped a copy (`watch.py`).
 
     """
 
@@ -87,24 +87,24 @@ class Site:
         self._owners: list[JsonObject] = []
 
     def moved_to(self, namespace: str) -> Site:
-        """Return the same for another namespace. What it creates there is deleted with the drill's own."""
+        """Return a Site for another namespace. Objects created there are deleted with the test namespace."""
         other = copy.copy(self)
         other.namespace = namespace
         return other
 
     def owned_by(self, owner: JsonObject) -> Site:
-        """Return the same, but Kubernetes deletes what it creates with this object of its namespace."""
+        """Return a Site whose new objects have an owner reference to this object."""
         other, metadata = copy.copy(self), owner["metadata"]
         reference = {key: owner[key] for key in ("apiVersion", "kind")}
         other._owners = [{**reference, "name": metadata["name"], "uid": metadata.get("uid")}]  # noqa: SLF001
         return other
 
     def new_name(self, role: str) -> str:
-        """Return a name that no other object has, also in other namespaces."""
+        """Return a name that is unique across namespaces."""
         return f"{role}-{self.scratch.namespace.removeprefix('clusterspec-')}-{next(self._numbers)}"
 
     def create(self, document: JsonObject) -> None:
-        """Create an object that no backup takes. Raises CannotObserve."""
+        """Create an object that is excluded from backups. Raises CannotObserve."""
         is_claim = document["kind"] == "PersistentVolumeClaim"
         document["metadata"] = exclusions.marked(document["metadata"], is_claim=is_claim)
         if self._owners:
@@ -115,7 +115,7 @@ class Site:
             self.scratch.create_in(self.namespace, document)
 
     def get(self, ref: Ref, version: str = "v1") -> JsonObject | None:
-        """Return an object as the API has it, unlike a snapshot with its commands and values."""
+        """Fetch an object from the API, including the commands and values that snapshots omit."""
         base = f"/apis/{version}" if "/" in version else f"/api/{version}"
         place = f"/namespaces/{ref.namespace}" if ref.namespace else ""
         plural = f"{ref.kind.partition('.')[0].lower()}s"
@@ -133,8 +133,8 @@ class Site:
         """Copy a Secret or a ConfigMap, or only these keys of it; return the name of the copy.
 
         Raises:
-            Found: it does not exist, and is not optional.
-            CannotDrill: it is the token of a service account.
+            Found: the object does not exist, and is not optional.
+            CannotDrill: the Secret is a ServiceAccount token.
 
         """
         source, own = Ref(kind, namespace, name), self.new_name(kind.lower())
@@ -144,7 +144,7 @@ class Site:
                 return own
             raise rules.failed(source, NOT_FOUND, "it does not exist, and the restore needs it")
         if found.get("type") == _TOKEN:
-            raise CannotDrill(f"{source} is the token of a service account, which a copy must not have")
+            raise CannotDrill(f"{source} is a ServiceAccount token, which a restored application must not have")
         content: JsonObject = {
             field: {key: value for key, value in part(found, field).items() if not keys or key in keys}
             for field in ("data", "binaryData")
@@ -169,30 +169,33 @@ class Site:
         return [{"name": name, "valueFrom": {"secretKeyRef": {"name": own, "key": name}}} for name in values]
 
     def hide(self, name: str, value: str, key: str) -> None:
-        """Keep a value out of what programs print. One like a user's name would blot the whole report."""
+        """Redact a value from command output.
+
+        Only secret-looking keys are redacted everywhere: a username would garble the report.
+        """
         self._hidden.add(value.strip())
         if _CONFIDENTIAL_KEY.search(key) and value.strip():
             sent.announce(name, value.strip())
 
     def hide_variables(self, variables: Mapping[str, str]) -> None:
-        """The same for those variables of a spec or a script whose names say that they are secret."""
+        """Redact the values of variables whose names suggest a secret."""
         for name, value in variables.items():
             # A path or a reference only says where the secret is.
             if _CONFIDENTIAL_KEY.search(name) and len(value) >= _SHORTEST_LITERAL and value[0] not in "/$":
                 self.hide(name, value, name)
 
     def without_secrets(self, output: str) -> str:
-        """Return what a program has printed, without the values of the copied Secrets."""
+        """Redact the values of copied Secrets from command output."""
         for value in sorted(self._hidden, key=len, reverse=True):
             output = output.replace(value, "[redacted]") if len(value) >= _SHORTEST_HIDDEN else output
         return output
 
     def shell(self, place: Place) -> Shell:
-        """Return the shell of a container. A script has as long as the timeout "restored"."""
+        """Return a shell in a container. Scripts are limited by the "restored" timeout."""
         vantage = self._in_pod(self.namespace, place.pod, place.container)
 
         def run(script: str, *arguments: str, stdin: str = "") -> Completed:
-            # Its own exit status must not look like a shell that could not be started.
+            # Remap 126 and 127, which would otherwise look like a failure to start the shell.
             guarded = (
                 f"({script}\n); status=$?; case $status in 126|127) exit {NO_PROGRAM};; esac; exit $status"
             )
@@ -234,13 +237,13 @@ class Site:
             return last[0]
 
     def pod(self, name: str) -> JsonObject:
-        """Return one of its pods; empty if there is none."""
+        """Return a pod in the namespace; empty if it does not exist."""
         return self.get(Ref("Pod", self.namespace, name)) or {}
 
     def wait_for_pod(
         self, name: str, until: Callable[[JsonObject], bool], expected: str, timeouts: str | Timeouts
     ) -> str:
-        """Wait for a condition of a pod; return "" if it is met, and otherwise what holds up the pod."""
+        """Wait for a pod to meet a condition; return "" on success, or the reason that the pod is blocked."""
         latest: JsonObject = {}
 
         def look() -> str:
@@ -251,7 +254,7 @@ class Site:
         return self.wait(look, not_, expected, timeouts, lambda why: why if has_failed(latest) else None)
 
     def remove_pod(self, name: str) -> None:
-        """Delete a pod, and wait until it has let go of its volumes."""
+        """Delete a pod and wait until it has released its volumes."""
         self.scratch.delete("Pod", name)
         self.wait(lambda: bool(self.pod(name)), lambda exists: not exists, f"{name} is gone", "pod_ready")
 
@@ -263,7 +266,7 @@ class Site:
         return self.without_secrets(getattr(reply, "data", b"").decode(errors="replace")) if is_log else ""
 
     def warnings(self) -> str:
-        """Return the warnings among the events of its namespace, one a line."""
+        """Return the namespace's warning events, one per line."""
         path = f"/api/v1/namespaces/{self.namespace}/events"
         events = self.api.list("the events of the drill", path, fieldSelector="type=Warning")
         return self.without_secrets(
@@ -277,7 +280,7 @@ def statuses(pod: JsonObject) -> list[JsonObject]:
 
 
 def is_running(container: str) -> Callable[[JsonObject], bool]:
-    """Return the condition that this container of a pod runs."""
+    """Return a predicate that tests whether this container of a pod is running."""
     return lambda pod: any(
         status["name"] == container and "running" in part(status, "state") for status in statuses(pod)
     )
@@ -296,16 +299,16 @@ def broken_container(pod: JsonObject) -> JsonObject:
 
 
 def has_failed(pod: JsonObject) -> bool:
-    """Whether a pod of a drill will never be ready. None is restarted."""
+    """Whether a restore test pod has failed permanently. These pods are never restarted."""
     return part(pod, "status").get("phase") == "Failed" or bool(broken_container(pod))
 
 
 def obstacle(pod: JsonObject) -> str:
-    """Return why a pod is not ready, in words."""
+    """Describe why a pod is not ready."""
     if broken := broken_container(pod):
         if ended := part(broken, "state", "terminated"):
             return (
-                f"its container {broken['name']} ended with {ended.get('exitCode')} ({ended.get('reason')})"
+                f"its container {broken['name']} exited with status {ended.get('exitCode')} ({ended.get('reason')})"
             )
         waiting = part(broken, "state", "waiting")
         return f"its container {broken['name']} cannot start: {waiting.get('message') or waiting['reason']}"

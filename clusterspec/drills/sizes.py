@@ -1,4 +1,4 @@
-"""How large a source is, for a backup that does not tell its size."""
+"""Measures the source data for backups that do not record their size."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ _DU = 'limit=; command -v timeout >/dev/null && limit="timeout 60"; $limit du -s
 
 
 def of_claim(origin: Origin) -> int:
-    """Return the bytes that the source's claim may hold."""
+    """Return the capacity of the source PVC in bytes."""
     claim = origin.snapshot.get(origin.data.claims[0])
     size = part(claim, "spec", "resources", "requests") or part(claim, "status", "capacity")
     return int(quantity(size.get("storage")))
 
 
 def of_files(site: Site, origin: Origin) -> int | None:
-    """Return the bytes of the source's files, by a pod that mounts its whole claim; None if none can tell."""
+    """Return the source's disk usage in bytes, measured in a pod that mounts the whole PVC; None if unavailable."""
     claim = origin.data.claims[0]
     for pod in origin.snapshot.derived(Users).pods.get(claim, ())[:1]:
         spec = part(origin.snapshot.get(pod), "spec")
@@ -39,7 +39,7 @@ def of_files(site: Site, origin: Origin) -> int | None:
 
 
 def measured(site: Site, place: Place, script: str, *arguments: str) -> int | None:
-    """Return the bytes that a script's `du -k` prints in a container; None if it prints none."""
+    """Run a `du -k` script in a container and return the size in bytes; None on failure."""
     try:
         return int(site.shell(place)(script, *arguments).stdout.partition("\t")[0]) * _KIB
     except (CannotObserve, ValueError):

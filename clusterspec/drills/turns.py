@@ -1,4 +1,4 @@
-"""Which drills a night runs: those that are red, and of the others those whose turn was longest ago."""
+"""Rotates restore tests across nightly runs: all failing tests run, plus the least recently run others."""
 
 from __future__ import annotations
 
@@ -17,9 +17,10 @@ _RED = (Verdict.FAIL.value, Verdict.UNKNOWN.value)
 
 
 def taken(drills: Collection[str], known: Iterable[Drilled], number: int) -> list[str]:
-    """Return the ids for one night. A red drill runs each night, or the next night would be green without a repair.
+    """Return the scenario IDs for one nightly run.
 
-    An unsupported one has had its turn too, and so keeps no other waiting.
+    Failing tests always run; otherwise the next run would pass without a fix. An unsupported test counts as having
+    run, so it does not block the rotation.
     """
     last = {drilled.scenario: drilled for drilled in known}
     red = sorted(name for name in drills if name in last and last[name].verdict in _RED)
@@ -34,18 +35,18 @@ def _file(out: Path, inventory: str) -> Path:
 
 
 def resting(out: Path, inventory: str, night: str) -> list[str] | None:
-    """Return the drills that a night leaves out; None until `decide` was called for it."""
+    """Return the restore tests that a nightly run skips; None until `decide` has been called for the run."""
     try:
         document = FORMAT.read(_file(out, inventory), dict)
-    except Unreadable:  # it is of use for one night only
+    except Unreadable:  # the file only matters for one nightly run
         return None
     return document.get("resting") if document.get("night") == night else None
 
 
 def decide(out: Path, inventory: str, night: str, drills: Collection[str], number: int) -> list[str]:
-    """Return the drills that a night leaves out. Its first process decides for all, also for late ones.
+    """Choose the restore tests that a nightly run skips. The first worker decides for all workers.
 
-    out: the folder of saved runs. inventory: the name of its file. Raises OSError.
+    out: the directory of saved runs. inventory: the inventory's file name. Raises OSError.
     """
     file = _file(out, inventory)
     with locks.exclusive(file.with_suffix(".lock")):

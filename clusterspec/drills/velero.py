@@ -1,7 +1,7 @@
-"""Restores the files of a claim from an upload of Velero, by a PodVolumeRestore for the drill's own pod.
+"""Restores a PVC's files from a Velero upload, using a PodVolumeRestore for the restore test's pod.
 
-It creates no Restore. That would write its log into the store, start the backed-up pod with its hooks, and bring
-the other claims of the namespace. A PodVolumeRestore makes the node agent write one Kopia snapshot into one volume.
+A full Restore would write its log to backup storage, start the backed-up pod with its hooks, and restore the
+namespace's other PVCs. A PodVolumeRestore only makes the node agent write one Kopia snapshot to one volume.
 
 Sources: vmware-tanzu/velero v1.18.3, pkg/controller/{restore,pod_volume_restore}_controller.go,
 pkg/podvolume/restorer.go and pkg/repository/ensurer.go.
@@ -27,7 +27,7 @@ _UPLOADS = (("velero.io/v1", "podvolumebackups"), ("velero.io/v2alpha1", "dataup
 _AWAITED = "restore-wait"
 """The node agent restores only into a pod whose init container of this name runs."""
 _NO_HOST_PATH = {"volumeType": "local"}
-"""By this annotation of a claim, local-path makes a volume that the node agent finds."""
+"""This PVC annotation makes local-path create a volume that the node agent can access."""
 _ENDED = frozenset({"Completed", "Failed", "Canceled"})
 _CHECKED_AGAIN = "re-establish on BSL change"
 _RULES = (
@@ -41,20 +41,20 @@ _RULES = (
     ("BLOB not found", rules.BACKUP_DAMAGED, "its repository lacks a part of its newest upload"),
     ("content not found", rules.BACKUP_DAMAGED, "its repository lacks a part of its newest upload"),
     ("object not found", rules.BACKUP_DAMAGED, "its repository lacks a part of its newest upload"),
-    ("invalid checksum", rules.BACKUP_DAMAGED, "its newest upload cannot be read to its end"),
+    ("invalid checksum", rules.BACKUP_DAMAGED, "its newest upload cannot be read completely"),
     ("error to initialize data path", rules.REPOSITORY_UNREADABLE, "its repository cannot be opened"),
 )
-"""By words in the errors of Velero and of Kopia."""
-_NEW_BACKUP = "Find out what has changed its bucket. Its next run may reuse what is lost, so drill that too."
+"""Maps text in Velero and Kopia errors to a rule and a message."""
+_NEW_BACKUP = "Find out what modified the bucket. Test the next backup too, because it may reference the lost data."
 
 
 def restore(site: Site, origin: Origin) -> Copy:
-    """Restore what the newest completed run has uploaded of a claim.
+    """Restore a PVC from the newest completed backup run.
 
     Raises:
-        Found: it has uploaded nothing, or that cannot be restored.
-        CannotDrill: only a Restore could read it.
-        CannotObserve: the node agent does not begin or end in time.
+        Found: the run uploaded nothing, or the restore fails.
+        CannotDrill: only a full Restore could read the backup.
+        CannotObserve: the node agent does not start or finish in time.
 
     """
     plan, claim = origin.backup.plan, origin.data.ref
@@ -94,7 +94,7 @@ def _newest_run(origin: Origin) -> tuple[Ref, str]:
 
 
 def _upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
-    """Return the PodVolumeBackup or DataUpload of the claim in a run."""
+    """Return the PodVolumeBackup or DataUpload of the PVC in a run."""
     plan, claim = origin.backup.plan, origin.data.ref
     selector = f"velero.io/pvc-uid={uid_of(origin.snapshot.get(claim))}"
     served = parts(site.api.get("Velero's versions", "/apis/velero.io", optional=True) or {}, "versions")
@@ -110,8 +110,8 @@ def _upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
     upload = next(found, None)
     if upload is None and origin.backup.is_snapshot:
         raise CannotDrill(
-            f"{plan} keeps {claim} as a snapshot of its storage. Only a Restore makes a volume of that, "
-            "and it writes to the store and outside the drill's namespace; a drill needs snapshotMoveData"
+            f"{plan} keeps {claim} as a storage snapshot. Restoring it requires a Velero Restore, "
+            "which writes to backup storage and outside the test namespace; a restore test needs snapshotMoveData"
         )
     doubts = [copied.doubt for copied in origin.backup.copied if (copied.data, copied.run) == (claim, run)]
     if upload is None and any(doubts):
@@ -121,17 +121,17 @@ def _upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
         raise rules.failed(plan, rules.BACKUP_MISSING, message)
     if not part(upload, "status").get("snapshotID"):
         raise rules.failed(plan, rules.BACKUP_EMPTY, f"{run} has found {claim} empty, and has stored nothing")
-    # A Restore needs objects beside the files. The table knows whether the run has them.
+    # A Restore needs Kubernetes objects as well as files. `backup.copied` only lists runs that have them.
     if not doubts:
-        message = f"{run} has the files of {claim}, but lacks the claim or the location that a Restore needs"
+        message = f"{run} has the files of {claim}, but lacks the PVC or the location that a Restore needs"
         raise rules.failed(plan, rules.BACKUP_MISSING, message)
     if all(doubts):
-        raise CannotDrill(f"a drill restores only the files, and so would not settle this: {doubts[0]}")
+        raise CannotDrill(f"a restore test restores only the files, so it cannot verify this: {doubts[0]}")
     return upload
 
 
 def _run_of(upload: JsonObject) -> str:
-    """A label has only the beginning of a long name."""
+    """Return an upload's Backup name. Owner references are preferred because labels truncate long names."""
     owners = (owner["name"] for owner in parts(upload, "metadata", "ownerReferences"))
     return next(owners, labels(upload).get("velero.io/backup-name", ""))
 
@@ -142,7 +142,7 @@ def _source(site: Site, origin: Origin, run: Ref, upload: JsonObject) -> JsonObj
     uploader = spec.get("datamover", "").removeprefix("velero") or spec.get("uploaderType", "kopia")
     if uploader != "kopia":
         raise CannotDrill(
-            f"{run} has uploaded it by {uploader or 'restic'}, not by Kopia: {GIVE_THE_COMMAND}"
+            f"{run} was uploaded with {uploader or 'restic'} instead of Kopia: {GIVE_THE_COMMAND}"
         )
     if part(origin.snapshot.get(claim), "spec").get("volumeMode") == "Block":
         raise CannotDrill(f"{claim} is a block volume, and a drill reads only files")
@@ -173,12 +173,12 @@ def _require_reachable(site: Site, files: Files) -> None:
     if name and "hostPath" in part(site.get(Ref("PersistentVolume", "", name)) or {}, "spec"):
         raise CannotDrill(
             f"the StorageClass {files.class_name} makes hostPath volumes, which Velero cannot write: "
-            "name another as drills.storage_class in the inventory"
+            "set drills.storage_class in the inventory to another StorageClass"
         )
 
 
 def _download(site: Site, plan: Ref, namespace: str, source: JsonObject, files: Files) -> None:
-    """The drill's namespace owns the request, so it goes with that after a kill. Velero cancels one that is deleted."""
+    """Run a PodVolumeRestore. The test namespace owns it, so cleanup after a killed run deletes and cancels it."""
     pod, ref = site.pod(files.reader.pod), Ref(_KIND, namespace, site.new_name("clusterspec"))
     volume = next(
         volume["name"]
@@ -200,7 +200,7 @@ def _download(site: Site, plan: Ref, namespace: str, source: JsonObject, files: 
     try:
         status = site.wait(look, _is_accepted, "Velero's node agent begins", "volume_mounted")
         if not _is_accepted(status):
-            why = f"no node agent of Velero on {pod['spec'].get('nodeName')} has taken it up"
+            why = f"no Velero node agent on {pod['spec'].get('nodeName')} has accepted it"
             raise CannotObserve("the restore", "the drill's namespace", why)
         status = site.wait(look, lambda seen: seen.get("phase") in _ENDED, "Velero has restored the files")
     finally:
@@ -214,11 +214,11 @@ def _is_accepted(status: JsonObject) -> bool:
 
 
 def failure(plan: Ref, status: JsonObject) -> Exception:
-    """Return what the status of a PodVolumeRestore that has not completed says of the backup."""
+    """Convert the status of an incomplete PodVolumeRestore to an exception."""
     phase, said = status.get("phase"), status.get("message", "")
     if phase != "Failed" or said.startswith("error to expose") or _CHECKED_AGAIN in said:
         return CannotObserve("the restore", "Velero's node agent", f"it is {phase}. {said}".strip())
-    # The cause stands at the end of a long chain.
+    # The root cause is at the end of a long error chain.
     chain = said.replace(": ", ":\n")
     for words, rule, message in _RULES:
         if words in said:

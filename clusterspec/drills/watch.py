@@ -1,7 +1,7 @@
-"""The watch: a container beside each copy that needs nobody outside its pod.
+"""The disk watchdog: a self-contained container that runs next to each restored copy.
 
-It stops the pod when a disk nears its reserve, and empties the copy's volumes when the pod ends: some provisioners keep
-the files of a deleted volume.
+The watchdog stops the pod when a disk nears its reserve. It also empties the restored volumes when the pod
+terminates, because some provisioners keep the files of deleted volumes.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.probes.outcomes import CannotObserve
 
 VOLUMES = "/clusterspec/watched"
-"""Where it has each volume, under the volume's name."""
+"""The directory under which the watchdog mounts each volume by name."""
 _STATE, _STATE_FOLDER = "clusterspec-watch", "/clusterspec/watch"
 _SAYS = re.compile(r"^no room on (\S+): (\d+) KiB free, (\d+) KiB reserved$", re.MULTILINE)
 _STATES = ("state", "lastState")
@@ -25,7 +25,7 @@ SCRIPT = f"""
 armed=$1 state=$2 volumes=$3; shift 3
 [ -z "$armed" ] || : >"$state/armed"
 pause() {{ sleep 0.2 2>/dev/null || sleep 1; }}
-# The first process of a container reaches only those of that container.
+# As PID 1 of a container, this only kills processes in the same container.
 alone() {{ [ $$ != 1 ] || kill -9 -1 2>/dev/null; chmod -R u+rwX "$volumes"/* 2>/dev/null; }}
 content() {{ find "$volumes" -mindepth 2 -maxdepth 2 ! -name lost+found "$@" 2>/dev/null; }}
 end() {{
@@ -39,8 +39,8 @@ end() {{
 stop() {{
   why="no room on $1: $free KiB free, $floor KiB reserved"
   echo "$why"
-  # Other containers are out of its reach. It cuts their files, since deleted ones could grow on while they are open,
-  # and overfills its own volume, for which the kubelet evicts the pod.
+  # Other containers cannot be signalled. Truncate their files (deleted files could keep growing while open) and
+  # overfill the state volume so that the kubelet evicts the pod.
   while :; do
     alone
     find "$volumes" -type f -size +0 -exec sh -c 'for file; do true >"$file"; done' sh {{}} + 2>/dev/null
@@ -67,7 +67,7 @@ while :; do
       floor=$((whole * {claims.RESERVE_PERCENT} / 100))
       [ "$free" -ge "$floor" ] || floor=$((free * {100 - claims.NEGLIGIBLE_PERCENT} / 100))
     fi
-    # Until its next look, as much may be written as since its last; but a large file that was allocated is no rate.
+    # Assume the same growth as since the last poll, capped because preallocating a large file is not a write rate.
     next=$((before < free ? 0 : before - free > whole / 100 ? whole / 100 : before - free))
     [ -e "$state/armed" ] && [ $((free - next)) -lt "$floor" ] && stop "$disk"
     eval "floor$number=$floor before$number=$free"
@@ -75,14 +75,14 @@ while :; do
   pause
 done
 """
-"""Its arguments: whether it is armed from the start, its own folder, that of the volumes, and a folder of each disk."""
+"""Arguments: whether to start armed, the state directory, the volumes directory, and one directory per disk."""
 
 
 def add(spec: JsonObject, container: JsonObject, dedicated: Collection[str] = (), *, armed: bool) -> None:
-    """Make a container the watch of a pod's claims, of its other volumes on the node's disk, and of that disk.
+    """Configure a container as the watchdog for a pod's PVCs, its disk-backed emptyDirs and the node's disk.
 
-    dedicated: the claims that share their disk with nothing.
-    armed: the claims are known to have only the drill's files. Otherwise it touches nothing before `arm`.
+    dedicated: the PVCs that have their own file system.
+    armed: the PVCs are known to hold only test data. Otherwise the watchdog changes nothing until `arm` is called.
     """
     disks, mounts = ["/", _STATE_FOLDER], [{"name": _STATE, "mountPath": _STATE_FOLDER}]
     for volume in spec["volumes"]:
@@ -91,7 +91,7 @@ def add(spec: JsonObject, container: JsonObject, dedicated: Collection[str] = ()
             mounts.append({"name": volume["name"], "mountPath": folder})
         if claim and claim not in dedicated:
             disks.append(folder)
-    # Kubernetes takes "$$" in a command for "$".
+    # Kubernetes unescapes "$$" in a command to "$".
     script = SCRIPT.replace("$", "$$")
     container["command"] = ["sh", "-c", script, "sh", "armed" * armed, _STATE_FOLDER, VOLUMES, *disks]
     container["volumeMounts"] = [*container.get("volumeMounts", ()), *mounts]
@@ -99,22 +99,22 @@ def add(spec: JsonObject, container: JsonObject, dedicated: Collection[str] = ()
 
 
 def arm(site: Site, watched: Watched, dedicated: Sequence[str] = ()) -> None:
-    """Let a watch act, before the first file is written. dedicated: folders without a reserve. Raises CannotObserve."""
+    """Activate a watchdog before the first write. dedicated: directories that need no reserve. Raises CannotObserve."""
     script = 'cd "$1" && shift && for disk; do : >"dedicated${disk##*/}"; done && : >armed'
     done = site.shell(watched.place)(script, _STATE_FOLDER, *dedicated)
     if done.returncode:
-        raise CannotObserve("the watch of the disk", "the drill's pod", str(done))
+        raise CannotObserve("the disk watchdog", "the drill's pod", str(done))
     site.watches.append(watched)
 
 
 def hand_over(site: Site, place: Place) -> None:
-    """Remove a pod and keep its files, for another pod that has a watch."""
+    """Delete a pod but keep its files for another pod with its own watchdog."""
     site.shell(place)('rm "$1/armed"', _STATE_FOLDER)
     site.remove_pod(place.pod)
 
 
 def is_calm(site: Site) -> bool:
-    """Whether the last watch runs, and has stopped nothing."""
+    """Whether the latest watchdog is running and has not triggered."""
     try:
         return all(
             not site.shell(watched.place)('[ ! -e "$1/full" ]', _STATE_FOLDER).returncode
@@ -125,7 +125,7 @@ def is_calm(site: Site) -> bool:
 
 
 def stopped(site: Site) -> Found | None:
-    """Return the finding of a watch that has stopped its pod. That explains whatever else has failed since."""
+    """Return the finding of a watchdog that stopped its pod, if any. The stop explains all later failures."""
     for watched in site.watches:
         # An evicted pod has no log, and the kubelet may have dropped its Event among those of a failing probe.
         log, pod = site.log(watched.place), site.pod(watched.place.pod)
@@ -137,7 +137,7 @@ def stopped(site: Site) -> Found | None:
             disk = "its disk" if said[1].startswith(VOLUMES) else "the node's own disk"
             message = f"the copy was stopped, because {disk} came near the reserve of {int(said[3]) / 2**10:,.0f} MiB"
             return rules.failed(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)
-        # Its last words may be lost with its container. Only the watch overfills that volume.
+        # The termination message may be lost with the container, but only the watchdog overfills this volume.
         if _STATE in part(pod, "status").get("message", ""):
             message = "the copy was stopped, because a disk came near its reserve"
             return rules.failed(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)

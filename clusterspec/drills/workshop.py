@@ -1,4 +1,4 @@
-"""The pods that read a store: the backup's own container, idle, with copies of its credentials."""
+"""Starts the pods that read backup storage: idle copies of the backup's container, with copied credentials."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class Workshop:
 
     @cached_property
     def _application(self) -> JsonObject:
-        """The spec of the pod that will need the claim."""
+        """The pod spec of the application that will use the restored PVC."""
         users, snapshot = self._origin.applications, self._origin.snapshot
         return part(template(self._site.live(users[0], snapshot)), "spec") if users else {}
 
@@ -89,11 +89,11 @@ class Workshop:
 
     @property
     def _is_root(self) -> bool:
-        """The store may admit only the backup's own user, as a share or ssh does."""
+        """Whether to restore as root. A non-root user is kept because NFS or SSH storage may accept only that user."""
         return not self._context.get("runAsUser", self._context.get("runAsNonRoot"))
 
     def _user(self) -> int:
-        """Return the user who restores. A backup that only forbids root has that of its image."""
+        """Return the UID for the restore. If the backup only sets `runAsNonRoot`, use the image's user."""
         if self._is_root or "runAsUser" in self._context:
             return self._context.get("runAsUser", 0)
         if self._user_of_image is None:
@@ -130,7 +130,7 @@ class Workshop:
         if is_copy:
             watch.add(spec, container, armed=False)
         if self._access.init_container:
-            # It ends only with its pod, so the container that a pod must have is never started.
+            # The init container runs until the pod is deleted, so the mandatory main container never starts.
             container["name"] = self._access.init_container
             spec["initContainers"] = [*parts(spec, "initContainers"), container]
             spec["containers"] = [{**self._image, "name": _CONTAINER, "command": ["true"]}]
@@ -156,19 +156,19 @@ class Workshop:
             )
             != "Bound"
         ):
-            why = f"the claim for the copy gets no volume: {obstacle}"
+            why = f"the PVC for the restore is not bound: {obstacle}"
         raise CannotObserve("the backup", "the drill's namespace", f"{why}\n{site.warnings()}".strip())
 
     @contextlib.contextmanager
     def without_claim(self) -> Generator[Shell]:
-        """Provide a shell in which the store can be looked at, before any volume is made."""
+        """Provide a shell for inspecting backup storage before any volume is created."""
         place = self._start()
         yield self._site.shell(place)
         self._site.scratch.delete("Pod", place.pod)
 
     @contextlib.contextmanager
     def with_source(self, folder: str) -> Generator[Shell]:
-        """Provide a shell that can write the source itself; the site must be that of its namespace."""
+        """Provide a shell with write access to the source PVC. The Site must use the PVC's namespace."""
         place = self._start(self._origin.data.ref.name, folder, self._access.sub_path)
         yield self._site.shell(place)
         self._site.remove_pod(place.pod)
@@ -182,13 +182,13 @@ class Workshop:
         *,
         is_assumed: bool = False,
     ) -> tuple[Files, Shell]:
-        """Return a new claim with room for so many bytes, and a shell that has it in ``folder``.
+        """Create a PVC with enough free space, and return it with a shell that mounts it at ``folder``.
 
-        is_assumed: the bytes are only those that the source could hold.
+        is_assumed: `needed_bytes` is the source PVC's capacity rather than a measured size.
 
         Raises:
-            Found: there is no room.
-            CannotDrill: no empty volume is to be had.
+            Found: there is not enough free space.
+            CannotDrill: no empty volume is available.
 
         """
         site, origin = self._site, self._origin
@@ -205,7 +205,7 @@ class Workshop:
                 f"the image {self._image['image']} cannot list a volume: {files.stderr.strip()}"
             )
         dedicated = claims.is_dedicated(shell, _WHOLE_CLAIM, size_bytes)
-        note = "; that is the size of the source's claim, whose files were not measured" * is_assumed
+        note = "; that is the size of the source PVC, whose files were not measured" * is_assumed
         if not (dedicated and is_assumed):
             claims.require_room(shell, folder, class_name, needed_bytes, dedicated=dedicated, note=note)
         watch.arm(site, Watched(place, Ref("StorageClass", "", class_name)), [_WHOLE_CLAIM] * dedicated)

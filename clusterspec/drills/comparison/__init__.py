@@ -1,5 +1,6 @@
-"""Compares a copy with its original, which is only read.
+"""Compares restored data (the copy) with production data (the original), which is never modified.
 
-The original has gone on since the backup. So a difference is a loss only with evidence that it is older than the
-backup: `trees` weighs that for files, and `tables` for rows. What cannot be decided is said, in a `Comparison`.
+The original keeps changing after a backup, so a difference only counts as data loss if there is evidence that it
+predates the backup. `trees` evaluates this for files and `tables` for rows. A `Comparison` also lists undecided
+cases.
 """

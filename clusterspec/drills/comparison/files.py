@@ -1,4 +1,4 @@
-"""Whether a copy has the files of its original."""
+"""Compares restored files with the original files."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from clusterspec.drills.site import Shell
 from clusterspec.text import counted, listed
 
 _MOST_BYTES = 2**30
-"""So much of the original is read for checksums."""
+"""Maximum amount of original data to read for checksums."""
 _CHECKSUM = 'md5sum "$@" 2>/dev/null'
 
 
 def compare(original: Original, copy: Files, reader: Shell, scope: Scope) -> Comparison:
-    """reader: the shell of the copy's files. Raises as `trees.of`."""
+    """Compare the files of both sides. reader: a shell with access to the restored files. Raises as `trees.of`."""
     first = trees.of(original, copy, reader, scope)
     result = Comparison("files", original.start.words)
     own, copied = first.original.entries, first.copy.entries
@@ -29,7 +29,7 @@ def compare(original: Original, copy: Files, reader: Shell, scope: Scope) -> Com
     different, unread = _differences(first, [path for path in wanted if path in copied])
     suspects = [path for path in wanted if path not in copied or path in different]
     result.same = len(wanted) - len(suspects)
-    # A list is not made in an instant, and a file may have changed before its checksum was taken.
+    # List again, because a file may have changed during the first listing or before its checksum was taken.
     again = trees.listed(original.shell, original.mounts, str(original)) if suspects else first.original
     second = replace(first, original=again)
     databases = sqlite.among(first.copy, different)
@@ -51,23 +51,23 @@ def compare(original: Original, copy: Files, reader: Shell, scope: Scope) -> Com
         result.doubts.append(f"{original} may not list {counted(again.unread, 'folder')}")
     if all(mount.folder != "/" for mount in original.mounts):
         folders = listed([mount.folder for mount in original.mounts])
-        result.notes.append(f"of the claim, {original} mounts only {folders}")
+        result.notes.append(f"{original} mounts only {folders} of the PVC")
     return result
 
 
 _WORDS = {
     "missing": "missing that the original already had",
     "different": "different from what the original already had",
-    "excluded": "missing that the backup is told to exclude",
+    "excluded": "missing that the backup is configured to exclude",
     "undated": "missing or different whose age is not known",
     "excepted": "excepted",
     "passing": "left out as caches, locks and sessions",
-    "database": "of SQLite, and can be compared only by their rows",
+    "database": "in SQLite format and can only be compared by rows",
 }
 
 
 def _kind(both: Trees, path: str, databases: Collection[str]) -> str:
-    """Return a key of `_WORDS`, or "later", for a file that the copy lacks or has otherwise."""
+    """Classify a missing or different file as a key of `_DESCRIPTIONS`, or as "later"."""
     own, is_missing = both.original.entries[path], path not in both.copy.entries
     if both.is_excepted(path):
         return "excepted"
@@ -84,7 +84,7 @@ def _kind(both: Trees, path: str, databases: Collection[str]) -> str:
 
 
 def _differences(both: Trees, paths: Iterable[str]) -> tuple[set[str], int]:
-    """Return the files with other content, and the number of those whose content was not read."""
+    """Return the files whose content differs, and the number of files that were not read."""
     own, copied = both.original.entries, both.copy.entries
     files = [path for path in paths if own[path].is_file]
     different = {path for path in files if own[path].size != copied[path].size or not copied[path].is_file}
@@ -107,7 +107,7 @@ def _checksums(tree: Tree, paths: Collection[str]) -> dict[str, str]:
 
 
 def _named(both: Trees, paths: Iterable[str]) -> str:
-    """A folder that the copy lacks stands for its files."""
+    """Format paths for a message, collapsing the files of a missing directory into one entry."""
     groups = Counter(
         next((folder for folder in reversed([*trees.above(path)]) if folder not in both.copy.entries), path)
         for path in paths

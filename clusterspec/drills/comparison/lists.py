@@ -1,4 +1,4 @@
-"""Whether a page in JSON lists on the copy what it lists on the original."""
+"""Compares the items that a JSON endpoint lists on the restored and the original application."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _NEXT = re.compile(r'<([^>]+)>\s*;\s*rel="?next')
 
 
 def compare(original: Original, gets: tuple[Get, Get], path: str, name: str, date: str) -> Comparison:
-    """name, date: the fields of an item that tell what it is called, and since when. Raises CannotObserve."""
+    """Compare both lists. name, date: the fields with an item's name and creation time. Raises CannotObserve."""
     result = Comparison("items", original.start.words)
     own = _listed(gets[0], path, name, date)
     if isinstance(own, str):
@@ -41,12 +41,12 @@ def compare(original: Original, gets: tuple[Get, Get], path: str, name: str, dat
             (rules.BACKUP_LACKS_ITEMS, f"{are(len(lost), 'item')} missing from {path}: {names}")
         )
     if undated:
-        result.doubts.append(f"{are(len(undated), 'item')} missing from {path} whose “{date}” is no time")
+        result.doubts.append(f"{are(len(undated), 'item')} missing from {path} whose “{date}” is not a timestamp")
     return result
 
 
 def _listed(get: Get, path: str, name: str, date: str) -> dict[str, float | None] | str:
-    """Return the date of each item, by the header Link through all pages; or what is wrong with the answer."""
+    """Return each item's date, following Link pagination headers, or a description of an invalid response."""
     found: dict[str, float | None] = {}
     for _ in range(_MOST_PAGES):
         answer = get(path)
@@ -55,13 +55,13 @@ def _listed(get: Get, path: str, name: str, date: str) -> dict[str, float | None
                 f"the page {path}", "the drill", f"it is refused with the status {answer.status}"
             )
         if answer.status != HTTPStatus.OK:
-            return f"answers with the status {answer.status}"
+            return f"returns HTTP status {answer.status}"
         try:
             found |= {
                 str(item[name]): tables.date_of(item[date]) for item in _items(answer.json(), {name, date})
             }
         except ValueError:
-            return "is no JSON"
+            return "is not JSON"
         if not (link := _NEXT.search(answer.headers.get("link", ""))):
             return found
         following = urlsplit(link[1])

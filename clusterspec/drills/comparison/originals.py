@@ -1,4 +1,4 @@
-"""The running original. A drill never mounts its claim, so it reads through a container that has."""
+"""Reads production data through a running container, because a restore test never mounts the production PVC."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _NO_SHELL = "executable file not found"
 
 @dataclass(frozen=True, slots=True)
 class Mount:
-    """path: in the container. folder: of the claim, from "/". hidden: paths below it at which others are mounted."""
+    """A PVC mount. path: the mount path. folder: the subPath, starting with "/". hidden: nested mount points."""
 
     path: str
     folder: str = "/"
@@ -32,7 +32,7 @@ class Mount:
 
 @dataclass(frozen=True, slots=True)
 class Original:
-    """A container that has the data. start: of the backup, by this container's clock."""
+    """A container with the production data. start: the backup's start time on this container's clock."""
 
     namespace: str
     pod: str
@@ -45,13 +45,13 @@ class Original:
 
 
 def read(drill: Drill, compare: Callable[[Original], T], container: str = "") -> T:
-    """Compare the last copy with its original; once more if its pod is replaced meanwhile.
+    """Compare the latest copy with its original, retrying once in case the pod was replaced.
 
-    container: the name of the one that is preferred.
+    container: the name of the preferred container.
 
     Raises:
         CannotDrill: no running container with a shell has the data.
-        CannotObserve: it cannot be read.
+        CannotObserve: the data cannot be read.
 
     """
     with drill.watched():
@@ -77,7 +77,7 @@ def _find(site: Site, copy: Copy, preferred: str) -> Original:
             for container, mounts in _containers(pod, copy)
         ]
 
-    # Between two pods of a workload there may be none.
+    # During a rollout, a workload may briefly have no pod.
     found = look()
     if not any(ready for *_, ready in found) and (found or _should_run(copy)):
         found = site.wait(
@@ -110,7 +110,7 @@ def _clock(shell: Shell) -> int:
 
 
 def _serves(pod: JsonObject) -> bool:
-    """The pod of a backup may have a copy in place of a file."""
+    """Whether a pod is a live application pod. A backup Job's pod may mount a copy over the real file."""
     return (
         "deletionTimestamp" not in pod["metadata"]
         and part(pod, "status").get("phase") not in {"Succeeded", "Failed"}

@@ -1,4 +1,4 @@
-"""The comparisons that a scenario can ask for. Each raises as `originals.read`, and ValueError for a wrong sentence."""
+"""The comparisons available to scenarios. Each raises as `originals.read`, or ValueError for an invalid step."""
 
 from __future__ import annotations
 
@@ -82,14 +82,14 @@ def _started_server(drill: Drill) -> Server | None:
 
 def _application(drill: Drill) -> Application:
     if not drill.applications:
-        raise ValueError("nothing serves pages: first write `When its application is started on the copy`")
+        raise ValueError("no application is running: first add the step `When its application is started on the copy`")
     if not drill.applications[-1].port:
         raise ValueError(f"{drill.applications[-1].workload} declares no port")
     return drill.applications[-1]
 
 
 def _gets(drill: Drill, original: Original, headers: Mapping[str, str]) -> tuple[Get, Get]:
-    """Return how the original and the copy are asked, each through the API server."""
+    """Return GET functions for the original and the copy. Both connect through the API server."""
     site, running = drill.site, _application(drill)
 
     def get(namespace: str, pod: str, path: str) -> http.Response:
@@ -107,7 +107,7 @@ def _gets(drill: Drill, original: Original, headers: Mapping[str, str]) -> tuple
         return answer
 
     def of_copy(path: str) -> http.Response:
-        # No account is locked by what a copy refuses.
+        # Credentials that the copy rejects cannot lock a real account.
         with refusals.expected():
             return get(site.namespace, running.pod, path)
 
@@ -115,7 +115,7 @@ def _gets(drill: Drill, original: Original, headers: Mapping[str, str]) -> tuple
 
 
 def repositories(drill: Drill, scope: Scope, headers: Mapping[str, str]) -> Comparison:
-    """Compare the Git repositories that the last application serves. headers: have an administrator's credential."""
+    """Compare the Git repositories of the last started application. headers: administrator credentials."""
     running, copied, scope = _application(drill), _files(drill), _with_selection(drill, scope)
     application = drill.site.shell(Place(running.pod, running.container))
     return originals.read(
@@ -128,7 +128,7 @@ def repositories(drill: Drill, scope: Scope, headers: Mapping[str, str]) -> Comp
 
 
 def items(drill: Drill, path: str, name: str, date: str, headers: Mapping[str, str]) -> Comparison:
-    """Compare what a page of the last application lists; see `lists.compare`."""
+    """Compare the items listed by an endpoint of the last started application; see `lists.compare`."""
     running = _application(drill)
     if not path.startswith("/"):
         raise ValueError(f'write the page {path} as "/PATH"')

@@ -1,6 +1,6 @@
-"""Whether the application on a copy serves each Git repository of the original, with its branches and tags.
+"""Checks that the restored application serves every original Git repository with its branches and tags.
 
-The repositories are the bare ones in the claim, "OWNER/NAME.git", as Gitea, Forgejo and Gogs keep and serve them.
+Repositories are discovered as bare "OWNER/NAME.git" directories in the PVC, the layout of Gitea, Forgejo and Gogs.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ _REFUSED = {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}
 
 
 def compare(original: Original, both: Trees, application: Shell, gets: tuple[Get, Get]) -> Comparison:
-    """application: the shell of its container on the copy. gets: of the original, and of the copy."""
+    """Compare the repositories. application: a shell in the restored container. gets: for the original and the copy."""
     result = Comparison("repositories", original.start.words)
     entries = both.original.entries
     folders = [
@@ -51,7 +51,7 @@ def compare(original: Original, both: Trees, application: Shell, gets: tuple[Get
         if not (both.is_excepted(folder) or both.is_excepted(folder.removesuffix(".git")))
     ]
     refs = _refs(both.original, folders)
-    # Only a list that is newer than these commits tells whether they are old.
+    # List the files again: only timestamps read after the refs can prove that the refs predate the backup.
     now = replace(both, original=trees.listed(original.shell, original.mounts, str(original)))
     said = defaultdict[str, list[str]](list)
     served: dict[str, Iterable[str]] = {}
@@ -119,7 +119,7 @@ def _refs(tree: Tree, folders: Iterable[str]) -> Mapping[str, dict[str, tuple[st
 
 
 def _served(name: str, old: Mapping[str, str], gets: tuple[Get, Get]) -> tuple[str, str]:
-    """Return a key of `_WORDS` and a name; "" if the copy serves all that it must."""
+    """Return a key of `_DESCRIPTIONS` and the repository name. The key is "" if the copy serves all expected refs."""
     path = f"/{quote(name)}.git/info/refs?service=git-upload-pack"
     answer = gets[1](path)
     if answer.status in _REFUSED:
@@ -139,7 +139,7 @@ def _served(name: str, old: Mapping[str, str], gets: tuple[Get, Get]) -> tuple[s
 
 
 def _advertised(answer: Response) -> dict[str, str] | None:
-    # An answer that ends after its heading has nothing of Git's, not even the end of an empty list.
+    # A response that stops after the service header has no Git output; even an empty list has a flush packet.
     if answer.status != HTTPStatus.OK or not re.match(r".{4}# service=git-upload-pack\n?0000.", answer.text):
         return None
     return {ref: commit for commit, ref in _ADVERTISED.findall(answer.text)}
@@ -148,7 +148,10 @@ def _advertised(answer: Response) -> dict[str, str] | None:
 def _broken(
     both: Trees, application: Shell, served: Mapping[str, Iterable[str]], result: Comparison
 ) -> list[str]:
-    """A branch is served even if the backup lacks the files of its commit."""
+    """Return the repositories that lack objects only in the copy.
+
+    Git advertises a branch even if objects are missing.
+    """
 
     def failing(shell: Shell, folders: list[str]) -> list[str] | None:
         found: list[str] = []
@@ -164,7 +167,7 @@ def _broken(
     broken = failing(application, [folder for folder, commits in served.items() if [*commits]])
     if broken is None:
         result.doubts.append(
-            "the application's image has no `git`, so the files of the commits are not looked for"
+            "the application's image has no `git`, so the contents of the commits were not checked"
         )
         return []
     in_both = failing(both.original.shell, broken) or []

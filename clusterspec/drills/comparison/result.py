@@ -1,4 +1,4 @@
-"""What a sentence asks to compare, and what has come of it: counts and names, never content."""
+"""The scope and result of a comparison. Results contain counts and names, never the data itself."""
 
 from __future__ import annotations
 
@@ -17,9 +17,10 @@ from clusterspec.text import clean, counted
 
 @dataclass(frozen=True, slots=True)
 class Scope:
-    """What need not be in the copy.
+    """The data that may be absent from the copy.
 
-    excepted: the scenario's patterns. is_strict: only these count. selection: what the backup is told to leave out.
+    excepted: the scenario's exception patterns. is_strict: allow only those exceptions.
+    selection: the backup's configured exclusions.
     """
 
     excepted: tuple[str, ...] = ()
@@ -29,16 +30,16 @@ class Scope:
 
 @dataclass(slots=True)
 class Comparison:
-    """The result of one sentence.
+    """The result of one comparison step.
 
     Attributes:
-        noun: what it counts.
-        start: of the backup, in words.
-        same: how many the copy has.
-        later: how many the original has gained or changed since.
-        losses: each with the words for what is missing.
-        doubts: what may be missing, or could not be compared; a warning.
-        notes: what was left out on purpose.
+        noun: the kind of item compared, such as "files".
+        start: a description of the backup's start time.
+        same: the number of items present in the copy.
+        later: the number of items added or changed after the backup.
+        losses: the rule and message for each data loss.
+        doubts: warnings about data that may be missing or could not be compared.
+        notes: messages about data that was skipped on purpose.
 
     """
 
@@ -60,7 +61,7 @@ class Comparison:
         )
 
     def findings(self, drill: Drill) -> list[Finding]:
-        """Return them as findings of the backup. Raises CannotObserve if there are nothing but doubts."""
+        """Convert the result to findings about the backup. Raises CannotObserve if nothing could be verified."""
         copy = drill.copy
         plan, where = copy.origin.backup.plan, f"the copy of {copy.origin.data.ref}"
         if self.losses:
@@ -84,5 +85,5 @@ class Comparison:
 
 
 def are(count: int, noun: str) -> str:
-    """``1 file is``, ``2 files are``."""
+    """Format a count with its verb: ``1 file is``, ``2 files are``."""
     return f"{counted(count, noun)} {'is' if count == 1 else 'are'}"

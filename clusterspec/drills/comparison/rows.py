@@ -1,4 +1,4 @@
-"""Whether a copy has the rows of its original: which databases belong together, and what their dump leaves out."""
+"""Pairs restored databases with their originals and compares their rows, allowing for dump exclusions."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ from clusterspec.text import listed
 
 
 def of_sqlite(original: Original, both: Trees, file: str = "") -> Comparison:
-    """Compare one file, named as its application has it or from the root of the claim; by default each one."""
+    """Compare all SQLite files, or one file given by its container path or relative to the PVC root."""
     result, entries = Comparison("rows", original.start.words), both.original.entries
     if file:
         paths = [both.original.in_claim(file) if file.startswith("/") else str(PurePosixPath("/", file))]
         if paths[0] not in entries:
-            raise ValueError(f"{original} has no file {file} in this claim")
+            raise ValueError(f"{original} has no file {file} in this PVC")
     else:
         files = (path for path, entry in entries.items() if entry.is_file and not both.is_passing(path))
         paths = sorted(sqlite.among(both.original, (path for path in files if not both.is_excepted(path))))
         if not paths:
             raise ValueError(
-                f"{original} has no file of SQLite in this claim: if it is a server's, start its application first"
+                f"{original} has no SQLite file in this PVC: if the PVC belongs to a database server, start its application first"
             )
     for path in paths:
         sqlite.compare(both, path, result)
@@ -43,7 +43,7 @@ def of_server(
     written = dump.written if dump else 0
     stale_since = written if 0 < written < start.seconds else 0
     if stale_since and not scope.selection.dumps:
-        # Something else has made the dump, and this backup only stores it.
+        # Another job created the dump; this backup only uploads it.
         start, stale_since = starts.assumed(written), 0
     result, excluded = Comparison("rows", start.words), scope.selection.tables
     every = own.databases()
@@ -53,7 +53,7 @@ def of_server(
     for name, name_in_copy in pairs.items():
         theirs = copied.tables(name_in_copy, start.seconds, scope.excepted) if name_in_copy else {}
         if not dump and own.engine == "postgresql":
-            # Its log has each sequence some numbers ahead.
+            # The WAL records sequences ahead of their actual values.
             theirs = {key: replace(table, counter=0) for key, table in theirs.items()}
         ours = {
             key: replace(table, is_excluded=(table.is_excluded and not dump) or tables.fits(key, excluded))
@@ -73,7 +73,7 @@ def of_server(
 def _pairs(
     own: Server, copied: Server, every: list[str], dump: Dump | None, wanted: str
 ) -> Mapping[str, str]:
-    """Return the copy's name for each database that is compared; "" if it lacks it."""
+    """Map each compared database to its name in the copy, or to "" if it is missing."""
     filled = {name: columns.keys() for name in copied.databases() if (columns := copied.columns(name))}
     if dump and not dump.database and len(filled) <= 1:
         # A dump without a name was loaded into the default database.

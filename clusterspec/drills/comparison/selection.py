@@ -1,4 +1,4 @@
-"""What the command of a backup says that it leaves out."""
+"""Extracts file and table exclusions from a backup's command."""
 
 from __future__ import annotations
 
@@ -20,20 +20,20 @@ from clusterspec.jsonobjects import part, parts
 _DUMPS = re.compile(r"\b(?:mysqldump|mariadb-dump|pg_dump|pg_dumpall)\b")
 _TABLE = re.compile(r"(?:--(?:ignore|exclude)-table[a-z-]*[= ]|\s-T\s*)[\"']?([\w.*?-]+)")
 _FILE = re.compile(r"(--exclude(?:-from)?)[= ][\"']?([^\s\"']+)")
-"""As rsync, tar, rclone and Borg have it."""
+"""The exclusion options of rsync, tar, rclone and Borg."""
 _ANYTHING = "*"
 
 
 @dataclass(frozen=True, slots=True)
 class Selection:
-    """What a backup leaves out.
+    """A backup's configured exclusions.
 
     Attributes:
         files: patterns, as in `Copy.excluded`.
         markers: the names of files that exclude their folder.
-        largest_bytes: of a file; 0 without a limit.
-        tables: patterns.
-        dumps: it makes its dump itself.
+        largest_bytes: the maximum file size; 0 without a limit.
+        tables: patterns of excluded tables.
+        dumps: the backup command creates the database dump.
 
     """
 
@@ -45,7 +45,7 @@ class Selection:
 
 
 def of(site: Site, copy: Copy) -> Selection:
-    """Return that of a copy's backup as it is declared now. Raises CannotObserve."""
+    """Return the current exclusions of the backup that a copy came from. Raises CannotObserve."""
     origin = copy.origin
     if origin.backup.tool not in {"CronJob", "K8up"}:
         return Selection(copy.excluded)
@@ -68,7 +68,7 @@ def of(site: Site, copy: Copy) -> Selection:
 
 
 def _of_cron_job(site: Site, origin: Origin) -> tuple[Access, str]:
-    """Return its access, and its commands with their scripts."""
+    """Return a CronJob's storage access and the text of its commands and scripts."""
     pod = template(site.live(origin.backup.plan, origin.snapshot))
     access = accesses.of_cron_job(site, origin)
     command = " ".join(
@@ -86,7 +86,7 @@ def _config_map(site: Site, access: Access, name: str) -> dict[str, str]:
 
 
 def _bytes(size: str) -> int:
-    """A size that only a run would tell may exclude any file."""
+    """Parse a size limit. A limit that is only known at run time could exclude any file, so it counts as 1 byte."""
     said = re.fullmatch(r"(\d+)([bkmgt]?)", size.lower())
     return int(said[1]) * 1024 ** "bkmgt".index(said[2]) if said else 1
 
@@ -107,7 +107,7 @@ def _patterns(site: Site, access: Access, option: str, value: str) -> Iterator[s
 
 
 def _text(site: Site, access: Access, file: str) -> str:
-    """Only a ConfigMap shows a file of patterns. Any other may exclude anything."""
+    """Read an exclusion file from its ConfigMap. A file from any other source is assumed to exclude everything."""
     volumes = {volume["name"]: part(volume, "configMap") for volume in parts(access.spec, "volumes")}
     for mount in parts(access.container, "volumeMounts"):
         if (source := volumes.get(mount["name"])) and PurePosixPath(file).is_relative_to(mount["mountPath"]):
@@ -120,7 +120,7 @@ def _text(site: Site, access: Access, file: str) -> str:
 
 
 def _in_claim(access: Access, pattern: str) -> Iterator[str]:
-    """A pattern may begin above the folder in which the backup has the claim."""
+    """Convert a pattern, which may include parents of the mount path, to patterns within the PVC."""
     if not pattern.startswith("/") or "**" in pattern:
         yield pattern
     names, folder = [*filter(None, pattern.split("/"))], PurePosixPath(access.folder or "/").parts[1:]
@@ -129,5 +129,5 @@ def _in_claim(access: Access, pattern: str) -> Iterator[str]:
         if all(map(fnmatchcase, above, names)):
             yield str(PurePosixPath("/", access.sub_path, *names[len(above) :] or [_ANYTHING]))
     if pattern.startswith("/") and not access.call:
-        # Other tools begin at the folder that they copy.
+        # Tools other than restic anchor patterns at the source directory.
         yield str(PurePosixPath("/", access.sub_path, *names))

@@ -1,6 +1,6 @@
 """Reads the tables of MariaDB, MySQL and PostgreSQL in a read-only session.
 
-Of a row only checksums leave the server, with its serial number and its date. Names travel in hexadecimal.
+Only each row's checksums, serial number and date leave the server. Identifiers are transferred hex-encoded.
 """
 
 from __future__ import annotations
@@ -35,7 +35,11 @@ _DEFERRED = "deferred"
 
 
 class Column(NamedTuple):
-    """is_counted: a counter gives its values. key_position: in the primary index, from 1; 0 if it gives no order."""
+    """A table column.
+
+    is_counted: the column auto-increments. key_position: 1-based position in the primary index; 0 if unusable for
+    ordering.
+    """
 
     name: str
     type: str
@@ -45,7 +49,7 @@ class Column(NamedTuple):
 
 
 class _Selected(NamedTuple):
-    """count: None if the table could not be read. writers: the transaction of each row, by its key."""
+    """The rows read from a table. count: None if unreadable. writers: each row's transaction ID, by key."""
 
     rows: dict[str, Row]
     count: int | None
@@ -62,7 +66,7 @@ def _number(word: str) -> int | None:
 
 @dataclass(frozen=True)
 class Server(ABC):
-    """The server of one container. whose: it in messages."""
+    """The database server in a container. whose: the name to use in messages."""
 
     shell: Shell = field(repr=False)
     whose: str
@@ -72,7 +76,7 @@ class Server(ABC):
     _COLUMNS: ClassVar[str]
     _INDEX_HINT: ClassVar[str] = ""
 
-    def _ask(self, database: str, statements: str, *, may_fail: bool = False) -> list[list[str]]:
+    def _query(self, database: str, statements: str, *, may_fail: bool = False) -> list[list[str]]:
         done = sessions.run_limited(
             self.shell,
             self.engine,
@@ -86,31 +90,31 @@ class Server(ABC):
         lines = done.stdout.splitlines()
         if lines[-1:] != ["end"]:
             raise CannotObserve(
-                "the tables", self.whose, first_line(done.stderr) or "the answer is cut short"
+                "the tables", self.whose, first_line(done.stderr) or "the response is truncated"
             )
         return [line.split("\t") for line in lines[:-1]]
 
     def databases(self) -> list[str]:
-        """Return those of its users. Raises CannotDrill without a client, and CannotObserve; so do the others."""
-        return sorted(_text(name) for (name,) in self._ask("", self._DATABASES))
+        """List the user databases. Like all queries, raises CannotObserve, or CannotDrill if there is no client."""
+        return sorted(_text(name) for (name,) in self._query("", self._DATABASES))
 
     def columns(self, database: str) -> dict[str, list[Column]]:
-        """Return those of each table."""
-        found = defaultdict[str, list[Column]](list)
-        for table, name, kind, is_key, is_counted, position in self._ask(database, self._COLUMNS):
-            found[_text(table)].append(
+        """Return the columns of each table."""
+        by_table = defaultdict[str, list[Column]](list)
+        for table, name, kind, is_key, is_counted, position in self._query(database, self._COLUMNS):
+            by_table[_text(table)].append(
                 Column(_text(name), _text(kind), is_key == "1", is_counted == "1", _number(position) or 0)
             )
-        return found
+        return by_table
 
     def tables(self, database: str, start: float, excepted: Sequence[str] = ()) -> dict[str, Table]:
-        """Return the tables; of the excepted ones nothing is read. start: of the backup, in seconds."""
+        """Read the tables, skipping the rows of excepted ones. start: the backup's start as a Unix timestamp."""
         columns = self.columns(database)
         lines = self._read_rows(
             database, {name: columns[name] for name in columns if not tables.fits(name, excepted)}
         )
         selected = {name: _selected(lines.get(name, ())) for name in columns}
-        found = {
+        by_table = {
             name: Table(
                 tuple(f"{column.name} {column.type}" for column in own),
                 tuple(column.name for column in own if column.is_key),
@@ -120,8 +124,8 @@ class Server(ABC):
             )
             for name, own in columns.items()
         }
-        # After the rows, so that it covers what has changed while they were read.
-        return self._with_ages(database, found, {name: own.writers for name, own in selected.items()}, start)
+        # Read modification times last, so that they include changes made while the rows were read.
+        return self._with_ages(database, by_table, {name: own.writers for name, own in selected.items()}, start)
 
     def _read_rows(
         self, database: str, columns: Mapping[str, Sequence[Column]]
@@ -134,7 +138,7 @@ class Server(ABC):
                 self._select(number, name, columns[name]) for number, name in enumerate(pending)
             )
             deferred: list[str] = []
-            for number, *words in self._ask(database, selects, may_fail=True):
+            for number, *words in self._query(database, selects, may_fail=True):
                 if words[1] == _DEFERRED:
                     deferred.append(pending[int(number)])
                 else:
@@ -153,7 +157,7 @@ class Server(ABC):
             next((self._as_text(column) for column in columns if column.name == dated), "''"),
             self._writer(),
         )
-        index_columns = ", ".join(f"t.{self._quoted(name)}" for name in _list_index_columns(columns))
+        index_columns = ", ".join(f"t.{self._quote_identifier(name)}" for name in _list_index_columns(columns))
         hint, order = (self._INDEX_HINT, f"order by {index_columns}") if index_columns else ("", "")
         source = self._source(table)
         # Every batch reads at least its first table.
@@ -169,7 +173,7 @@ class Server(ABC):
         return "''"
 
     @abstractmethod
-    def _quoted(self, name: str) -> str: ...
+    def _quote_identifier(self, name: str) -> str: ...
     @abstractmethod
     def _source(self, table: str) -> str: ...
     @abstractmethod
@@ -178,9 +182,9 @@ class Server(ABC):
     def _as_text(self, column: Column) -> str: ...
     @abstractmethod
     def _with_ages(
-        self, database: str, found: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
+        self, database: str, by_table: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
     ) -> dict[str, Table]:
-        """Add the counters, and what the engine knows to be older than the start."""
+        """Add auto-increment counters, and mark the data that the engine knows to predate the backup."""
 
 
 def _list_index_columns(columns: Sequence[Column]) -> list[str]:
@@ -200,7 +204,7 @@ def _selected(lines: Sequence[Sequence[str]]) -> _Selected:
 
 
 class MariaDB(Server):
-    """Also MySQL, which otherwise keeps the times of its tables for a day."""
+    """Reads MariaDB and MySQL. The session disables MySQL's one-day cache of table timestamps."""
 
     engine = "mariadb"
     _INDEX_HINT = "force index (primary)"
@@ -228,32 +232,32 @@ select hex(table_name), auto_increment - 1, unix_timestamp(create_time), unix_ti
   engine = 'InnoDB' and create_options not like '%partitioned%'
 from information_schema.tables where table_schema = database()"""
 
-    def _quoted(self, name: str) -> str:
+    def _quote_identifier(self, name: str) -> str:
         return "`" + name.replace("`", "``") + "`"
 
     def _source(self, table: str) -> str:
-        return self._quoted(table)
+        return self._quote_identifier(table)
 
     def _checksum(self, columns: Sequence[Column]) -> str:
-        each = (f"ifnull(sha1(cast(t.{self._quoted(column.name)} as binary)), '')" for column in columns)
+        each = (f"ifnull(sha1(cast(t.{self._quote_identifier(column.name)} as binary)), '')" for column in columns)
         return f"left(sha1(concat_ws(',', {', '.join(each)})), 16)"
 
     def _as_text(self, column: Column) -> str:
-        name = f"t.{self._quoted(column.name)}"
+        name = f"t.{self._quote_identifier(column.name)}"
         value = f"unix_timestamp({name})" if column.type == "timestamp" else name
         return f"left(cast({value} as char), 40)"
 
     def _with_ages(
-        self, database: str, found: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
+        self, database: str, by_table: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
     ) -> dict[str, Table]:
         del writers
-        (_, uptime), (now, keeps_all), *ages = self._ask(database, self._AGES)
+        (_, uptime), (now, keeps_all), *ages = self._query(database, self._AGES)
         remembers = keeps_all == "1" and int(now) - int(uptime) < start
         for name, counter, created, updated, is_innodb in ages:
-            if table := found.get(_text(name)):
+            if table := by_table.get(_text(name)):
                 existed, changed = (_number(created) or start) < start, _number(updated)
                 is_known = existed and is_innodb == "1" and (changed is not None or remembers)
-                found[_text(name)] = replace(
+                by_table[_text(name)] = replace(
                     table,
                     counter=_number(counter) or 0,
                     existed=existed,
@@ -261,7 +265,7 @@ from information_schema.tables where table_schema = database()"""
                     is_unchanged=is_known and (changed or 0) < start - LONG_TRANSACTION_SECONDS,
                     seems_unchanged=is_known and (changed or 0) < start,
                 )
-        return found
+        return by_table
 
 
 _TABLE = "encode(convert_to(n.nspname || '.' || c.relname, 'UTF8'), 'hex')"
@@ -269,11 +273,11 @@ _OWN_TABLES = """
 from pg_class c join pg_namespace n on n.oid = c.relnamespace {}
 where c.relkind = 'r' and c.relpersistence <> 't' and n.nspname not in ('pg_catalog', 'information_schema')
   and not exists (select from pg_depend where classid = c.tableoid and objid = c.oid and deptype = 'e')"""
-"""An extension fills its own tables."""
+"""Selects user tables. Extension tables are skipped because the extension populates them."""
 
 
 class PostgreSQL(Server):
-    """Each row has the number of the transaction that wrote it, and these grow with time."""
+    """Reads PostgreSQL, and dates rows by their transaction IDs (`xmin`), which increase over time."""
 
     engine = "postgresql"
     _SESSION = """
@@ -307,7 +311,7 @@ select 'file', {
     }, extract(epoch from (pg_stat_file(pg_relation_filepath(c.oid), true)).modification)::bigint
 {_OWN_TABLES.format("")} and c.relpersistence = 'p' and pg_relation_size(c.oid) < 2^30"""
 
-    def _quoted(self, name: str) -> str:
+    def _quote_identifier(self, name: str) -> str:
         return '"' + name.replace('"', '""') + '"'
 
     def _source(self, table: str) -> str:
@@ -315,20 +319,20 @@ select 'file', {
 
     def _checksum(self, columns: Sequence[Column]) -> str:
         return (
-            f"left(md5(row({', '.join(f't.{self._quoted(column.name)}' for column in columns)})::text), 16)"
+            f"left(md5(row({', '.join(f't.{self._quote_identifier(column.name)}' for column in columns)})::text), 16)"
         )
 
     def _as_text(self, column: Column) -> str:
-        return f"left(regexp_replace(t.{self._quoted(column.name)}::text, '[^ -~]', '', 'g'), 40)"
+        return f"left(regexp_replace(t.{self._quote_identifier(column.name)}::text, '[^ -~]', '', 'g'), 40)"
 
     def _writer(self) -> str:
         return "t.xmin::text"
 
     def _with_ages(
-        self, database: str, found: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
+        self, database: str, by_table: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
     ) -> dict[str, Table]:
         said = defaultdict[str, dict[str, list[str]]](dict)
-        for kind, first, *words in self._ask(database, self._AGES, may_fail=True):
+        for kind, first, *words in self._query(database, self._AGES, may_fail=True):
             said[kind][first if kind == "checkpoint" else _text(first)] = words
         written = {name: int(seconds) for name, (seconds,) in said["file"].items() if seconds}
         flushed, horizon = _checkpoint(said["checkpoint"], start)
@@ -341,29 +345,29 @@ select 'file', {
                 * is_quiet
             )
 
-        horizon = max((horizon, *(newest_on_disk(name, start - LONG_TRANSACTION_SECONDS) for name in found)))
-        for name, table in found.items():
+        horizon = max((horizon, *(newest_on_disk(name, start - LONG_TRANSACTION_SECONDS) for name in by_table)))
+        for name, table in by_table.items():
             if name not in said["table"]:
                 continue
             position, creator, persistence = said["table"][name]
             own = max(horizon, newest_on_disk(name, start))
-            found[name] = replace(
+            by_table[name] = replace(
                 table,
                 rows={key: row._replace(is_old=writers[name][key] < own) for key, row in table.rows.items()},
                 counter=_number(said["counter"].get(name, [""])[0]) or 0,
                 position=int(position),
                 existed=int(creator) < own,
-                # No copy of the files has the rows of an unlogged table.
+                # A physical backup never contains the rows of an unlogged table.
                 is_excluded=persistence == "u",
             )
-        return found
+        return by_table
 
 
 def _checkpoint(said: Mapping[str, Sequence[str]], start: float) -> tuple[int, int]:
-    """Return the transactions below which all have ended and are on disk: by now, and by the start; 0 if unknown."""
+    """Return the transaction IDs below which all are finished and flushed: now, and at backup start; 0 if unknown."""
     for following, (oldest_open, seconds) in said.items():
         epoch, _, number = following.partition(":")
-        # Later the numbers have begun anew.
+        # In later epochs, transaction IDs have wrapped around.
         if epoch == "0":
             flushed = int(oldest_open) or int(number)
             return flushed, flushed if int(seconds) < start else 0

@@ -1,6 +1,6 @@
-"""Reads the SQLite files of both sides, in this process' memory.
+"""Compares SQLite files by loading the original and the copy into this process's memory.
 
-Few images have `sqlite3`, and a client that opens the original would write beside it.
+Few images include `sqlite3`, and opening the original with a client would create files next to it.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ head -c 1 "$1-journal" 2>/dev/null | tr -d '\\0' | wc -c; echo :
 [ "$before" = "$(marks "$1")" ] || exit 3
 stat -c %Y "$1" "$1-wal" 2>/dev/null; true
 """
-"""The file and its log fit together if no checkpoint has changed the first, or restarted the second."""
+"""Fetches a database and its WAL. They are consistent unless a checkpoint changed the file or restarted the WAL."""
 _VERSIONS, _WITH_LOG, _WITHOUT_LOG = slice(18, 20), b"\2\2", b"\1\1"
 _LOG_HEADER, _FRAME_HEADER = struct.Struct(">4I8s2I"), struct.Struct(">2I8s2I")
 _LOG_MAGIC = 0x377F0682
@@ -49,9 +49,9 @@ class _Unread(Exception):
 
 @dataclass(frozen=True, slots=True)
 class _Fetched:
-    """A file, and its log if it has one.
+    """A database file and its WAL, if any.
 
-    times: the mtime of the file, and that of a log with content. is_amid_write: it has the journal of a transaction.
+    times: the mtimes of the file and of a non-empty WAL. is_amid_write: an active rollback journal exists.
     """
 
     file: bytes = field(repr=False)
@@ -61,7 +61,7 @@ class _Fetched:
 
 
 def among(tree: Tree, paths: Iterable[str]) -> set[str]:
-    """Return those of these files that are databases."""
+    """Return the paths that are SQLite databases."""
     sized = (
         path for path in paths if tree.entries[path].size and not tree.entries[path].size % _SMALLEST_PAGE
     )
@@ -73,7 +73,7 @@ def compare(both: Trees, path: str, result: Comparison) -> None:
     name = both.shown(path)
     if path not in both.copy.entries:
         if both.is_excluded(path):
-            result.doubts.append(f"{name} is missing, which the backup is told to exclude")
+            result.doubts.append(f"{name} is missing because the backup is configured to exclude it")
         elif both.predates(path):
             result.losses.append(
                 (rules.BACKUP_LACKS_FILES, f"{name} is missing, which the original already had")
@@ -126,10 +126,10 @@ def _fetch(tree: Tree, path: str) -> _Fetched:
             file, log = _unpacked(packed), _unpacked(packed_log) if packed_log else None
         except (ValueError, zlib.error):
             continue
-        # An empty log is made by a mere reader. One that has gone meanwhile has changed the file.
+        # Readers also create empty WALs. A WAL that disappeared meanwhile was checkpointed into the file.
         if len(mtimes := times.split()[: 1 + bool(log)]) > bool(log):
             return _Fetched(file, log, tuple(map(int, mtimes)), journal.strip() != "0")
-    raise _Unread("it cannot be read, or is written without a pause")
+    raise _Unread("it cannot be read, or is written continuously")
 
 
 def with_log(content: bytes, log: bytes) -> bytes:
@@ -148,7 +148,7 @@ def with_log(content: bytes, log: bytes) -> bytes:
 
 
 def _transactions(log: bytes) -> Iterator[tuple[int, list[tuple[int, bytes]]]]:
-    """Yield the size in pages after each, and the pages that it has written."""
+    """Yield the database size in pages and the written pages for each committed transaction."""
     if len(log) < _LOG_HEADER.size:
         return
     magic, _, page_size, _, salt, *stated = _LOG_HEADER.unpack_from(log)
@@ -177,7 +177,7 @@ def _transactions(log: bytes) -> Iterator[tuple[int, list[tuple[int, bytes]]]]:
 
 
 def _tables(content: bytes) -> dict[str, Table] | None:
-    """Return None for a damaged database."""
+    """Read all tables; return None if the database is corrupt."""
     with contextlib.closing(sqlite3.connect(":memory:")) as database:
         database.text_factory = lambda text: text.decode(errors="backslashreplace")
         try:
@@ -215,7 +215,7 @@ def _table(database: sqlite3.Connection, name: str, definition: str) -> Table:
     columns = (_checksum(definition.partition("(")[2]), *names)
     key = [names.index(column) for column, _, place in sorted(described, key=lambda one: one[2]) if place]
     is_counted = len(key) == 1 and described[key[0]][1].lower() == "integer"
-    # Without the keyword, a number is given again, and is often the application's own.
+    # Without AUTOINCREMENT, IDs are reused and are often assigned by the application.
     is_counted = is_counted and "autoincrement" in definition.lower()
     dated = tables.date_column(names) if key else ""
     # By name, as in `user_id`: many applications, such as Gitea, declare no foreign keys.

@@ -1,4 +1,4 @@
-"""When a backup began. A store has only the time of its upload, and a dump or a snapshot of the volume comes first."""
+"""Determines when a backup started. Storage only records the upload, which follows the dump or volume snapshot."""
 
 from __future__ import annotations
 
@@ -11,20 +11,23 @@ from clusterspec.health.backups.objects import time_at
 from clusterspec.text import moment
 
 MARGIN_SECONDS = 5
-"""By which the clocks of a cluster may differ."""
+"""Allowed clock skew within a cluster."""
 _ASSUMED_HOURS = 6
-"""How long before its upload a run may have begun, if no object tells."""
+"""Assumed time between a backup's start and its upload if no object records the start."""
 
 
 @dataclass(frozen=True, slots=True)
 class Start:
-    """seconds: since 1970; what is older must be in the copy. words: complete "the backup began"."""
+    """A backup's start time.
+
+    seconds: a Unix timestamp; older data must be in the copy. words: text that follows "the backup began".
+    """
 
     seconds: float
     words: str
 
     def earlier(self, seconds: float) -> Start:
-        """Return it for a clock that is so much behind."""
+        """Return the start time on a clock that is behind by this many seconds."""
         return Start(self.seconds - max(seconds, 0), self.words)
 
 
@@ -38,13 +41,13 @@ def _shown(seconds: float) -> str:
 
 
 def at(seconds: float, note: str = "") -> Start:
-    """Return a start that is known."""
+    """Return a known start time, less the allowed clock skew."""
     return Start(seconds - MARGIN_SECONDS, f"at {_shown(seconds)}{note}")
 
 
 def assumed(written: float) -> Start:
-    """Return the start of a backup of which only a later time is known."""
-    words = f"before {_shown(written)}, and since no run tells when, {_ASSUMED_HOURS} hours are assumed"
+    """Estimate a backup's start from the time it was written."""
+    words = f"before {_shown(written)} (no start time is recorded, so {_ASSUMED_HOURS} hours are assumed)"
     return Start(written - _ASSUMED_HOURS * 3600, words)
 
 
@@ -55,7 +58,7 @@ def _runs(copy: Copy) -> Iterator[tuple[float, float]]:
         if copied.data == origin.data.ref and copied.run != backup.plan:
             yield _seconds(copied.started), _seconds(copied.ended)
     yield from ((_seconds(run.started), _seconds(run.ended)) for run in backup.succeeded)
-    # Its Job may have been deleted.
+    # Also use the CronJob's status, because the Job may have been deleted.
     scheduled = _seconds(time_at(origin.snapshot.get(backup.plan), "status.lastScheduleTime"))
     if backup.tool == "CronJob" and 0 < scheduled <= _seconds(backup.last_success):
         yield scheduled, _seconds(backup.last_success)
@@ -70,11 +73,11 @@ def of(copy: Copy) -> Start:
     last = runs[-1][0] if runs else 0
     if not taken:
         if not (last or backup.last_success):
-            raise CannotDrill(f"no run of {backup.plan} tells when its backup began")
+            raise CannotDrill(f"no run of {backup.plan} records when the backup started")
         return at(last) if last else assumed(_seconds(backup.last_success))
-    # A Job that succeeds and stores nothing answers for all that it should have stored.
+    # If a Job succeeded without storing anything, expect all the data that it should have stored.
     if backup.tool == "CronJob" and not copy.origin.path and last > taken + MARGIN_SECONDS:
-        return at(last, f", and has succeeded, but the newest copy in its store is of {copy.taken}")
+        return at(last, f" and succeeded, but the newest stored backup is from {copy.taken}")
     runs += ((_seconds(run.started), taken) for run in backup.under_way)
     spanning = [
         started

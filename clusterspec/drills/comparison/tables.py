@@ -1,15 +1,15 @@
-"""Which rows a copy has lost, whatever the engine.
+"""Determines which rows a backup has lost, for any database engine.
 
-Few rows tell their age for certain. A missing one is lost if its engine knows that it is old, or by two of these signs,
-each of which alone has a harmless cause:
+The age of a row is rarely certain. A missing row counts as lost if the engine knows that it predates the backup,
+or if two of these indicators apply. Each indicator alone has a harmless explanation:
 
-* its own date is before the backup; but an import brings old dates
-* the copy had already counted its number; but a transaction may have been open
-* the copy's table is empty; but the first row may be new. With a date this is no second sign: see the import
-* the table's last transaction began before the backup; but it may have ended after it
-* the copy was last written before the backup, and before that date; but an idle database is too
+* the row is dated before the backup (imported rows have old dates)
+* the restored auto-increment counter is past the row's ID (a transaction may have been open)
+* the restored table is empty (the first row may be new); because of imports, an old date does not confirm this
+* the table's last transaction began before the backup (it may have committed afterwards)
+* the copy was last written before both the backup and the row's date (the database may have been idle)
 
-A missing row without any sign of its age is newer than the backup if it refers to a row that is.
+A missing row of unknown age counts as newer than the backup if it references a newer row.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from clusterspec.drills.comparison.result import Comparison, Scope
 from clusterspec.text import counted, listed
 
 MOST_ROWS = 50_000
-"""Of each table, by the order of its key."""
+"""Maximum number of rows read per table, in primary key order."""
 MAX_COUNTED_ROWS = 1_000_000
 """A database server stops counting a table here."""
 LONG_TRANSACTION_SECONDS = 3600
@@ -41,9 +41,10 @@ _WESTMOST_SECONDS = 12 * 3600
 
 
 class Row(NamedTuple):
-    """content: a checksum. number: its key, if a counter gives that. is_old: the engine knows it to be.
+    """A row's fingerprint.
 
-    parents: the table and the number of each row that it refers to.
+    content: a checksum. number: the auto-increment key, if any. is_old: the engine knows that the row predates the
+    backup. parents: the table and ID of each referenced row.
     """
 
     content: str
@@ -55,19 +56,19 @@ class Row(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """What was read of one.
+    """The schema and row fingerprints of a table.
 
     Attributes:
-        columns: their names and types.
-        key: the columns of its primary key.
-        rows: by a checksum of their key, or else of their content.
-        count: of its rows, on a server at most `MAX_COUNTED_ROWS`; None if it could not be read.
-        counter: the last number that it has given.
-        position: grows with each table that is created.
-        existed: the engine knows that it is older than the backup.
-        is_unchanged: likewise all its rows.
-        seems_unchanged: likewise, unless its last transaction was still open when the backup began.
-        is_excluded: the backup is told to leave out its rows.
+        columns: the column names and types.
+        key: the primary key columns.
+        rows: the rows, indexed by a checksum of their key, or of their content if there is no key.
+        count: the row count, capped at `MAX_COUNTED_ROWS` on a server; None if the table is unreadable.
+        counter: the last auto-increment value.
+        position: increases in the order of table creation.
+        existed: the engine knows that the table predates the backup.
+        is_unchanged: the engine knows that all rows predate the backup.
+        seems_unchanged: all rows predate the backup, unless a transaction was open when the backup began.
+        is_excluded: the backup is configured to exclude the rows.
         is_sample: the rows are an arbitrary subset, because the table is large and no primary index orders it.
 
     """
@@ -87,14 +88,14 @@ class Table:
 
 @dataclass(frozen=True, slots=True)
 class Databases:
-    """The tables of both sides, by their names.
+    """The tables of an original database and its copy, by name.
 
     Attributes:
-        name: in messages.
-        start: of the backup, in seconds.
-        stale_since: when the copy was last written, if that was before and may be wrong; otherwise 0.
-        has_one_writer: a number is never given before a lower one is committed, and a counter is part of the copy.
-        hint: what may explain a loss.
+        name: the name to use in messages.
+        start: the backup's start as a Unix timestamp.
+        stale_since: the copy's last write time if it is suspiciously earlier than the backup; otherwise 0.
+        has_one_writer: IDs are committed in ascending order, and the copy includes the counters.
+        hint: a possible cause of data loss.
 
     """
 
@@ -108,13 +109,13 @@ class Databases:
 
 
 def date_column(columns: Iterable[str]) -> str:
-    """Return the one that tells when a row was created, or else changed; "" if none does."""
+    """Return the column with a row's creation time, or else its modification time; "" if there is neither."""
     names = [*columns]
     return next((name for pattern in _DATES for name in names if pattern.fullmatch(name)), "")
 
 
 def date_of(value: object) -> float | None:
-    """Return the latest time, in seconds, that a value may stand for; None if it is no time."""
+    """Return the latest Unix timestamp that a value could represent; None if it is not a time."""
     try:
         number = float(str(value))
     except ValueError:
@@ -137,7 +138,7 @@ def fits(table: str, patterns: Iterable[str]) -> bool:
 
 @dataclass(slots=True)
 class _Verdict:
-    """What has become of the rows of one table. is_lost: the table itself."""
+    """A table's row counts by outcome. is_lost: the whole table is missing."""
 
     same: int = 0
     later: int = 0
@@ -176,13 +177,13 @@ def compare(both: Databases, scope: Scope, result: Comparison) -> None:
 
 
 _WORDS = {
-    "lost": "lacks what the original already had:",
-    "different": "has other values than the original already had in",
+    "lost": "lacks data that predates the backup:",
+    "different": "differs from data that predates the backup in",
     "undecided": "has missing or different rows that may be newer than the backup:",
-    "excluded": "lacks what the backup is told to exclude:",
+    "excluded": "lacks data that the backup is configured to exclude:",
     "unread": "is not compared in tables that cannot be read within the query limits, or have another key now:",
     "sampled": f"is not fully compared in tables with more than {MOST_ROWS:,} rows and no usable primary key:",
-    "excepted": "is not compared in the excepted",
+    "excepted": "is not compared in the excepted tables",
     "passing": "is not compared in the caches, locks and sessions",
     "cut": f"is compared in only the first {MOST_ROWS:,} rows of",
 }
@@ -220,7 +221,7 @@ def _is_dated_before(row: Row, seconds: float) -> bool:
 
 
 def _is_stale(both: Databases, missing: Sequence[Row]) -> bool:
-    """A date from before the copy was written shows that this table's dates are not those of its inserts."""
+    """Whether a stale copy explains the missing rows. Dates before its last write cannot be insertion times."""
     before = both.stale_since - LONG_TRANSACTION_SECONDS
     return bool(both.stale_since) and not any(_is_dated_before(row, before) for row in missing)
 
@@ -269,7 +270,7 @@ def _highest(table: Table) -> int:
 def _judge_missing(
     both: Databases, table: Table, copied: Table, missing: Sequence[Row], verdict: _Verdict
 ) -> None:
-    if table.counter < copied.counter:  # it has begun anew, as after TRUNCATE
+    if table.counter < copied.counter:  # the counter was reset, as after TRUNCATE
         missing = [row._replace(number=None) for row in missing]
     highest = _highest(copied)
     is_stale, counter = _is_stale(both, missing), max(copied.counter, highest)

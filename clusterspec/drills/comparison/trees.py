@@ -1,7 +1,7 @@
-"""The files of an original and of its copy, and which of them are older than the backup.
+"""Lists original and restored files, and determines which files predate the backup.
 
-Paths begin at the root of the claim, with "/". No single time of a file will do: `cp -p` and uploads set its mtime,
-`fsGroup` renews every ctime at each mount, and neither changes when a folder above it is renamed.
+Paths start with "/" at the PVC root. No single timestamp is reliable: `cp -p` and uploads set the mtime, `fsGroup`
+updates every ctime on each mount, and neither changes when a parent directory is renamed.
 """
 
 from __future__ import annotations
@@ -32,14 +32,14 @@ _ENTRY = re.compile(r"(-?\d+) (-?\d+) (\d+) ([0-9a-f]+) (/.*)")
 _GONE_MEANWHILE = re.compile(r"No such file|Stale file handle")
 _PASSING_FOLDERS = ("cache", "caches", ".cache", "tmp", "temp", ".tmp", "sessions", "locks")
 _PASSING_FILES = ("*.lock", "lock", ".lock", "*.pid", "*.tmp", ".nfs*", "*-wal", "*-shm", "*-journal")
-"""The logs of SQLite are compared by the rows that they hold."""
+"""Ephemeral files. SQLite WALs and journals are covered by the row comparison."""
 _FIXED_TIMES = 10**9
 """Reproducible packages give all their files one mtime, long before this."""
 _CACHE_MARK = "CACHEDIR.TAG"
 
 
 class Entry(NamedTuple):
-    """What `stat` says. Times are seconds since 1970."""
+    """A file's `stat` result, with Unix timestamps."""
 
     ctime: int
     mtime: int
@@ -48,18 +48,18 @@ class Entry(NamedTuple):
 
     @property
     def is_folder(self) -> bool:
-        """Whether it is one."""
+        """Whether the entry is a directory."""
         return stat.S_ISDIR(self.mode)
 
     @property
     def is_file(self) -> bool:
-        """Whether it is a regular one."""
+        """Whether the entry is a regular file."""
         return stat.S_ISREG(self.mode)
 
 
 @dataclass(frozen=True, slots=True)
 class Tree:
-    """The files of a claim as one container has them. unread: how many folders it may not list."""
+    """A PVC's files as seen from a container. unread: the number of directories that could not be listed."""
 
     shell: Shell = field(repr=False)
     mounts: tuple[Mount, ...]
@@ -67,16 +67,16 @@ class Tree:
     unread: int = 0
 
     def there(self, path: str) -> str:
-        """Return the container's name for a path."""
+        """Convert a PVC path to a container path."""
         mount = next(mount for mount in self.mounts if PurePosixPath(path).is_relative_to(mount.folder))
         return str(PurePosixPath(mount.path, PurePosixPath(path).relative_to(mount.folder)))
 
     def in_claim(self, name: str) -> str:
-        """Return the path of what the container has under a name; "" if that is not in the claim."""
+        """Convert a container path to a PVC path; return "" if it is outside the PVC."""
         return _in_claim(self.mounts, name)
 
     def each(self, script: str, paths: Iterable[str]) -> str:
-        """Return what a script prints that has these files as its arguments."""
+        """Run a script with these files as arguments and return its output."""
         names = "".join(f"{self.there(path)}\0" for path in paths)
         return self.shell('xargs -0 sh -c "$1" sh', script, stdin=names).stdout if names else ""
 
@@ -93,7 +93,7 @@ def _is_below(name: str, folder: str) -> bool:
 
 
 def listed(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
-    """List a claim. Raises CannotDrill without the programs, and CannotObserve."""
+    """List a PVC's files. Raises CannotObserve, or CannotDrill if `find` or `stat` is missing."""
     done = shell(_LIST, *(mount.path for mount in mounts))
     if done.returncode == NO_PROGRAM:
         raise CannotDrill(f"the image of {whose} lacks `find` or `stat`, so its files cannot be compared")
@@ -111,7 +111,7 @@ def listed(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
 
 
 def fits(path: str, patterns: Iterable[str]) -> bool:
-    """Whether a path, or a folder above it, has one of the patterns of `Copy.excluded`."""
+    """Whether a path or one of its parents matches a pattern in the syntax of `Copy.excluded`."""
     for written in patterns:
         pattern = written.rstrip("/").removeprefix("./").replace("**/", "*")
         pattern = pattern if pattern.startswith(("/", "*")) else f"*/{pattern}"
@@ -121,14 +121,14 @@ def fits(path: str, patterns: Iterable[str]) -> bool:
 
 
 def above(path: str) -> Iterator[str]:
-    """Yield the folders of a path, the nearest first, without the root."""
+    """Yield a path's parent directories, nearest first, without the root."""
     while (path := posixpath.dirname(path)) != "/":
         yield path
 
 
 @dataclass(frozen=True)
 class Trees:
-    """Both sides. start: of the backup, in seconds."""
+    """The original and restored file trees. start: the backup's start as a Unix timestamp."""
 
     original: Tree
     copy: Tree
@@ -136,12 +136,12 @@ class Trees:
     scope: Scope = field(default_factory=Scope)
 
     def shown(self, path: str) -> str:
-        """Return a path as the application has it."""
+        """Return a path as the application sees it."""
         is_mounted = any(PurePosixPath(path).is_relative_to(mount.folder) for mount in self.original.mounts)
         return self.original.there(path) if is_mounted else path
 
     def is_excepted(self, path: str) -> bool:
-        """Whether the scenario names it."""
+        """Whether the scenario lists the path as an exception."""
         return fits(path, self._excepted)
 
     @cached_property
@@ -149,7 +149,7 @@ class Trees:
         return [self.original.in_claim(pattern) or pattern for pattern in self.scope.excepted]
 
     def is_passing(self, path: str) -> bool:
-        """Whether it is a cache, a lock or a session."""
+        """Whether the path is a cache, lock or session file."""
         name = posixpath.basename(path).lower()
         return any(fnmatchcase(name, pattern) for pattern in _PASSING_FILES) or any(
             posixpath.basename(folder).lower() in _PASSING_FOLDERS
@@ -158,7 +158,7 @@ class Trees:
         )
 
     def is_excluded(self, path: str) -> bool:
-        """Whether the backup is told to leave it out, and the scenario allows that."""
+        """Whether the backup excludes the path and the scenario allows exclusions."""
         return not self.scope.is_strict and self._is_left_out(path)
 
     def _is_left_out(self, path: str) -> bool:
@@ -176,11 +176,11 @@ class Trees:
         return all(map(self._was_in_its_folder, (path, *above(path)))) and not self._has_moved(path)
 
     def is_unchanged(self, path: str) -> bool:
-        """Whether a file also had its present content then."""
+        """Whether a file already had its current content when the backup began."""
         own, copied = self.original.entries[path], self.copy.entries.get(path)
         if own.ctime < self.start:
             return self.predates(path)
-        # `fsGroup` touches its folder too, which `cp -p` onto it does not.
+        # `fsGroup` also updates the parent directory's ctime; overwriting the file with `cp -p` does not.
         folder = self.original.entries.get(posixpath.dirname(path), own)
         is_touched = folder.ctime >= self.start and self._is_quiet(posixpath.dirname(path))
         has_its_time = copied is not None and _FIXED_TIMES < own.mtime == copied.mtime < self.start
@@ -188,16 +188,19 @@ class Trees:
 
     def _was_in_its_folder(self, path: str) -> bool:
         own = self.original.entries.get(path)
-        # What lies above a mounted folder is not seen.
+        # Directories above a mounted subPath are not visible.
         if own is None or own.ctime < self.start or self._is_quiet(posixpath.dirname(path)):
             return True
         if not own.is_folder:
             return False
-        # A rename renews only the ctime. What it has brought is then elsewhere in the copy, unless that was left out.
+        # A rename updates only the ctime. The copy then has the files under the old name, unless they were excluded.
         return path in self.copy.entries or (own.ctime == own.mtime and not self._leaves_out_folders)
 
     def _is_quiet(self, folder: str) -> bool:
-        """Whether no name has been added to it. `rsync` sets the mtime of a folder too, but hardly to what it was."""
+        """Whether a directory has gained no entries since the backup.
+
+        `rsync` can set its mtime, but rarely to the old value.
+        """
         own, copied = self.original.entries.get(folder), self.copy.entries.get(folder)
         if own is None or own.mtime >= self.start:
             return False
@@ -236,7 +239,7 @@ class Trees:
 
     @cached_property
     def _vanished(self) -> Mapping[str, list[Entry]]:
-        """By their names, the files that the original no longer has where the copy has them."""
+        """The files that exist only in the copy, by base name."""
         found: dict[str, list[Entry]] = {}
         for path, entry in self.copy.entries.items():
             if not entry.is_folder and path not in self.original.entries:
@@ -245,7 +248,7 @@ class Trees:
 
 
 def of(original: Original, files: Files, reader: Shell, scope: Scope) -> Trees:
-    """List both sides; reader: the shell of the copy's files. Raises as `listed`."""
+    """List both file trees. reader: a shell with access to the restored files. Raises as `listed`."""
     copied = listed(reader, [Mount(files.folder, str(PurePosixPath("/", files.sub_path)))], "the drill's pod")
     if copied.unread:
         raise CannotObserve("the files of the copy", "the drill's pod", "some of them cannot be listed")
