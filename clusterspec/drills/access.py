@@ -57,11 +57,13 @@ class Access:
     @property
     def stores(self) -> list[str]:
         """The mount paths of PVCs, network shares and hostPath volumes."""
-        lasting = {
+        persistent_volumes = {
             volume["name"] for volume in parts(self.spec, "volumes") if not pods.settings_volume(volume)
         }
         return [
-            mount["mountPath"] for mount in parts(self.container, "volumeMounts") if mount["name"] in lasting
+            mount["mountPath"]
+            for mount in parts(self.container, "volumeMounts")
+            if mount["name"] in persistent_volumes
         ]
 
 
@@ -76,14 +78,14 @@ def of_cron_job(site: Site, origin: Origin) -> Access:
         if Ref(CLAIM, plan.namespace, part(volume, "persistentVolumeClaim").get("claimName", ""))
         in origin.data.claims
     }
-    found: list[Access] = []
-    for member in containers({"spec": spec}):
-        mounts = parts(member, "volumeMounts")
+    candidates: list[Access] = []
+    for container in containers({"spec": spec}):
+        mounts = parts(container, "volumeMounts")
         source = next((mount for mount in mounts if mount["name"] in sources), dict[str, str]())
         folder, part_of_claim = source.get("mountPath", ""), source.get("subPath", "")
-        own = {
-            **member,
-            "env": [_with_namespace(env, plan.namespace) for env in parts(member, "env")],
+        tool_container = {
+            **container,
+            "env": [_with_namespace(env, plan.namespace) for env in parts(container, "env")],
             "volumeMounts": [
                 mount
                 for mount in mounts
@@ -92,16 +94,18 @@ def of_cron_job(site: Site, origin: Origin) -> Access:
             ],
         }
         # The image's entrypoint may run restic.
-        is_restic = "restic" in member["image"] or any(
-            env["name"] == "RESTIC_REPOSITORY" for env in own["env"]
+        is_restic = "restic" in container["image"] or any(
+            env["name"] == "RESTIC_REPOSITORY" for env in tool_container["env"]
         )
-        calls = _calls(site, plan.namespace, spec, member) or [Call() if is_restic else None]
-        found += (
-            Access(plan.namespace, spec, own, call, folder, part_of_claim, f"{plan.name}-", metadata)
+        calls = _find_restic_calls(site, plan.namespace, spec, container) or [Call() if is_restic else None]
+        candidates += (
+            Access(
+                plan.namespace, spec, tool_container, call, folder, part_of_claim, f"{plan.name}-", metadata
+            )
             for call in calls
         )
     # A CronJob may back up several PVCs with separate restic invocations.
-    return max(found, key=lambda access: (bool(access.call), _reads_source(access), bool(access.folder)))
+    return max(candidates, key=lambda access: (bool(access.call), _reads_source(access), bool(access.folder)))
 
 
 def _with_namespace(env: JsonObject, namespace: str) -> JsonObject:
@@ -123,9 +127,9 @@ def _reads_source(access: Access) -> bool:
     )
 
 
-def _calls(site: Site, namespace: str, spec: JsonObject, member: JsonObject) -> list[Call]:
-    command: Sequence[str] = [*member.get("command", ()), *member.get("args", ())]
-    mounted = {mount["name"] for mount in parts(member, "volumeMounts")}
+def _find_restic_calls(site: Site, namespace: str, spec: JsonObject, container: JsonObject) -> list[Call]:
+    command: Sequence[str] = [*container.get("command", ()), *container.get("args", ())]
+    mounted = {mount["name"] for mount in parts(container, "volumeMounts")}
     texts = [
         text
         for volume in parts(spec, "volumes")
@@ -133,7 +137,9 @@ def _calls(site: Site, namespace: str, spec: JsonObject, member: JsonObject) -> 
         for key, text in part(site.get(Ref("ConfigMap", namespace, name)) or {}, "data").items()
         if key in " ".join(command) or len(part(volume, "configMap").get("items", ())) == 1
     ]
-    return scripts.calls(command, texts, is_restic="command" not in member and "restic" in member["image"])
+    return scripts.calls(
+        command, texts, is_restic="command" not in container and "restic" in container["image"]
+    )
 
 
 def volumes(site: Site, origin: Origin, access: Access) -> tuple[list[JsonObject], JsonObject]:
@@ -144,27 +150,29 @@ def volumes(site: Site, origin: Origin, access: Access) -> tuple[list[JsonObject
 
     """
     mounted = {mount["name"] for mount in parts(access.container, "volumeMounts")}
-    found: list[JsonObject] = []
-    demanded: JsonObject = {}
+    pod_volumes: list[JsonObject] = []
+    placement: JsonObject = {}
     for volume in (volume for volume in parts(access.spec, "volumes") if volume["name"] in mounted):
         if settings := pods.settings_volume(volume):
-            found.append(settings)
+            pod_volumes.append(settings)
         elif "ephemeral" in volume or "cache" in volume["name"]:
-            found.append({"name": volume["name"], "emptyDir": {}})
+            pod_volumes.append({"name": volume["name"], "emptyDir": {}})
         else:
-            source, nodes = _shared(site, origin, access, volume)
-            found.append({"name": volume["name"], **source})
-            demanded |= nodes
-    return found, demanded
+            source, nodes = _resolve_shared_volume(site, origin, access, volume)
+            pod_volumes.append({"name": volume["name"], **source})
+            placement |= nodes
+    return pod_volumes, placement
 
 
-def _shared(site: Site, origin: Origin, access: Access, volume: JsonObject) -> tuple[JsonObject, JsonObject]:
+def _resolve_shared_volume(
+    site: Site, origin: Origin, access: Access, volume: JsonObject
+) -> tuple[JsonObject, JsonObject]:
     """Return a volume source and node placement that mount an NFS share or host directory without its PVC."""
-    spec, what = volume, f"its volume {volume['name']}"
+    spec, description = volume, f"its volume {volume['name']}"
     if name := part(volume, "persistentVolumeClaim").get("claimName"):
         claim = Ref(CLAIM, access.namespace, name)
         bound = Ref("PersistentVolume", "", part(site.get(claim) or {}, "spec").get("volumeName", ""))
-        spec, what = part(site.get(bound) or {}, "spec") if bound.name else {}, str(claim)
+        spec, description = part(site.get(bound) or {}, "spec") if bound.name else {}, str(claim)
     if share := part(spec, "nfs"):
         return {"nfs": {**share, "readOnly": True}}, {}
     if part(spec, "csi").get("driver") == "nfs.csi.k8s.io":
@@ -172,11 +180,15 @@ def _shared(site: Site, origin: Origin, access: Access, volume: JsonObject) -> t
         path = PurePosixPath("/", attributes.get("share", ""), attributes.get("subdir", "").lstrip("/"))
         return {"nfs": {"server": attributes.get("server"), "path": str(path), "readOnly": True}}, {}
     if folder := part(spec, "hostPath") or part(spec, "local"):
-        return {"hostPath": {"path": folder["path"], "type": "Directory"}}, _node_of(origin, access, spec)
-    raise CannotDrill(f"{origin.backup.plan} needs {what}, which a pod in another namespace cannot mount")
+        return {"hostPath": {"path": folder["path"], "type": "Directory"}}, _get_volume_placement(
+            origin, access, spec
+        )
+    raise CannotDrill(
+        f"{origin.backup.plan} needs {description}, which a pod in another namespace cannot mount"
+    )
 
 
-def _node_of(origin: Origin, access: Access, volume: JsonObject) -> JsonObject:
+def _get_volume_placement(origin: Origin, access: Access, volume: JsonObject) -> JsonObject:
     if terms := part(volume, "nodeAffinity", "required"):
         affinity = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}
         return {**pods.placement(access.spec), "affinity": affinity}

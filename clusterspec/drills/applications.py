@@ -18,10 +18,10 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.waiting import Timeouts
 
 READER, _GATE = "clusterspec-reader", "clusterspec-gate"
-_OPEN = "/clusterspec/gate/open"
+_GATE_OPEN_FILE = "/clusterspec/gate/open"
 _STAYS_UP_SECONDS = 3.0
 """Minimum uptime of a container without a readiness probe, which is reported ready as soon as it starts."""
-_FIRST_WITH_SIDECARS = 29
+_MIN_SIDECAR_MINOR_VERSION = 29
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,8 +41,12 @@ class Application:
     is_isolated: bool
 
     def __str__(self) -> str:
-        how = "a NetworkPolicy stopped its connections" if self.is_isolated else "not isolated, as the inventory allows"
-        return f"a copy of {self.workload} is ready; {how}"
+        isolation_note = (
+            "a NetworkPolicy stopped its connections"
+            if self.is_isolated
+            else "not isolated, as the inventory allows"
+        )
+        return f"a copy of {self.workload} is ready; {isolation_note}"
 
 
 def folder_of(files: Files) -> str:
@@ -52,7 +56,7 @@ def folder_of(files: Files) -> str:
 
 def claims_by_volume(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> dict[str, Ref]:
     """Map a workload's volume names to the given PVCs."""
-    named = {
+    volume_claims = {
         volume["name"]: Ref(
             CLAIM, workload.namespace, part(volume, "persistentVolumeClaim").get("claimName", "")
         )
@@ -66,8 +70,8 @@ def claims_by_volume(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> d
                 workload.namespace,
                 f"{name}-{workload.name}",
             ) and ordinal.isdigit():
-                named[name] = claim
-    return {name: claim for name, claim in named.items() if claim in known}
+                volume_claims[name] = claim
+    return {name: claim for name, claim in volume_claims.items() if claim in known}
 
 
 def path_in_claim(workload: Ref, item: JsonObject, claim: Ref, path: str) -> PurePosixPath | None:
@@ -75,8 +79,8 @@ def path_in_claim(workload: Ref, item: JsonObject, claim: Ref, path: str) -> Pur
     volumes, wanted = claims_by_volume(workload, item, [claim]), PurePosixPath(path)
     mounts = [
         mount
-        for member in parts(template(item), "spec", "containers")
-        for mount in parts(member, "volumeMounts")
+        for container in parts(template(item), "spec", "containers")
+        for mount in parts(container, "volumeMounts")
         if mount["name"] in volumes and wanted.is_relative_to(mount["mountPath"])
     ]
     mount = max(mounts, key=lambda mount: len(mount["mountPath"]), default=None)
@@ -91,37 +95,41 @@ def derived(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = 
     """
     source = template(item)["spec"]
 
-    def has_data(member: JsonObject) -> bool:
-        return any(mount["name"] in claims for mount in parts(member, "volumeMounts"))
+    def has_data(container: JsonObject) -> bool:
+        return any(mount["name"] in claims for mount in parts(container, "volumeMounts"))
 
-    main = [member for member in source["containers"] if has_data(member)] or source["containers"]
-    first = [
-        member for member in parts(source, "initContainers") if initialised and "restartPolicy" not in member
+    main = [container for container in source["containers"] if has_data(container)] or source["containers"]
+    init_containers = [
+        container
+        for container in parts(source, "initContainers")
+        if initialised and "restartPolicy" not in container
     ]
-    own = {volume["name"]: pods.settings_volume(volume) for volume in parts(source, "volumes")}
-    mounted = {mount["name"] for member in (*first, *main) for mount in parts(member, "volumeMounts")}
+    config_volumes = {volume["name"]: pods.settings_volume(volume) for volume in parts(source, "volumes")}
+    mounted = {
+        mount["name"] for container in (*init_containers, *main) for mount in parts(container, "volumeMounts")
+    }
     read_only = {
         volume["name"]
         for volume in parts(source, "volumes")
         if part(volume, "persistentVolumeClaim").get("readOnly")
     }
 
-    def copied(member: JsonObject) -> JsonObject:
-        made = pods.container(member)
+    def copy_container(container: JsonObject) -> JsonObject:
+        container_copy = pods.container(container)
         # The volume stays writable so that the disk watchdog can empty it.
-        for mount in parts(made, "volumeMounts"):
+        for mount in parts(container_copy, "volumeMounts"):
             if mount["name"] in read_only:
                 mount["readOnly"] = True
-        return made
+        return container_copy
 
     return {
         **pods.confinement(source),
-        "initContainers": [copied(member) for member in first],
-        "containers": [copied(member) for member in main],
+        "initContainers": [copy_container(container) for container in init_containers],
+        "containers": [copy_container(container) for container in main],
         "volumes": [
             {"name": name, "persistentVolumeClaim": {"claimName": claims[name]}}
             if name in claims
-            else own.get(name) or {"name": name, "emptyDir": {}}
+            else config_volumes.get(name) or {"name": name, "emptyDir": {}}
             for name in sorted(mounted)
         ],
         # Without DNS, the copy cannot reach anything by hostname even if the network is open.
@@ -153,26 +161,30 @@ def start(
         CannotDrill: the pod cannot be isolated.
 
     """
-    item = site.live(workload, snapshot)
-    source = template(item)["spec"]
-    by_volume = {name: claims[claim] for name, claim in claims_by_volume(workload, item, [*claims]).items()}
-    spec = derived(item, by_volume, initialised=initialised)
+    manifest = site.live(workload, snapshot)
+    source = template(manifest)["spec"]
+    by_volume = {
+        name: claims[claim] for name, claim in claims_by_volume(workload, manifest, [*claims]).items()
+    }
+    spec = derived(manifest, by_volume, initialised=initialised)
     spec["imagePullSecrets"] = pods.pull_secrets(site, workload.namespace, source)
     spec = pods.with_own_settings(site, workload.namespace, spec)
     main = spec["containers"][0]
-    own = {member["name"]: member["name"] for member in (*spec["initContainers"], *spec["containers"])}
+    container_names = {
+        container["name"]: container["name"] for container in (*spec["initContainers"], *spec["containers"])
+    }
     _add_tools(spec, files, tools, dedicated, has_sidecars=_has_sidecars(snapshot))
     spec |= tools.placement if files else pods.placement(source)
     spec["hostAliases"] = [{"ip": other.address, "hostnames": other.names} for other in others if other.names]
     name = site.new_name("copy")
-    pods.create(site, name, "copy", spec, pods.restricting_annotations(template(item), own))
+    pods.create(site, name, "copy", spec, pods.restricting_annotations(template(manifest), container_names))
     site.watches.append(Watched(Place(name, READER), Ref("StorageClass", "", tools.class_name)))
     for restored in files:
         # Some drivers attach a volume to one pod only.
         if restored.reader.container != READER:
             watch.hand_over(site, restored.reader)
 
-    _require(
+    _require_started(
         site, workload, name, site.wait_for_pod(name, is_running(_GATE), "its pod starts", "volume_mounted")
     )
     site.scratch.discard_volumes()
@@ -182,15 +194,15 @@ def start(
         if restored.owner and user not in {None, restored.owner}:
             gate('chown -R "$1" "$2"', str(user), folder_of(restored))
     # Delay opening the gate: the container then exits, which would interrupt this exec call.
-    gate('(sleep 0.3; touch "$1") >/dev/null 2>&1 &', _OPEN)
+    gate('(sleep 0.3; touch "$1") >/dev/null 2>&1 &', _GATE_OPEN_FILE)
     hold = 0.0 if "readinessProbe" in main else _STAYS_UP_SECONDS
     timeouts = Timeouts(site.inventory.timeouts["restored"].within, hold=hold)
-    _require(
+    _require_started(
         site, workload, name, site.wait_for_pod(name, is_ready, f"the copy of {workload} is ready", timeouts)
     )
-    ports = [port["containerPort"] for member in spec["containers"] for port in parts(member, "ports")]
+    ports = [port["containerPort"] for container in spec["containers"] for port in parts(container, "ports")]
     address = part(site.pod(name), "status").get("podIP", "")
-    names = tuple(names_of(snapshot, workload.namespace, labels(template(item))))
+    names = tuple(names_of(snapshot, workload.namespace, labels(template(manifest))))
     return Application(workload, name, main["name"], address, next(iter(ports), 0), names, is_isolated)
 
 
@@ -199,9 +211,9 @@ def _has_sidecars(snapshot: Snapshot) -> bool:
         str(part(node, "status", "nodeInfo").get("kubeletVersion")) for node in snapshot.of("Node").values()
     )
     return all(
-        int(found[1]) >= _FIRST_WITH_SIDECARS
+        int(match[1]) >= _MIN_SIDECAR_MINOR_VERSION
         for version in versions
-        if (found := re.match(r"v1\.(\d+)", version))
+        if (match := re.match(r"v1\.(\d+)", version))
     )
 
 
@@ -224,8 +236,8 @@ def _add_tools(
     gate = {
         **image,
         "name": _GATE,
-        "command": ["sh", "-c", f"trap 'exit 1' TERM; until [ -e {_OPEN} ]; do sleep 0.2; done"],
-        "volumeMounts": [*mounts, {"name": _GATE, "mountPath": str(PurePosixPath(_OPEN).parent)}],
+        "command": ["sh", "-c", f"trap 'exit 1' TERM; until [ -e {_GATE_OPEN_FILE} ]; do sleep 0.2; done"],
+        "volumeMounts": [*mounts, {"name": _GATE, "mountPath": str(PurePosixPath(_GATE_OPEN_FILE).parent)}],
         "securityContext": pods.AS_ROOT,
     }
     reader: JsonObject = {**image, "name": READER, "volumeMounts": mounts, "securityContext": pods.AS_ROOT}
@@ -240,15 +252,18 @@ def _add_tools(
     spec["imagePullSecrets"] += tools.tools["imagePullSecrets"]
 
 
-def _require(site: Site, workload: Ref, name: str, obstacle: str) -> None:
+def _require_started(site: Site, workload: Ref, name: str, obstacle: str) -> None:
     if obstacle:
         pod = site.pod(name)
-        late = broken_container(pod) or next(
+        unready_status = broken_container(pod) or next(
             (status for status in statuses(pod) if not status.get("ready")), None
         )
-        output = (site.log(Place(name, late["name"])) if late else "") or site.warnings()
+        output = (site.log(Place(name, unready_status["name"])) if unready_status else "") or site.warnings()
         raise rules.failed(
-            workload, rules.NOT_STARTING_ON_COPY, f"it does not start on the restored data: {obstacle}", output
+            workload,
+            rules.NOT_STARTING_ON_COPY,
+            f"it does not start on the restored data: {obstacle}",
+            output,
         )
 
 

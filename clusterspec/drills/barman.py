@@ -33,22 +33,22 @@ def of_plugin(site: Site, source: JsonObject, plan: JsonObject, ref: Ref) -> Jso
         CannotDrill: the Cluster names no ObjectStore.
 
     """
-    if _method(plan) != PLUGIN:
+    if _get_backup_method(plan) != PLUGIN:
         return {}
-    if not (name := _parameters(source).get("barmanObjectName")):
+    if not (name := _get_plugin_parameters(source).get("barmanObjectName")):
         raise CannotDrill(f"{ref} has no destination: its Cluster names no ObjectStore in spec.plugins")
     store = Ref("ObjectStore", ref.namespace, name)
-    if not (found := site.get(store, _VERSION)):
+    if not (manifest := site.get(store, _VERSION)):
         raise rules.failed(store, NOT_FOUND, "it does not exist, and the restore needs it")
-    return found["spec"]
+    return manifest["spec"]
 
 
-def _method(plan: JsonObject) -> str:
+def _get_backup_method(plan: JsonObject) -> str:
     method = part(plan, "spec").get("method") or BUILT_IN
     return part(plan, "spec", "pluginConfiguration").get("name", method) if method == "plugin" else method
 
 
-def _parameters(source: JsonObject) -> JsonObject:
+def _get_plugin_parameters(source: JsonObject) -> JsonObject:
     entries = (entry for entry in parts(source, "spec", "plugins") if entry["name"] == PLUGIN)
     return part(next(entries, {}), "parameters")
 
@@ -58,19 +58,25 @@ def object_store(
 ) -> JsonObject:
     """Return the destination of a Backup or ScheduledBackup. plugin: see `of_plugin`. Raises CannotDrill."""
     if plugin:
-        store, server = part(plugin, "configuration"), _parameters(source).get("serverName")
-    elif _method(plan) != BUILT_IN:
-        raise CannotDrill(f"{ref} has the method {_method(plan)}, but restore tests only support barman-cloud")
+        store, server = part(plugin, "configuration"), _get_plugin_parameters(source).get("serverName")
+    elif _get_backup_method(plan) != BUILT_IN:
+        raise CannotDrill(
+            f"{ref} has the method {_get_backup_method(plan)}, but restore tests only support barman-cloud"
+        )
     elif store := part(source, "spec", "backup", BUILT_IN):
         server = store.get("serverName")
     else:
         raise CannotDrill(f"{ref} has no destination: its Cluster lacks spec.backup.{BUILT_IN}")
-    if identity := next((key for table in _credentials(store) for key in _IDENTITIES if table.get(key)), ""):
-        raise CannotDrill(f"{ref} authenticates to its object store with {identity}, which a restored Cluster cannot use")
+    if identity := next(
+        (key for table in _list_credentials(store) for key in _IDENTITIES if table.get(key)), ""
+    ):
+        raise CannotDrill(
+            f"{ref} authenticates to its object store with {identity}, which a restored Cluster cannot use"
+        )
     return {**copy.deepcopy(store), "serverName": server or source["metadata"]["name"]}
 
 
-def _credentials(store: JsonObject) -> list[JsonObject]:
+def _list_credentials(store: JsonObject) -> list[JsonObject]:
     return [part(store, key) for key in store if key.endswith("Credentials")]
 
 
@@ -79,8 +85,8 @@ def reachable(site: Site, namespace: str, store: JsonObject) -> JsonObject:
     url = urlsplit(store.get("endpointURL", ""))
     if not url.hostname or "." in url.hostname or not site.get(Ref("Service", namespace, url.hostname)):
         return store
-    place = f"{url.hostname}.{namespace}.svc" + (f":{url.port}" if url.port else "")
-    return {**store, "endpointURL": url._replace(netloc=place).geturl()}
+    netloc = f"{url.hostname}.{namespace}.svc" + (f":{url.port}" if url.port else "")
+    return {**store, "endpointURL": url._replace(netloc=netloc).geturl()}
 
 
 def newest(
@@ -91,23 +97,26 @@ def newest(
     def is_in_store(status: JsonObject) -> bool:
         if by_plugin:
             # A plugin Backup records no location, but the plugin deletes Backups that are not in its current store.
-            said = part(status, "pluginMetadata")
-            return (said.get("pluginName"), said.get("clusterUID")) == (PLUGIN, uid_of(source))
+            plugin_metadata = part(status, "pluginMetadata")
+            return (plugin_metadata.get("pluginName"), plugin_metadata.get("clusterUID")) == (
+                PLUGIN,
+                uid_of(source),
+            )
         return all(
             status.get(key) == store.get(key) for key in ("destinationPath", "serverName", "endpointURL")
         )
 
-    own = (
+    statuses = (
         part(backup, "status")
         for backup in backups
         if part(backup, "spec", "cluster").get("name") == source["metadata"]["name"]
     )
-    found = [
+    completed_statuses = [
         status
-        for status in own
+        for status in statuses
         if status.get("phase") == "completed" and status.get("backupId") and is_in_store(status)
     ]
-    return max(found, key=lambda status: status.get("stoppedAt", ""), default={})
+    return max(completed_statuses, key=lambda status: status.get("stoppedAt", ""), default={})
 
 
 def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonObject) -> None:
@@ -118,14 +127,14 @@ def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonOb
     store = external[BUILT_IN]
     selectors = [
         part(store, "endpointCA"),
-        *(part(table, key) for table in _credentials(store) for key in table),
+        *(part(table, key) for table in _list_credentials(store) for key in table),
     ]
     for selector in filter(None, selectors):
         selector["name"] = site.copy_of("Secret", namespace, selector["name"], {selector["key"]})
     if not plugin:
         return
-    stated = part(plugin, "instanceSidecarConfiguration")
-    sidecar = {"env": parts(stated, "env"), "resources": pods.container(stated)["resources"]}
+    sidecar_config = part(plugin, "instanceSidecarConfiguration")
+    sidecar = {"env": parts(sidecar_config, "env"), "resources": pods.container(sidecar_config)["resources"]}
     (sidecar,) = pods.with_own_settings(site, namespace, {"containers": [sidecar]})["containers"]
     name = site.new_name("store")
     external["plugin"] = {

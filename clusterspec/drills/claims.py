@@ -15,7 +15,7 @@ from clusterspec.kube.quantities import quantity
 from clusterspec.probes.outcomes import CannotObserve
 
 _GIB, _MIB, _KIB = 2**30, 2**20, 2**10
-_OTHER_CLASS = "set drills.storage_class in the inventory to a suitable StorageClass"
+_STORAGE_CLASS_ADVICE = "set drills.storage_class in the inventory to a suitable StorageClass"
 _STORAGE = "/apis/storage.k8s.io/v1"
 _DEFAULT = "storageclass.kubernetes.io/is-default-class"
 _FOLDER_PARAMETERS = ("pathpattern", "subdir")
@@ -29,7 +29,7 @@ NEGLIGIBLE_PERCENT = 1
 """Percentage of the free space that a restore may use on a disk that is already below its reserve."""
 _ARCHIVES_BY_DEFAULT = re.compile(r"nfs-subdir|nfs-client|fuseim\.pri/ifs")
 """Provisioner names of nfs-subdir-external-provisioner and its predecessor."""
-_OF_A_DEVICE = frozenset({"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs"})
+_BLOCK_FILE_SYSTEMS = frozenset({"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs"})
 
 
 def storage_class(site: Site, of_source: str) -> str:
@@ -44,44 +44,51 @@ def storage_class(site: Site, of_source: str) -> str:
         for item in site.api.list("the StorageClasses", f"{_STORAGE}/storageclasses")
         if item.get("provisioner") != "kubernetes.io/no-provisioner"
     }
-    stated = site.inventory.drills.storage_class
-    if stated and stated not in classes:
-        raise ValueError(f"drills.storage_class is {stated}, and no such StorageClass provisions volumes")
+    configured_class = site.inventory.drills.storage_class
+    if configured_class and configured_class not in classes:
+        raise ValueError(
+            f"drills.storage_class is {configured_class}, and no such StorageClass provisions volumes"
+        )
     defaults = [
         name
         for name, item in classes.items()
         if part(item, "metadata", "annotations").get(_DEFAULT) == "true"
     ]
-    name = next((name for name in (stated, of_source, *defaults) if name and name in classes), None)
+    name = next((name for name in (configured_class, of_source, *defaults) if name and name in classes), None)
     if name is None:
-        raise CannotDrill(f"no StorageClass can provision a volume for the restore: {_OTHER_CLASS}")
+        raise CannotDrill(f"no StorageClass can provision a volume for the restore: {_STORAGE_CLASS_ADVICE}")
     for key, pattern in part(classes[name], "parameters").items():
         if key.lower() in _FOLDER_PARAMETERS and not _OWN_FOLDER.search(pattern):
             raise CannotDrill(
-                f"the {key} parameter of StorageClass {name} may give two PVCs the same directory: {_OTHER_CLASS}"
+                f"the {key} parameter of StorageClass {name} may give two PVCs the same directory: "
+                f"{_STORAGE_CLASS_ADVICE}"
             )
-    if how := _keeps_files(classes[name]):
+    if reason := _explain_file_retention(classes[name]):
         raise CannotDrill(
-            f"{how}, the StorageClass {name} keeps the files of a deleted volume, "
-            f"which would leave decrypted data behind: {_OTHER_CLASS}"
+            f"{reason}, the StorageClass {name} keeps the files of a deleted volume, "
+            f"which would leave decrypted data behind: {_STORAGE_CLASS_ADVICE}"
         )
     for volume in site.api.list("the volumes", "/api/v1/persistentvolumes"):
         if volume["spec"].get("storageClassName") == name and not part(volume, "spec", "claimRef"):
             unbound = volume["metadata"]["name"]
             raise CannotDrill(
-                f"the restore might use the unbound volume {unbound}, which may contain data: {_OTHER_CLASS}"
+                f"the restore might use the unbound volume {unbound}, which may contain data: {_STORAGE_CLASS_ADVICE}"
             )
     return name
 
 
-def _keeps_files(item: JsonObject) -> str:
+def _explain_file_retention(item: JsonObject) -> str:
     """Explain why a StorageClass retains deleted volumes' files, or return "". The watchdog covers other cases."""
-    stated = {key.lower(): (key, str(value).lower()) for key, value in part(item, "parameters").items()}
+    parameters = {key.lower(): (key, str(value).lower()) for key, value in part(item, "parameters").items()}
     for parameter, deletes in (("ondelete", {"delete"}), ("archiveondelete", {"false", "f", "0"})):
-        key, value = stated.get(parameter, ("", ""))
+        key, value = parameters.get(parameter, ("", ""))
         if value:
             return "" if value in deletes else f"because of its {key}"
-    return "because of its provisioner's default" if _ARCHIVES_BY_DEFAULT.search(item.get("provisioner", "")) else ""
+    return (
+        "because of its provisioner's default"
+        if _ARCHIVES_BY_DEFAULT.search(item.get("provisioner", ""))
+        else ""
+    )
 
 
 def size_for(needed_bytes: float) -> int:
@@ -97,7 +104,7 @@ def create(site: Site, class_name: str, size_bytes: int, annotations: Mapping[st
         if item.get("storageClassName") == class_name
     ]
     if capacities and max(capacities) < size_bytes:
-        raise _no_room(class_name, size_bytes, max(capacities))
+        raise _build_no_space_error(class_name, size_bytes, max(capacities))
     name = site.new_name("copy")
     spec: JsonObject = {
         "storageClassName": class_name,
@@ -111,10 +118,10 @@ def create(site: Site, class_name: str, size_bytes: int, annotations: Mapping[st
 
 def space(shell: Shell, folder: str) -> tuple[int, int]:
     """Return the size and the free bytes of a folder's file system, as a kubelet counts them. Raises CannotObserve."""
-    done = shell('df -Pk "$1"', folder)
-    if not (found := re.search(r"\s(\d+)\s+\d+\s+(\d+)\s+\d+%", done.stdout)):
-        raise CannotObserve("the free space", "the drill's pod", str(done))
-    return int(found[1]) * _KIB, int(found[2]) * _KIB
+    process = shell('df -Pk "$1"', folder)
+    if not (match := re.search(r"\s(\d+)\s+\d+\s+(\d+)\s+\d+%", process.stdout)):
+        raise CannotObserve("the free space", "the drill's pod", str(process))
+    return int(match[1]) * _KIB, int(match[2]) * _KIB
 
 
 def is_dedicated(shell: Shell, folder: str, size_bytes: int) -> bool:
@@ -125,7 +132,7 @@ def is_dedicated(shell: Shell, folder: str, size_bytes: int) -> bool:
     for line in reversed(shell("cat /proc/self/mountinfo").stdout.splitlines()):
         mount, _, source = (half.split() for half in line.partition(" - "))
         if mount[4:5] == [folder]:
-            is_whole = mount[3] == "/" and source[0] in _OF_A_DEVICE
+            is_whole = mount[3] == "/" and source[0] in _BLOCK_FILE_SYSTEMS
             return is_whole and 0.8 * size_bytes <= space(shell, folder)[0] <= 1.05 * size_bytes
     return False
 
@@ -134,12 +141,12 @@ def require_room(
     shell: Shell, folder: str, class_name: str, needed_bytes: int, *, dedicated: bool = False, note: str = ""
 ) -> None:
     """Raise Found unless the data fits on the volume at this path without using a shared disk's reserve."""
-    whole, free = space(shell, folder)
-    reserve = whole * RESERVE_PERCENT / 100
+    total_bytes, free = space(shell, folder)
+    reserve = total_bytes * RESERVE_PERCENT / 100
     spare = free - reserve if free >= reserve else free * NEGLIGIBLE_PERCENT / 100
     usable = free if dedicated else spare
     if needed_bytes > usable:
-        raise _no_room(class_name, needed_bytes, usable, note)
+        raise _build_no_space_error(class_name, needed_bytes, usable, note)
 
 
 def require_room_beside(
@@ -150,8 +157,8 @@ def require_room_beside(
         require_room(shell, folder, class_name, needed_bytes)
 
 
-def _no_room(class_name: str, needed_bytes: float, usable_bytes: float, note: str = "") -> Exception:
-    message = (
-        f"the restore needs {needed_bytes / _MIB:,.0f} MiB, but only {usable_bytes / _MIB:,.0f} MiB is available"
-    )
+def _build_no_space_error(
+    class_name: str, needed_bytes: float, usable_bytes: float, note: str = ""
+) -> Exception:
+    message = f"the restore needs {needed_bytes / _MIB:,.0f} MiB, but only {usable_bytes / _MIB:,.0f} MiB is available"
     return rules.failed(Ref("StorageClass", "", class_name), rules.NO_ROOM_FOR_RESTORE, message + note)

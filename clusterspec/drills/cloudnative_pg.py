@@ -37,11 +37,11 @@ from clusterspec.probes.outcomes import CannotObserve
 _VERSION = "postgresql.cnpg.io/v1"
 _CONTAINER = "postgres"
 _USER = 26
-_OF_THE_SOURCE = (
+_INHERITED_FIELDS = (
     *("imageName", "imageCatalogRef", "imagePullPolicy", "postgresUID", "postgresGID"),
     *("seccompProfile", "ephemeralVolumesSizeLimit"),
 )
-_STAYS = {"cnpg.io/reconcilePodSpec": "disabled"}
+_NO_RESTART_ANNOTATION = {"cnpg.io/reconcilePodSpec": "disabled"}
 """Stops the operator from restarting the recovered server to remove the plugin's container."""
 _POD_PATCH = "cnpg.io/podPatch"
 _CONFINING_PATCH = re.compile(r"/spec/(?:hostUsers|runtimeClassName)")
@@ -49,7 +49,7 @@ _NO_WORKERS = {"max_logical_replication_workers": "0", "cron.launch_active_jobs"
 """Disables workers: a restored subscription would consume changes that the publisher keeps for the original."""
 _NO_JOBS = {"timescaledb": {"timescaledb.max_background_workers": "0", "timescaledb.telemetry_level": "off"}}
 """Settings that disable background jobs, by preloaded library."""
-_ONLY_SENDS = frozenset({"pg_net"})
+_OUTBOUND_LIBRARIES = frozenset({"pg_net"})
 """Libraries that are only preloaded for a worker, which would send the requests queued in the backup."""
 _RULES = (
     ("no target backup found", rules.BACKUP_MISSING, "its object store has no backup"),
@@ -85,12 +85,12 @@ def restore(site: Site, origin: Origin) -> Copy:
     source, plan = (site.live(ref, origin.snapshot) for ref in (origin.data.ref, origin.backup.plan))
     plugin = barman.of_plugin(site, source, plan, origin.backup.plan)
     store = object_store(source, plan, origin.backup.plan, plugin)
-    backup = newest(_backups(site, origin.data.ref), source, store, by_plugin=bool(plugin))
+    backup = newest(_list_backups(site, origin.data.ref), source, store, by_plugin=bool(plugin))
     class_name = claims.storage_class(
-        site, part(source, "spec", "storage").get("storageClass") or _class_of(origin)
+        site, part(source, "spec", "storage").get("storageClass") or _get_source_storage_class(origin)
     )
     used = _used_bytes(site, origin, source)
-    trial = _try_room_and_isolation(site, origin, source, used)
+    trial = _check_space_and_isolation(site, origin, source, used)
     name, namespace = site.new_name("copy"), origin.data.ref.namespace
     store = barman.reachable(site, namespace, store)
     cluster = recovering(name, source, store, backup, class_name)
@@ -100,7 +100,7 @@ def restore(site: Site, origin: Origin) -> Copy:
     variables = [*parts(source, "spec", "env"), *parts(plugin, "instanceSidecarConfiguration", "env")]
     to_the_store = recovery_network.to_the_store(site, name, store, variables)
     site.create(to_the_store)
-    job = keeper.create(site, trial, _claims(cluster), source["spec"].get("postgresUID", _USER))
+    job = keeper.create(site, trial, _list_pvc_names(cluster), source["spec"].get("postgresUID", _USER))
     barman.copy_access(site.owned_by(job), namespace, cluster["spec"]["externalClusters"][0], plugin)
     _copy_references(site.owned_by(job), namespace, cluster["spec"])
     site.owned_by(job).create(cluster)
@@ -112,23 +112,23 @@ def restore(site: Site, origin: Origin) -> Copy:
         origin,
         backup.get("stoppedAt", ""),
         f"the backup {backup['backupId']}" if backup else "",
-        server=Server(pod, _CONTAINER, "postgresql", _application(source).get("database", "")),
+        server=Server(pod, _CONTAINER, "postgresql", _get_database_and_owner(source).get("database", "")),
         began=backup.get("startedAt", ""),
     )
 
 
-def _backups(site: Site, cluster: Ref) -> list[JsonObject]:
+def _list_backups(site: Site, cluster: Ref) -> list[JsonObject]:
     return site.api.list("the Backups", f"/apis/{_VERSION}/namespaces/{cluster.namespace}/backups")
 
 
-def _class_of(origin: Origin) -> str:
+def _get_source_storage_class(origin: Origin) -> str:
     classes = (
         part(origin.snapshot.get(claim), "spec").get("storageClassName", "") for claim in origin.data.claims
     )
     return next(classes, "")
 
 
-def _try_room_and_isolation(site: Site, origin: Origin, source: JsonObject, used_bytes: int) -> Files:
+def _check_space_and_isolation(site: Site, origin: Origin, source: JsonObject, used_bytes: int) -> Files:
     """Check disk space and isolation in a trial pod, because the operator's pod would start the server first."""
     spec = source["spec"]
     container = {"image": part(source, "status").get("image") or spec.get("imageName")}
@@ -148,7 +148,7 @@ def _try_room_and_isolation(site: Site, origin: Origin, source: JsonObject, used
     return files
 
 
-def _claims(cluster: JsonObject) -> list[str]:
+def _list_pvc_names(cluster: JsonObject) -> list[str]:
     """Return the PVC names that the operator uses for the first instance (pkg/specs/volumes.go)."""
     spec, first = cluster["spec"], f"{cluster['metadata']['name']}-1"
     spaces = (
@@ -168,17 +168,19 @@ def _used_bytes(site: Site, origin: Origin, source: JsonObject) -> int:
         part(spec, "walStorage"),
         *(part(space, "storage") for space in parts(spec, "tablespaces")),
     )
-    return int(sum(quantity(_size(volume)) for volume in volumes if volume))
+    return int(sum(quantity(_get_storage_size(volume)) for volume in volumes if volume))
 
 
-def _size(storage: JsonObject) -> str:
+def _get_storage_size(storage: JsonObject) -> str:
     return storage.get("size") or part(storage, "pvcTemplate", "resources", "requests").get("storage", "")
 
 
-def _application(source: JsonObject) -> JsonObject:
+def _get_database_and_owner(source: JsonObject) -> JsonObject:
     """Return the application's database and its owner; with other names, the operator would create them."""
-    ways = (part(source, "spec", "bootstrap", way) for way in ("initdb", "recovery", "pg_basebackup"))
-    return {key: way[key] for way in ways for key in ("database", "owner") if way.get(key)}
+    methods = (
+        part(source, "spec", "bootstrap", method) for method in ("initdb", "recovery", "pg_basebackup")
+    )
+    return {key: method[key] for method in methods for key in ("database", "owner") if method.get(key)}
 
 
 def recovering(
@@ -189,13 +191,17 @@ def recovering(
     settings, limits = part(spec, "postgresql"), part(spec, "resources", "limits")
 
     def storage(of_source: JsonObject) -> JsonObject:
-        return {"size": _size(of_source), "storageClass": class_name}
+        return {"size": _get_storage_size(of_source), "storageClass": class_name}
 
-    recovery = {"source": "origin", **_application(source)}
+    recovery = {"source": "origin", **_get_database_and_owner(source)}
     if backup:
         recovery["recoveryTarget"] = {"backupID": backup["backupId"]}
-    own: JsonObject = {
-        **{key: spec[key] for key in (*_OF_THE_SOURCE, "env", "envFrom", "imagePullSecrets") if key in spec},
+    recovery_spec: JsonObject = {
+        **{
+            key: spec[key]
+            for key in (*_INHERITED_FIELDS, "env", "envFrom", "imagePullSecrets")
+            if key in spec
+        },
         **{
             key: pods.security_context({"securityContext": spec[key]})
             for key in ("podSecurityContext", "securityContext")
@@ -222,8 +228,8 @@ def recovering(
         "bootstrap": {"recovery": recovery},
         "externalClusters": [{"name": "origin", barman.BUILT_IN: copy.deepcopy(store)}],
     }
-    metadata = {"name": name, "annotations": _restricting_annotations(source) | _STAYS}
-    return {"apiVersion": _VERSION, "kind": "Cluster", "metadata": metadata, "spec": own}
+    metadata = {"name": name, "annotations": _restricting_annotations(source) | _NO_RESTART_ANNOTATION}
+    return {"apiVersion": _VERSION, "kind": "Cluster", "metadata": metadata, "spec": recovery_spec}
 
 
 def _without_workers(settings: JsonObject) -> JsonObject:
@@ -231,7 +237,9 @@ def _without_workers(settings: JsonObject) -> JsonObject:
     kept = {key: settings[key] for key in ("shared_preload_libraries", "extensions") if key in settings}
     parameters = {**part(settings, "parameters"), **_NO_WORKERS}
     if libraries := kept.get("shared_preload_libraries"):
-        kept["shared_preload_libraries"] = [library for library in libraries if library not in _ONLY_SENDS]
+        kept["shared_preload_libraries"] = [
+            library for library in libraries if library not in _OUTBOUND_LIBRARIES
+        ]
         for library in libraries:
             parameters |= _NO_JOBS.get(library, {})
     return {**kept, "parameters": parameters}
@@ -257,7 +265,7 @@ def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
     reference = part(spec, "imageCatalogRef")
     if reference.get("kind") == "ImageCatalog":
         catalog = Ref("ImageCatalog", namespace, reference["name"])
-        if not (found := site.get(catalog, _VERSION)):
+        if not (manifest := site.get(catalog, _VERSION)):
             raise rules.failed(catalog, NOT_FOUND, "it does not exist, and the restore needs it")
         reference["name"] = site.new_name("catalog")
         site.create(
@@ -265,7 +273,7 @@ def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
                 "apiVersion": _VERSION,
                 "kind": "ImageCatalog",
                 "metadata": {"name": reference["name"]},
-                "spec": found["spec"],
+                "spec": manifest["spec"],
             }
         )
 
@@ -273,17 +281,17 @@ def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
 def _wait_for(site: Site, origin: Origin, name: str, condition: str, expected: str) -> str:
     """Return the name of the instance's pod once it has a condition. Raises as `restore`."""
 
-    def look() -> tuple[str, Place | None]:
-        found = site.api.list(
+    def poll_pods() -> tuple[str, Place | None]:
+        cluster_pods = site.api.list(
             "the pods of the copy",
             f"/api/v1/namespaces/{site.namespace}/pods",
             labelSelector=f"{CLUSTER_LABEL}={name}",
         )
         if stopped := watch.stopped(site):
             raise stopped
-        return instance_with(found, condition), failed_container(found)
+        return instance_with(cluster_pods, condition), failed_container(cluster_pods)
 
-    pod, failed = site.wait(look, any, expected)
+    pod, failed = site.wait(poll_pods, any, expected)
     site.scratch.discard_volumes()
     if pod:
         return pod
@@ -292,47 +300,47 @@ def _wait_for(site: Site, origin: Origin, name: str, condition: str, expected: s
         places = dict.fromkeys((Place(failed.pod, barman.SIDECAR), failed))
         raise failure(origin.backup.plan, "\n".join(site.log(place, _LOG_LINES) for place in places))
     status = part(site.get(Ref("Cluster", site.namespace, name), _VERSION) or {}, "status")
-    said = f"{status.get('phase', 'the operator has not begun')} {status.get('phaseReason', '')}".strip()
-    why = f'the timeout "restored" expired; the restored Cluster reports: {said}\n{site.warnings()}'
-    raise CannotObserve("the recovery", "the drill's namespace", why.strip())
+    phase = f"{status.get('phase', 'the operator has not begun')} {status.get('phaseReason', '')}".strip()
+    reason = f'the timeout "restored" expired; the restored Cluster reports: {phase}\n{site.warnings()}'
+    raise CannotObserve("the recovery", "the drill's namespace", reason.strip())
 
 
-def instance_with(found: list[JsonObject], condition: str) -> str:
+def instance_with(cluster_pods: list[JsonObject], condition: str) -> str:
     """Return the name of the instance pod with this condition, ignoring the recovery Job's pod."""
-    for pod in found:
+    for pod in cluster_pods:
         is_instance = any(container["name"] == _CONTAINER for container in parts(pod, "spec", "containers"))
         if is_instance and any(
-            said["type"] == condition and said["status"] == "True"
-            for said in parts(pod, "status", "conditions")
+            pod_condition["type"] == condition and pod_condition["status"] == "True"
+            for pod_condition in parts(pod, "status", "conditions")
         ):
             return pod["metadata"]["name"]
     return ""
 
 
-def failed_container(found: list[JsonObject]) -> Place | None:
+def failed_container(cluster_pods: list[JsonObject]) -> Place | None:
     """Return the first failed container. Recovery runs in a Job or, from 1.31, in a restarting init container."""
-    for pod in found:
+    for pod in cluster_pods:
         for status in statuses(pod):
             # The plugin's container is always terminated with its pod, even after a successful recovery.
-            ended = (status["name"] != barman.SIDECAR and part(status, "state", "terminated")) or (
+            terminated = (status["name"] != barman.SIDECAR and part(status, "state", "terminated")) or (
                 "waiting" in part(status, "state") and part(status, "lastState", "terminated")
             )
-            if ended and ended.get("exitCode"):
+            if terminated and terminated.get("exitCode"):
                 return Place(pod["metadata"]["name"], status["name"])
     return None
 
 
 def failure(plan: Ref, log: str) -> Exception:
     """Return the finding for the log of a recovery that has failed."""
-    errors = "\n".join(dict.fromkeys(_errors(log)))
-    for words, rule, message in _RULES:
-        if words in errors:
+    errors = "\n".join(dict.fromkeys(_extract_errors(log)))
+    for error_text, rule, message in _RULES:
+        if error_text in errors:
             remediation = _NEW_BACKUP if rule is rules.BACKUP_DAMAGED else None
             return rules.failed(plan, rule, message, errors, remediation=remediation)
     return rules.failed(plan, rules.RESTORE_FAILED, "its recovery fails", errors or log)
 
 
-def _errors(log: str) -> Iterator[str]:
+def _extract_errors(log: str) -> Iterator[str]:
     """Yield the errors in the instance manager's JSON log, which wraps barman-cloud and PostgreSQL output."""
     for line in log.splitlines():
         try:

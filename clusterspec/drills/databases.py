@@ -61,7 +61,7 @@ server -d template1 -c "drop database if exists \\"$database\\"" \\
 """,
 }
 _SQLSTATE = re.compile(r"ERROR: +(\w{5})$", re.MULTILINE)
-_OF_ANOTHER_SERVER = frozenset({"42710", "42P04", "42P06", "42704", "55006", "2BP01", "3D000"})
+_HARMLESS_SQLSTATES = frozenset({"42710", "42P04", "42P06", "42704", "55006", "2BP01", "3D000"})
 """Errors that lose no rows: a role, database, schema or extension already exists, is in use, or is missing."""
 
 
@@ -75,9 +75,15 @@ def _run(
 
 def engine_of(shell: Shell) -> Engine | None:
     """Detect the database engine from the executables in a container."""
-    found = shell("command -v postgres || command -v psql || command -v mariadb || command -v mysql").stdout
+    executable = shell(
+        "command -v postgres || command -v psql || command -v mariadb || command -v mysql"
+    ).stdout
     return (
-        "postgresql" if found.strip().endswith(("postgres", "psql")) else "mariadb" if found.strip() else None
+        "postgresql"
+        if executable.strip().endswith(("postgres", "psql"))
+        else "mariadb"
+        if executable.strip()
+        else None
     )
 
 
@@ -114,15 +120,15 @@ def load(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
         f'unpack=$1 file=$2 archive=$3\ncommand -v "${{1%% *}}" >/dev/null || exit 127{_LOADERS[dump.engine]}'
     )
     arguments = (dump.unpack, f"{folder}/{dump.file}", "yes" if dump.is_archive else "")
-    done = _run(shell, dump.engine, dump.database, script, *arguments)
-    if "ARCHIVE ENDS" in done.stderr:
+    process = _run(shell, dump.engine, dump.database, script, *arguments)
+    if "ARCHIVE ENDS" in process.stderr:
         message = f"pg_restore cannot read its dump {dump.file} to the end"
         raise rules.failed(plan, rules.DUMP_TRUNCATED, message)
-    if done.returncode == NO_PROGRAM:
+    if process.returncode == NO_PROGRAM:
         message = f"the server's image lacks its client, or {dump.unpack.split()[0]}"
-        raise rules.failed(plan, rules.DUMP_NOT_LOADED, message, done.stderr)
-    if done.returncode or set(_SQLSTATE.findall(done.stderr)) - _OF_ANOTHER_SERVER:
+        raise rules.failed(plan, rules.DUMP_NOT_LOADED, message, process.stderr)
+    if process.returncode or set(_SQLSTATE.findall(process.stderr)) - _HARMLESS_SQLSTATES:
         message = f"a new server does not accept its dump {dump.file}"
         # The MariaDB client echoes the failed statement, which contains row data.
-        errors = [line for line in done.stderr.splitlines() if "error" in line[:80].lower()]
+        errors = [line for line in process.stderr.splitlines() if "error" in line[:80].lower()]
         raise rules.failed(plan, rules.DUMP_NOT_LOADED, message, "\n".join(errors[:5]))

@@ -23,7 +23,7 @@ from clusterspec.kube.quantities import quantity
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.text import listed
 
-_GROWTH_OF_A_DUMP = 20
+_DUMP_EXPANSION_FACTOR = 20
 """Assumed ratio of a loaded database's size to the size of its compressed dump."""
 
 
@@ -90,7 +90,7 @@ class Drill:
             except CannotDrill as refusal:
                 refusals.append(str(refusal))
             else:
-                return self._keep(copy)
+                return self._register_copy(copy)
         raise CannotDrill("; ".join(dict.fromkeys(refusals)))
 
     def restore_by(
@@ -100,7 +100,7 @@ class Drill:
         origin = max(self._origins(name, plan, path), key=lambda origin: origin.backup.tool == "CronJob")
         with self.watched():
             copy = restorers.by_command(self.site, origin, script, image, secrets)
-        return self._keep(copy)
+        return self._register_copy(copy)
 
     def restore_in_place(self, name: str, variables: Mapping[str, str] | None = None) -> Copy:
         """Overwrite a PVC's files with its newest backup, after a cluster rebuild.
@@ -108,25 +108,25 @@ class Drill:
         Stop the application first. No built-in step calls this method. See `restorers.in_place`.
         """
         snapshot = self._snapshot()
-        stored = _named(snapshot, name)
+        stored = _find_data(snapshot, name)
         return restorers.in_place(self.site, _origins(snapshot, stored, "", "")[0], variables or {})
 
     def _origins(self, name: str, plan: str, path: str) -> list[Origin]:
         snapshot = self._snapshot()
-        stored = _named(snapshot, name)
+        stored = _find_data(snapshot, name)
         self.tried.append(stored.ref)
         return _origins(snapshot, stored, plan, path)
 
-    def _keep(self, copy: Copy) -> Copy:
+    def _register_copy(self, copy: Copy) -> Copy:
         self.copies.append(copy)
         if copy.files and copy.files.is_dedicated:
             self._dedicated.add(copy.files.claim)
         if copy.dump:
             with self.watched():
-                self._load()
+                self._load_dump()
         return self.copy
 
-    def _load(self) -> None:
+    def _load_dump(self) -> None:
         copy, site = self.copy, self.site
         origin, dump, files = copy.origin, copy.dump, copy.files
         if not (dump and files):
@@ -136,32 +136,32 @@ class Drill:
         size = shell('chmod -R a+rX "$1"; wc -c <"$1/$2"', files.folder, dump.file).stdout
         source = part(origin.snapshot.get(origin.data.claims[0]), "spec")
         class_name = claims.storage_class(site, source.get("storageClassName", ""))
-        at_most = int(quantity(part(source, "resources", "requests").get("storage")))
-        needed = min(int(size) * _GROWTH_OF_A_DUMP, at_most) or int(size)
+        max_bytes = int(quantity(part(source, "resources", "requests").get("storage")))
+        needed = min(int(size) * _DUMP_EXPANSION_FACTOR, max_bytes) or int(size)
         if not files.is_dedicated:
             claims.require_room(shell, files.folder, class_name, needed)
         empty = claims.create(site, class_name, claims.size_for(needed))
         if files.is_dedicated:
             self._dedicated.add(empty)
-        running = self._start(self._workload(), {origin.data.ref: empty}, initialised=True)
-        server = site.shell(Place(running.pod, running.container))
-        answer = site.wait(
+        application = self._start(self._get_default_workload(), {origin.data.ref: empty}, initialised=True)
+        server = site.shell(Place(application.pod, application.container))
+        ping = site.wait(
             lambda: databases.ping(server, dump.engine),
-            lambda done: done.returncode in {0, NO_PROGRAM},
+            lambda process: process.returncode in {0, NO_PROGRAM},
             "the new server accepts its configured credentials",
             "pod_ready",
         )
-        if answer.returncode == NO_PROGRAM:
-            raise CannotDrill(f"the image of {running.workload} has no client to load the dump")
-        if answer.returncode:
+        if ping.returncode == NO_PROGRAM:
+            raise CannotDrill(f"the image of {application.workload} has no client to load the dump")
+        if ping.returncode:
             message = "a new server rejects the credentials in its environment variables"
-            raise rules.failed(running.workload, rules.NOT_STARTING_ON_COPY, message, answer.stderr)
+            raise rules.failed(application.workload, rules.NOT_STARTING_ON_COPY, message, ping.stderr)
         databases.load(server, origin.backup.plan, dump, applications.folder_of(files))
         self.copies[-1] = replace(
-            self.copy, server=Server(running.pod, running.container, dump.engine, dump.database)
+            self.copy, server=Server(application.pod, application.container, dump.engine, dump.database)
         )
 
-    def _workload(self) -> Ref:
+    def _get_default_workload(self) -> Ref:
         origin = self.copy.origin
         if len(origin.applications) != 1:
             users = listed([*map(str, origin.applications)]) if origin.applications else "no workload"
@@ -181,45 +181,48 @@ class Drill:
             copy.origin.data.ref: copy.files.claim for copy in self.copies if copy.files and not copy.dump
         }
         with self.watched():
-            return self._start(workload or self._workload(), restored, initialised=initialised)
+            return self._start(workload or self._get_default_workload(), restored, initialised=initialised)
 
     def _start(self, workload: Ref, restored: dict[Ref, str], *, initialised: bool) -> Application:
         site, snapshot = self.site, self.copy.origin.snapshot
         mounted = applications.claims_by_volume(workload, snapshot.get(workload), [*restored]).values()
-        own = {
+        mounted_files = {
             number: copy.files
             for number, copy in enumerate(self.copies)
             if copy.files and copy.origin.data.ref in mounted
         }
         tools = next(
-            (files for files in (*own.values(), *(copy.files for copy in self.copies)) if files), None
+            (files for files in (*mounted_files.values(), *(copy.files for copy in self.copies)) if files),
+            None,
         )
         if tools is None:
             raise CannotDrill(
                 f"no restore in this test provides an image for checking the isolation of {workload}"
             )
-        running = applications.start(
+        application = applications.start(
             site,
             snapshot,
             workload,
             claims=restored,
-            files=[*own.values()],
+            files=[*mounted_files.values()],
             tools=tools,
             others=self.applications,
             initialised=initialised,
             dedicated=self._dedicated,
         )
-        for number, files in own.items():
-            moved = replace(files, reader=Place(running.pod, READER), folder=applications.folder_of(files))
+        for number, files in mounted_files.items():
+            moved = replace(
+                files, reader=Place(application.pod, READER), folder=applications.folder_of(files)
+            )
             self.copies[number] = replace(self.copies[number], files=moved)
-        self.applications.append(running)
-        return running
+        self.applications.append(application)
+        return application
 
 
-def _named(snapshot: Snapshot, name: str) -> Data:
+def _find_data(snapshot: Snapshot, name: str) -> Data:
     """Find a database or PVC by "NAMESPACE/NAME". A database takes precedence over a PVC of the same name."""
-    every = sorted(all_data.every(snapshot), key=lambda stored: stored.ref not in stored.claims)
-    known = {all_data.place(stored.ref): stored for stored in every if stored.claims}
+    data_sets = sorted(all_data.every(snapshot), key=lambda stored: stored.ref not in stored.claims)
+    known = {all_data.place(stored.ref): stored for stored in data_sets if stored.claims}
     if name in known:
         return known[name]
     namespace, slash, own_name = name.partition("/")
@@ -227,8 +230,8 @@ def _named(snapshot: Snapshot, name: str) -> Data:
         raise ValueError(f'write "NAMESPACE/{name}", as `clusterspec backups` lists it')
     if not snapshot.knows("PersistentVolumeClaim", namespace):
         raise CannotObserve(f"the PVCs in {namespace}", "the workstation", "they could not be listed")
-    near = difflib.get_close_matches(name, known, n=1)
-    message = f"there is no such PVC or database{f'; did you mean {near[0]}?' if near else ''}"
+    suggestions = difflib.get_close_matches(name, known, n=1)
+    message = f"there is no such PVC or database{f'; did you mean {suggestions[0]}?' if suggestions else ''}"
     raise rules.failed(Ref("PersistentVolumeClaim", namespace, own_name), NOT_FOUND, message)
 
 

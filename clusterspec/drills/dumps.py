@@ -22,7 +22,7 @@ _UNPACKERS: Mapping[str, str] = {
     "425a": "bzip2 -dc",
 }
 """Decompression commands by the first two bytes of a file."""
-_ENDS: tuple[tuple[Engine, str, str], ...] = (
+_DUMP_MARKERS: tuple[tuple[Engine, str, str], ...] = (
     ("postgresql", "-- PostgreSQL database cluster dump\n", "-- PostgreSQL database cluster dump complete"),
     ("postgresql", "-- PostgreSQL database dump\n", "-- PostgreSQL database dump complete"),
     ("mariadb", "-- MariaDB dump ", "-- Dump completed"),
@@ -48,17 +48,19 @@ def newest(shell: Shell, plan: Ref, folder: str, pattern: str = "") -> tuple[str
 
     """
     lines = (line.split(" ", 2) for line in shell(_LIST, folder).stdout.splitlines())
-    files = sorted((int(words[0]), words[2].removeprefix("."), int(words[1])) for words in lines if words[2:])
+    files = sorted(
+        (int(fields[0]), fields[2].removeprefix("."), int(fields[1])) for fields in lines if fields[2:]
+    )
     if not files:
         raise rules.failed(plan, rules.BACKUP_MISSING, "there is no file where it stores its dumps")
-    named = [
+    dump_files = [
         file for file in files if (fnmatchcase(file[1], f"*{pattern}") if pattern else _NAME.search(file[1]))
     ]
-    if pattern and not named:
+    if pattern and not dump_files:
         raise rules.failed(plan, rules.BACKUP_MISSING, f"none of its {len(files)} files matches {pattern}")
-    if not named and files[1:]:
+    if not dump_files and files[1:]:
         raise CannotDrill(f'no file of {plan} is named like a dump: add `from "PATTERN"` to the step')
-    seconds, path, size = (named or files)[-1]
+    seconds, path, size = (dump_files or files)[-1]
     return path.lstrip("/"), seconds, size
 
 
@@ -84,7 +86,7 @@ def whole(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
     if head.startswith("PGDMP"):
         # pg_restore notices where an archive ends early.
         return Dump(file, unpack, "postgresql", is_archive=True, written=written)
-    for engine, beginning, end in _ENDS:
+    for engine, beginning, end in _DUMP_MARKERS:
         if beginning in head:
             if end not in tail.stdout:
                 message = f"its dump {file} is truncated: it does not end with “{end}”"
@@ -92,6 +94,5 @@ def whole(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
             database = _DATABASE.search(head)
             return Dump(file, unpack, engine, database[1] if database else "", written=written)
     raise CannotDrill(
-        f"{file} is not a MariaDB, MySQL or PostgreSQL dump with a known end marker: "
-        f"{GIVE_THE_COMMAND}"
+        f"{file} is not a MariaDB, MySQL or PostgreSQL dump with a known end marker: {GIVE_THE_COMMAND}"
     )

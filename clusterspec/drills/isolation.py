@@ -43,11 +43,11 @@ def has_consent(site: Site, workload: Ref) -> bool:
     return any(fnmatchcase(place(workload), pattern) for pattern in site.inventory.drills.without_isolation)
 
 
-def require_consent(site: Site, workload: Ref, why: str) -> None:
-    """Raise CannotDrill unless the inventory waives isolation. why: the reason that the copy is not isolated."""
+def require_consent(site: Site, workload: Ref, reason: str) -> None:
+    """Raise CannotDrill unless the inventory waives isolation. reason: the reason that the copy is not isolated."""
     if not has_consent(site, workload):
         raise CannotDrill(
-            f"{why}, so a copy of {workload} could reach production services; "
+            f"{reason}, so a copy of {workload} could reach production services; "
             f'to allow that, add "{place(workload)}" to drills.without_isolation in the inventory'
         )
 
@@ -61,12 +61,12 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
         _create_policy(site, gate.pod)
         return False
     shell, pod = site.shell(gate), site.pod(gate.pod)
-    witnesses = _witnesses(site, pod)
+    targets = _list_probe_targets(site, pod)
 
-    def answering() -> list[str]:
+    def list_reachable() -> list[str]:
         with ThreadPoolExecutor() as pool:
-            tried = pool.map(lambda address: shell(_CONNECT, *address), witnesses.values())
-            return [name for name, done in zip(witnesses, tried, strict=True) if not done.returncode]
+            attempts = pool.map(lambda address: shell(_CONNECT, *address), targets.values())
+            return [name for name, process in zip(targets, attempts, strict=True) if not process.returncode]
 
     before = site.wait(
         lambda: shell(_CONNECT).returncode,
@@ -76,72 +76,76 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
     )
     _create_policy(site, gate.pod)
     if before == NO_PROGRAM:
-        why = "the backup's image has neither nc nor bash to test the NetworkPolicy"
+        reason = "the backup's image has neither nc nor bash to test the NetworkPolicy"
     elif before:
-        why = "the NetworkPolicy could not be verified because the API server was already unreachable"
+        reason = "the NetworkPolicy could not be verified because the API server was already unreachable"
     else:
-        seen: list[list[str]] = []
+        polls: list[list[str]] = []
 
-        def look() -> list[str]:
-            seen.append(answering())
-            return seen[-1]
+        def poll_targets() -> list[str]:
+            polls.append(list_reachable())
+            return polls[-1]
 
-        site.wait(look, not_, "the NetworkPolicy stops the copy's connections", _TAKES_EFFECT)
-        reached = seen[-1] or (seen[-2] if len(seen) > 1 else [*witnesses])
-        if len(reached) == len(witnesses):
-            why = "the network does not enforce a NetworkPolicy"
+        site.wait(poll_targets, not_, "the NetworkPolicy stops the copy's connections", _TAKES_EFFECT)
+        reached = polls[-1] or (polls[-2] if len(polls) > 1 else [*targets])
+        if len(reached) == len(targets):
+            reason = "the network does not enforce a NetworkPolicy"
         elif reached:
-            why = f"despite its NetworkPolicy, a pod reaches {listed(reached)}"
+            reason = f"despite its NetworkPolicy, a pod reaches {listed(reached)}"
         elif foreign := _foreign_policies(site, pod):
-            why = f"network policies are additive, and the restore test's namespace also has {listed(foreign)}"
+            reason = (
+                f"network policies are additive, and the restore test's namespace also has {listed(foreign)}"
+            )
         else:
             return True
-    require_consent(site, workload, why)
+    require_consent(site, workload, reason)
     return False
 
 
-def _witnesses(site: Site, pod: JsonObject) -> dict[str, tuple[str, ...]]:
+def _list_probe_targets(site: Site, pod: JsonObject) -> dict[str, tuple[str, ...]]:
     """Return the port and address of each test target. CNI plugins treat pods, local and remote nodes differently."""
-    found: dict[str, tuple[str, ...]] = {_API_SERVER: ()}
+    targets: dict[str, tuple[str, ...]] = {_API_SERVER: ()}
     path = "/api/v1/namespaces/kube-system/services"
     for service in site.api.list("the cluster's DNS", path, labelSelector="k8s-app=kube-dns"):
         if (address := service["spec"].get("clusterIP", "None")) != "None":
-            found["the cluster's DNS"] = ("53", address)
+            targets["the cluster's DNS"] = ("53", address)
     for node in site.api.list("the nodes", "/api/v1/nodes"):
         is_own = node["metadata"]["name"] == part(pod, "spec").get("nodeName")
         port = part(node, "status", "daemonEndpoints", "kubeletEndpoint").get("Port") or KUBELET_PORT
-        for said in parts(node, "status", "addresses"):
-            if said.get("type") == "InternalIP" and (is_own or is_ready(node)):
-                found.setdefault("its own node" if is_own else "another node", (str(port), said["address"]))
-    return found
+        for node_address in parts(node, "status", "addresses"):
+            if node_address.get("type") == "InternalIP" and (is_own or is_ready(node)):
+                targets.setdefault(
+                    "its own node" if is_own else "another node", (str(port), node_address["address"])
+                )
+    return targets
 
 
 def _foreign_policies(site: Site, pod: JsonObject) -> list[str]:
     """Return policies that a controller added to the namespace and that may allow the pod's traffic."""
     place = f"namespaces/{site.namespace}"
-    found = [
+    policies = [
         f"the NetworkPolicy {policy['metadata']['name']}"
         for policy in site.api.list(
             "the drill's policies", f"/apis/networking.k8s.io/v1/{place}/networkpolicies"
         )
         if pods.ROLE not in labels(policy)
-        and _allows(part(policy, "spec"))
+        and _has_allow_rules(part(policy, "spec"))
         and selects(part(policy, "spec", "podSelector"), labels(pod))
     ]
     groups = {group["name"] for group in parts(site.api.get("the API's groups", "/apis") or {}, "groups")}
     for group, version, plural in _OTHER_POLICIES:
         if group in groups:
-            found += (
+            policies += (
                 f"the policy {policy['metadata']['name']} of {group}"
                 for policy in site.api.list(
                     "the drill's policies", f"/apis/{group}/{version}/{place}/{plural}"
                 )
-                if any(map(_allows, (part(policy, "spec"), *parts(policy, "specs"))))
+                if any(map(_has_allow_rules, (part(policy, "spec"), *parts(policy, "specs"))))
             )
-    return found
+    return policies
 
 
-def _allows(spec: JsonObject) -> bool:
+def _has_allow_rules(spec: JsonObject) -> bool:
     return bool(spec.get("egress") or spec.get("ingress"))
 
 

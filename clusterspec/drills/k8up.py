@@ -63,50 +63,58 @@ class _Operator:
 
     def __init__(self, site: Site, origin: Origin) -> None:
         self._site = site
-        self.namespace, self.container = next(self._candidates(origin), ("", {}))
+        self.namespace, self.container = next(self._find_containers(origin), ("", {}))
         if not self.container:
             raise CannotDrill(f"no K8up Deployment specifies the restic image: {GIVE_THE_COMMAND}")
 
-    def _candidates(self, origin: Origin) -> Iterator[tuple[str, JsonObject]]:
-        def is_operator(member: JsonObject) -> bool:
-            names = {env["name"] for env in parts(member, "env")}
-            is_told = "BACKUP_IMAGE" in names or "operator" in member.get("args", ())
-            return "BACKUP_OPERATOR_NAMESPACE" in names or (is_told and "k8up" in member["image"])
+    def _find_containers(self, origin: Origin) -> Iterator[tuple[str, JsonObject]]:
+        def is_operator(container: JsonObject) -> bool:
+            names = {env["name"] for env in parts(container, "env")}
+            has_operator_settings = "BACKUP_IMAGE" in names or "operator" in container.get("args", ())
+            return "BACKUP_OPERATOR_NAMESPACE" in names or (
+                has_operator_settings and "k8up" in container["image"]
+            )
 
         for ref, item in origin.snapshot.of("Deployment").items():
             if any(
-                "k8up" in str(member.get("image")) or "k8up" in ref.name
-                for member in containers(template(item))
+                "k8up" in str(container.get("image")) or "k8up" in ref.name
+                for container in containers(template(item))
             ):
-                members = containers(template(self._site.live(ref, origin.snapshot)))
-                yield from ((ref.namespace, member) for member in members if is_operator(member))
+                deployment_containers = containers(template(self._site.live(ref, origin.snapshot)))
+                yield from (
+                    (ref.namespace, container)
+                    for container in deployment_containers
+                    if is_operator(container)
+                )
 
     def setting(self, option: str) -> str:
         """Return the value of an option, or else of its variable; "" if it has none."""
-        words: list[str] = [*self.container.get("command", ()), *self.container.get("args", ())]
-        for value in _values(words, option):
-            return self._variable(value[2:-1]) if value.startswith("$(") and value.endswith(")") else value
-        return self._variable(f"BACKUP_{option.upper().replace('-', '_')}")
+        args: list[str] = [*self.container.get("command", ()), *self.container.get("args", ())]
+        for value in _find_option_values(args, option):
+            return (
+                self._read_variable(value[2:-1]) if value.startswith("$(") and value.endswith(")") else value
+            )
+        return self._read_variable(f"BACKUP_{option.upper().replace('-', '_')}")
 
-    def _variable(self, name: str) -> str:
+    def _read_variable(self, name: str) -> str:
         for env in reversed(parts(self.container, "env")):
             if env["name"] == name:
                 source = part(env, "valueFrom")
                 if key := part(source, "secretKeyRef") or part(source, "configMapKeyRef"):
-                    return self._value("secretKeyRef" in source, key["name"], key["key"])
+                    return self._read_key("secretKeyRef" in source, key["name"], key["key"])
                 return env.get("value", "")
         for source in reversed(parts(self.container, "envFrom")):
-            whole, prefix = (
+            reference, prefix = (
                 part(source, "secretRef") or part(source, "configMapRef"),
                 source.get("prefix", ""),
             )
             if name.startswith(prefix) and (
-                value := self._value("secretRef" in source, whole["name"], name.removeprefix(prefix))
+                value := self._read_key("secretRef" in source, reference["name"], name.removeprefix(prefix))
             ):
                 return value
         return ""
 
-    def _value(self, is_secret: bool, name: str, key: str) -> str:  # noqa: FBT001
+    def _read_key(self, is_secret: bool, name: str, key: str) -> str:  # noqa: FBT001
         item = self._site.get(Ref("Secret" if is_secret else "ConfigMap", self.namespace, name)) or {}
         value = part(item, "data").get(key, "")
         return base64.b64decode(value).decode(errors="replace") if is_secret else value
@@ -115,26 +123,32 @@ class _Operator:
 def of_k8up(site: Site, origin: Origin) -> Access:
     """Return the storage access of a Schedule or Backup. Raises CannotDrill if it cannot be derived."""
     plan, operator = origin.backup.plan, _Operator(site, origin)
-    own = _settings(site, origin)
-    backend, pod = part(own, "backend"), _pod_config(site, plan, own)
+    backup_spec = _get_backup_spec(site, origin)
+    backend, pod = part(backup_spec, "backend"), _pod_config(site, plan, backup_spec)
     configured = next(iter(parts(pod, "containers")), dict[str, object]())
     kind = next((kind for kind in _REPOSITORIES if kind in backend), "s3")
     secrets = {variable: part(backend, kind).get(key) for key, variable in _CREDENTIALS.get(kind, {}).items()}
     secrets["RESTIC_PASSWORD"] = backend.get("repoPasswordSecretRef")
     env: list[JsonObject] = [
         *({"name": name, "valueFrom": {"secretKeyRef": key}} for name, key in secrets.items() if key),
-        {"name": "RESTIC_REPOSITORY", "value": _repository(plan, kind, part(backend, kind), operator)},
+        {
+            "name": "RESTIC_REPOSITORY",
+            "value": _build_repository_url(plan, kind, part(backend, kind), operator),
+        },
     ]
     inherited = {
         variable: value
         for variable, option in _GLOBAL_CREDENTIALS.items()
         if variable in secrets and not secrets[variable] and (value := operator.setting(option))
     }
-    given = {*inherited, *(variable["name"] for variable in env)}
+    defined_names = {*inherited, *(variable["name"] for variable in env)}
     container = {
         **{key: configured[key] for key in ("imagePullPolicy", "securityContext") if key in configured},
         "image": operator.setting("image") or operator.container["image"],
-        "env": [*(variable for variable in parts(configured, "env") if variable["name"] not in given), *env],
+        "env": [
+            *(variable for variable in parts(configured, "env") if variable["name"] not in defined_names),
+            *env,
+        ],
         "envFrom": [*parts(configured, "envFrom"), *parts(backend, "envFrom")],
         "volumeMounts": parts(backend, "volumeMounts"),
     }
@@ -146,35 +160,35 @@ def of_k8up(site: Site, origin: Origin) -> Access:
         raise CannotDrill(
             f"{plan} has no access key, and a restore test cannot use its ServiceAccount: {GIVE_THE_COMMAND}"
         )
-    spec = {"securityContext": part(own, "podSecurityContext"), **pod}
-    spec["volumes"] = [*parts(pod, "volumes"), *parts(own, "volumes")]
+    spec = {"securityContext": part(backup_spec, "podSecurityContext"), **pod}
+    spec["volumes"] = [*parts(pod, "volumes"), *parts(backup_spec, "volumes")]
     if secret := operator.setting("image-pull-secret"):
         spec["imagePullSecrets"] = [{"name": secret}]
-    dump = _dump(site, origin)
+    dump = _find_dump_pattern(site, origin)
     folder = "" if dump else f"/data/{origin.data.ref.name}"
-    tags = tuple(tag for tags in own.get("tags", ()) for tag in tags.split(","))
-    call = Call({}, _connection(plan, backend, operator), plan.namespace, tags, (dump or folder,))
+    tags = tuple(tag for tags in backup_spec.get("tags", ()) for tag in tags.split(","))
+    call = Call({}, _build_connection_args(plan, backend, operator), plan.namespace, tags, (dump or folder,))
     return Access(plan.namespace, spec, container, call, folder, confidential=inherited)
 
 
-def _settings(site: Site, origin: Origin) -> JsonObject:
+def _get_backup_spec(site: Site, origin: Origin) -> JsonObject:
     """Return the spec of the next Backup. A Schedule's top-level fields are deep-merged into `backup` as defaults."""
 
-    def merged(defaults: JsonObject, own: JsonObject) -> JsonObject:
-        shared = (key for key in own if isinstance(own[key], dict) and key in defaults)
-        return defaults | own | {key: merged(part(defaults, key), own[key]) for key in shared}
+    def deep_merge(defaults: JsonObject, overrides: JsonObject) -> JsonObject:
+        shared = (key for key in overrides if isinstance(overrides[key], dict) and key in defaults)
+        return defaults | overrides | {key: deep_merge(part(defaults, key), overrides[key]) for key in shared}
 
-    whole = part(site.live(origin.backup.plan, origin.snapshot), "spec")
-    return merged(whole, part(whole, "backup"))
-
-
-def _pod_config(site: Site, plan: Ref, own: JsonObject) -> JsonObject:
-    name = part(own, "podConfigRef").get("name")
-    found = site.get(Ref("PodConfig", plan.namespace, name), "k8up.io/v1") if name else None
-    return part(found or {}, "spec", "template", "spec")
+    spec = part(site.live(origin.backup.plan, origin.snapshot), "spec")
+    return deep_merge(spec, part(spec, "backup"))
 
 
-def _repository(plan: Ref, kind: str, store: JsonObject, operator: _Operator) -> str:
+def _pod_config(site: Site, plan: Ref, backup_spec: JsonObject) -> JsonObject:
+    name = part(backup_spec, "podConfigRef").get("name")
+    pod_config = site.get(Ref("PodConfig", plan.namespace, name), "k8up.io/v1") if name else None
+    return part(pod_config or {}, "spec", "template", "spec")
+
+
+def _build_repository_url(plan: Ref, kind: str, store: JsonObject, operator: _Operator) -> str:
     scheme, _, address = store.get("url", "").partition("://")
     fields: JsonObject = {
         "path": "/" if kind == "azure" else "",
@@ -192,10 +206,12 @@ def _repository(plan: Ref, kind: str, store: JsonObject, operator: _Operator) ->
     return _REPOSITORIES[kind].format(**fields)
 
 
-def _connection(plan: Ref, backend: JsonObject, operator: _Operator) -> tuple[str, ...]:
+def _build_connection_args(plan: Ref, backend: JsonObject, operator: _Operator) -> tuple[str, ...]:
     tls = part(backend, "tlsOptions")
     if tls.get("clientCert") and tls.get("clientKey"):
-        raise CannotDrill(f"{plan} authenticates to its storage with a client certificate: {GIVE_THE_COMMAND}")
+        raise CannotDrill(
+            f"{plan} authenticates to its storage with a client certificate: {GIVE_THE_COMMAND}"
+        )
     options = [("--option", option) for option in operator.setting("restic-options").split(",") if option]
     options += [("--cacert", tls["caCert"])] if tls.get("caCert") else []
     return tuple(word for option in options for word in option)
@@ -204,31 +220,37 @@ def _connection(plan: Ref, backend: JsonObject, operator: _Operator) -> tuple[st
 def selecting(site: Site, origin: Origin) -> tuple[Access, str]:
     """Return the settings that determine a backup's content: restic's exclusions and the dump command."""
     plan, claim = origin.backup.plan, origin.data.ref
-    own = _settings(site, origin)
-    pod = _pod_config(site, plan, own)
+    backup_spec = _get_backup_spec(site, origin)
+    pod = _pod_config(site, plan, backup_spec)
     variables = {
-        env["name"]: env.get("value", "") for one in parts(pod, "containers")[:1] for env in parts(one, "env")
+        env["name"]: env.get("value", "")
+        for pod_container in parts(pod, "containers")[:1]
+        for env in parts(pod_container, "env")
     }
     try:
-        words = [*map(str, json.loads(part(site.get(claim) or {}, "metadata", "annotations")[_ARGUMENTS]))]
+        args = [*map(str, json.loads(part(site.get(claim) or {}, "metadata", "annotations")[_ARGUMENTS]))]
     except (KeyError, TypeError, ValueError):
-        words = []
+        args = []
     exclusions = tuple(
-        (of_restic, value)
-        for option, (variable, of_restic) in _EXCLUSIONS.items()
-        for values in [*_values(words, option)] or [variables.get(variable, "")]
+        (restic_option, value)
+        for option, (variable, restic_option) in _EXCLUSIONS.items()
+        for values in [*_find_option_values(args, option)] or [variables.get(variable, "")]
         for value in values.split(",")
         if value
     )
-    spec = {"volumes": [*parts(pod, "volumes"), *parts(own, "volumes")]}
-    container = {"volumeMounts": parts(own, "backend", "volumeMounts")}
+    spec = {"volumes": [*parts(pod, "volumes"), *parts(backup_spec, "volumes")]}
+    container = {"volumeMounts": parts(backup_spec, "backend", "volumeMounts")}
     access = Access(plan.namespace, spec, container, Call(exclusions=exclusions), f"/data/{claim.name}")
-    dumped = (pod for _, pod in _dumping(site, claim) if _mounts(pod, claim)) if _is_dumped(origin) else ()
+    dumped = (
+        (pod for _, pod in _list_dump_pods(site, claim) if _mounts_pvc(pod, claim))
+        if _is_dumped(origin)
+        else ()
+    )
     return access, " ".join(pod["metadata"]["annotations"][_COMMAND] for pod in dumped)
 
 
-def _values(words: Sequence[str], option: str) -> Iterator[str]:
-    for word, following in itertools.pairwise([*words, ""]):
+def _find_option_values(args: Sequence[str], option: str) -> Iterator[str]:
+    for word, following in itertools.pairwise([*args, ""]):
         name, equals, value = word.partition("=")
         if name in {f"--{option}", f"-{option}"}:
             yield value if equals else following
@@ -238,35 +260,35 @@ def _is_dumped(origin: Origin) -> bool:
     return bool(origin.path) or origin.data.ref not in origin.backup.data
 
 
-def _dumping(site: Site, claim: Ref) -> list[tuple[str, JsonObject]]:
+def _list_dump_pods(site: Site, claim: Ref) -> list[tuple[str, JsonObject]]:
     """Return the dump path and the pod for each pod with a backup command in the PVC's namespace."""
     pods = site.api.list("the pods that K8up dumps", f"/api/v1/namespaces/{claim.namespace}/pods")
     return [(path, pod) for pod in pods if (path := _path_of_dump(pod))]
 
 
-def _dump(site: Site, origin: Origin) -> str:
+def _find_dump_pattern(site: Site, origin: Origin) -> str:
     """Return the path pattern of the PVC's dump; "" if the PVC is backed up as files."""
     claim = origin.data.ref
     if origin.path:
         return f"/{claim.namespace}-*"
-    paths = _dumping(site, claim) if _is_dumped(origin) else []
-    own = next((path for path, pod in paths if _mounts(pod, claim)), "")
-    if len({_first_owner(pod) for path, pod in paths if path == own}) > 1:
+    paths = _list_dump_pods(site, claim) if _is_dumped(origin) else []
+    dump_path = next((path for path, pod in paths if _mounts_pvc(pod, claim)), "")
+    if len({_first_owner(pod) for path, pod in paths if path == dump_path}) > 1:
         raise CannotDrill(
-            f"{origin.backup.plan} stores the dumps of several pods as {own}: give each its own {_EXTENSION}"
+            f"{origin.backup.plan} stores the dumps of several pods as {dump_path}: give each its own {_EXTENSION}"
         )
-    return own
+    return dump_path
 
 
 def _path_of_dump(pod: JsonObject) -> str:
-    notes = part(pod, "metadata", "annotations")
-    if _COMMAND not in notes or part(pod, "status").get("phase") != "Running":
+    annotations = part(pod, "metadata", "annotations")
+    if _COMMAND not in annotations or part(pod, "status").get("phase") != "Running":
         return ""
-    container = notes.get(_CONTAINER) or pod["spec"]["containers"][0]["name"]
-    return f"/{pod['metadata']['namespace']}-{container}{notes.get(_EXTENSION, '')}"
+    container = annotations.get(_CONTAINER) or pod["spec"]["containers"][0]["name"]
+    return f"/{pod['metadata']['namespace']}-{container}{annotations.get(_EXTENSION, '')}"
 
 
-def _mounts(pod: JsonObject, claim: Ref) -> bool:
+def _mounts_pvc(pod: JsonObject, claim: Ref) -> bool:
     volumes = parts(pod, "spec", "volumes")
     return any(part(volume, "persistentVolumeClaim").get("claimName") == claim.name for volume in volumes)
 

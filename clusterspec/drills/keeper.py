@@ -51,12 +51,12 @@ def wait_for(site: Site, job: JsonObject, trial: Files) -> None:
     """Wait until the watchdog runs. Like the copy's first pod, it needs the PVCs. Raises CannotObserve."""
     path, selector = f"/api/v1/namespaces/{site.namespace}/pods", f"clusterspec/pod={job['metadata']['name']}"
 
-    def running() -> list[str]:
-        found = site.api.list("the disk watchdog", path, labelSelector=selector)
-        return [pod["metadata"]["name"] for pod in found if is_running(_CONTAINER)(pod)]
+    def list_running_pods() -> list[str]:
+        job_pods = site.api.list("the disk watchdog", path, labelSelector=selector)
+        return [pod["metadata"]["name"] for pod in job_pods if is_running(_CONTAINER)(pod)]
 
-    if not (names := site.wait(running, bool, "the disk watchdog runs", "volume_mounted")):
-        why = f"its pod does not start\n{site.warnings()}"
-        raise CannotObserve("the disk watchdog", "the drill's namespace", why.strip())
+    if not (names := site.wait(list_running_pods, bool, "the disk watchdog runs", "volume_mounted")):
+        reason = f"its pod does not start\n{site.warnings()}"
+        raise CannotObserve("the disk watchdog", "the drill's namespace", reason.strip())
     site.scratch.discard_volumes()
     site.watches.append(Watched(Place(names[0], _CONTAINER), Ref("StorageClass", "", trial.class_name)))

@@ -126,5 +126,5 @@ class Copy:
     excluded: tuple[str, ...] = ()
 
     def __str__(self) -> str:
-        what = f"{self.name or 'the newest backup'} of {self.origin.backup.plan}"
-        return f"{what}, taken at {self.taken}" if self.taken else what
+        description = f"{self.name or 'the newest backup'} of {self.origin.backup.plan}"
+        return f"{description}, taken at {self.taken}" if self.taken else description

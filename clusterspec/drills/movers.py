@@ -25,7 +25,7 @@ def of_volsync(site: Site, origin: Origin) -> Access:
     mover = part(site.live(plan, origin.snapshot), "spec", "restic")
     if not mover:
         raise CannotDrill(f"{plan} does not use the restic mover: {GIVE_THE_COMMAND}")
-    secret, authority = mover.get("repository", ""), part(mover, "customCA")
+    secret, custom_ca = mover.get("repository", ""), part(mover, "customCA")
     files = {
         f"/mnt/{volume['mountPath']}": part(volume, "volumeSource") for volume in parts(mover, "moverVolumes")
     }
@@ -35,15 +35,15 @@ def of_volsync(site: Site, origin: Origin) -> Access:
             "secret": {"secretName": secret, "items": [{"key": _GOOGLE, "path": "gcs.json"}]}
         }
         env.append({"name": _GOOGLE, "value": "/credentials/gcs.json"})
-    if authority.get("key"):
-        items = [{"key": authority["key"], "path": "ca.crt"}]
+    if custom_ca.get("key"):
+        items = [{"key": custom_ca["key"], "path": "ca.crt"}]
         files["/customCA"] = (
-            {"secret": {"secretName": authority["secretName"], "items": items}}
-            if authority.get("secretName")
-            else {"configMap": {"name": authority.get("configMapName"), "items": items}}
+            {"secret": {"secretName": custom_ca["secretName"], "items": items}}
+            if custom_ca.get("secretName")
+            else {"configMap": {"name": custom_ca.get("configMapName"), "items": items}}
         )
     container = {
-        "image": _image(site, origin),
+        "image": _find_mover_image(site, origin),
         "env": env,
         "envFrom": [{"secretRef": {"name": secret}}],
         "volumeMounts": [{"name": f"mover-{number}", "mountPath": path} for number, path in enumerate(files)],
@@ -59,18 +59,21 @@ def of_volsync(site: Site, origin: Origin) -> Access:
 BY_TOOL = {"VolSync": of_volsync, "K8up": of_k8up}
 
 
-def _image(site: Site, origin: Origin) -> str:
+def _find_mover_image(site: Site, origin: Origin) -> str:
     """Return the image that the operator gives its pods."""
     for ref, item in origin.snapshot.of("Deployment").items():
-        if any("volsync" in str(member.get("image")) for member in containers(template(item))):
-            members = containers(template(site.live(ref, origin.snapshot)))
-            if image := next((image for member in members for image in _stated(member)), ""):
+        if any("volsync" in str(container.get("image")) for container in containers(template(item))):
+            operator_containers = containers(template(site.live(ref, origin.snapshot)))
+            if image := next(
+                (image for container in operator_containers for image in _list_configured_images(container)),
+                "",
+            ):
                 return image
     raise CannotDrill(f"no VolSync Deployment specifies the restic image: {GIVE_THE_COMMAND}")
 
 
-def _stated(member: JsonObject) -> Iterator[str]:
-    words: list[str] = member.get("args", [])
-    yield from (word.partition("=")[2] for word in words if word.startswith("--restic-container-image="))
-    variables = (env for env in parts(member, "env") if env["name"] == "RELATED_IMAGE_RESTIC_CONTAINER")
+def _list_configured_images(container: JsonObject) -> Iterator[str]:
+    args: list[str] = container.get("args", [])
+    yield from (arg.partition("=")[2] for arg in args if arg.startswith("--restic-container-image="))
+    variables = (env for env in parts(container, "env") if env["name"] == "RELATED_IMAGE_RESTIC_CONTAINER")
     yield from (env["value"] for env in variables if env.get("value"))

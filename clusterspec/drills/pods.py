@@ -23,7 +23,7 @@ AS_ROOT: JsonObject = {
     "capabilities": {"drop": ["ALL"], "add": ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"]},
 }
 """Enough to read and restore the files of any user."""
-_NOT_OF_A_POD = frozenset(
+_DROPPED_POD_FIELDS = frozenset(
     {
         "containers",
         "initContainers",
@@ -46,7 +46,7 @@ _NOT_OF_A_POD = frozenset(
     | {"subdomain", "setHostnameAsFQDN", "activeDeadlineSeconds"}
 )
 """Fields that the test sets itself, that grant privileges, or that could block the pod. "host*" is dropped too."""
-_NOT_OF_A_CONTAINER = frozenset(
+_DROPPED_CONTAINER_FIELDS = frozenset(
     {
         "volumeDevices",
         "lifecycle",
@@ -58,7 +58,7 @@ _NOT_OF_A_CONTAINER = frozenset(
         "tty",
     }
 )
-_NOT_OF_A_SECURITY_CONTEXT = frozenset({"privileged", "procMount", "sysctls", "windowsOptions"})
+_DROPPED_SECURITY_FIELDS = frozenset({"privileged", "procMount", "sysctls", "windowsOptions"})
 _UNCONFINED = {"appArmorProfile": {"Unconfined"}, "seLinuxOptions": {"spc_t", "unconfined_t"}}
 """The profile types that disable confinement."""
 _RESTRICTING_ANNOTATION = re.compile(
@@ -74,23 +74,23 @@ _HARMLESS_CAPABILITIES = frozenset(
 _SETTINGS = ("configMap", "secret", "projected", "downwardAPI", "emptyDir")
 _PROJECTED_SETTINGS = ("configMap", "secret", "downwardAPI", "clusterTrustBundle")
 """Any other source may issue a credential, as serviceAccountToken and podCertificate do."""
-_WAITS_OF_A_DRILL = 6
+_DEADLINE_FACTOR = 6
 """A pod's deadline as a multiple of the "restored" timeout, in case the run is killed."""
 _EMPTYING_SECONDS = 120
 """The termination grace period, during which the watchdog empties the volumes."""
 
 
-def _only(item: JsonObject, keys: tuple[str, ...]) -> JsonObject:
+def _pick_keys(item: JsonObject, keys: tuple[str, ...]) -> JsonObject:
     return {key: copy.deepcopy(item[key]) for key in keys if key in item}
 
 
 def _without(item: JsonObject, keys: frozenset[str]) -> JsonObject:
-    return _only(item, tuple(key for key in item if key not in keys))
+    return _pick_keys(item, tuple(key for key in item if key not in keys))
 
 
-def _limits(owner: JsonObject) -> JsonObject:
+def _build_resources(owner: JsonObject) -> JsonObject:
     """Keep CPU, memory and storage limits but no devices. Zero the requests, which may not fit on a node twice."""
-    limits = _only(part(owner, "resources", "limits"), ("cpu", "memory", "ephemeral-storage"))
+    limits = _pick_keys(part(owner, "resources", "limits"), ("cpu", "memory", "ephemeral-storage"))
     return {"limits": limits, "requests": dict.fromkeys(limits, "0")}
 
 
@@ -98,30 +98,30 @@ def confinement(spec: JsonObject) -> JsonObject:
     """Return the fields of a pod's spec that a copy keeps as they are, such as its runtime and its user namespace."""
     kept = {
         key: value
-        for key, value in _without(spec, _NOT_OF_A_POD).items()
+        for key, value in _without(spec, _DROPPED_POD_FIELDS).items()
         if not key.startswith("host") or (key, value) == ("hostUsers", False)
     }
     kept["securityContext"] = security_context(spec)
-    return kept | {"resources": _limits(spec)} if "resources" in kept else kept
+    return kept | {"resources": _build_resources(spec)} if "resources" in kept else kept
 
 
 def restricting_annotations(item: JsonObject, names: Mapping[str, str]) -> dict[str, str]:
     """Return the annotations that restrict a pod. names: maps original container names to the copy's."""
     kept: dict[str, str] = {}
     for key, value in part(item, "metadata", "annotations").items():
-        found = _RESTRICTING_ANNOTATION.fullmatch(key)
-        if not found or value == "unconfined":
+        match = _RESTRICTING_ANNOTATION.fullmatch(key)
+        if not match or value == "unconfined":
             continue
-        if not found["container"]:
+        if not match["container"]:
             kept[key] = value
-        elif found["container"] in names:
-            kept[key.removesuffix(found["container"]) + names[found["container"]]] = value
+        elif match["container"] in names:
+            kept[key.removesuffix(match["container"]) + names[match["container"]]] = value
     return kept
 
 
 def security_context(owner: JsonObject) -> JsonObject:
     """Return a pod's or container's security context without privileges over the node or its network."""
-    context = _without(part(owner, "securityContext"), _NOT_OF_A_SECURITY_CONTEXT)
+    context = _without(part(owner, "securityContext"), _DROPPED_SECURITY_FIELDS)
     for key, types in _UNCONFINED.items():
         if part(context, key).get("type") in types:
             del context[key]
@@ -137,38 +137,40 @@ def user_of(spec: JsonObject, container: JsonObject) -> int | None:
 
 def container(source: JsonObject) -> JsonObject:
     """Copy a container without devices, host ports, lifecycle hooks and resource requests."""
-    made = _without(source, _NOT_OF_A_CONTAINER) | {"securityContext": security_context(source)}
-    made["ports"] = [_only(port, ("name", "containerPort", "protocol")) for port in parts(source, "ports")]
-    made["resources"] = _limits(source)
-    for mount in parts(made, "volumeMounts"):
+    sanitized = _without(source, _DROPPED_CONTAINER_FIELDS) | {"securityContext": security_context(source)}
+    sanitized["ports"] = [
+        _pick_keys(port, ("name", "containerPort", "protocol")) for port in parts(source, "ports")
+    ]
+    sanitized["resources"] = _build_resources(source)
+    for mount in parts(sanitized, "volumeMounts"):
         mount.pop("mountPropagation", None)
-    for probe in (part(made, "readinessProbe"), part(made, "startupProbe")):
+    for probe in (part(sanitized, "readinessProbe"), part(sanitized, "startupProbe")):
         # The kubelet would connect to this host, bypassing NetworkPolicies.
         for action in ("httpGet", "tcpSocket"):
             part(probe, action).pop("host", None)
-    if "readinessProbe" in made:
-        made["readinessProbe"] |= {"initialDelaySeconds": 0, "periodSeconds": 1, "successThreshold": 1}
-    return made
+    if "readinessProbe" in sanitized:
+        sanitized["readinessProbe"] |= {"initialDelaySeconds": 0, "periodSeconds": 1, "successThreshold": 1}
+    return sanitized
 
 
 def settings_volume(volume: JsonObject) -> JsonObject | None:
     """Copy a configuration or emptyDir volume without issued credentials; return None for other volume types."""
-    if not (made := _only(volume, _SETTINGS)):
+    if not (sanitized := _pick_keys(volume, _SETTINGS)):
         return None
-    if "projected" in made:
-        sources = parts(made, "projected", "sources")
-        made["projected"]["sources"] = [
-            allowed for source in sources if (allowed := _only(source, _PROJECTED_SETTINGS))
+    if "projected" in sanitized:
+        sources = parts(sanitized, "projected", "sources")
+        sanitized["projected"]["sources"] = [
+            allowed for source in sources if (allowed := _pick_keys(source, _PROJECTED_SETTINGS))
         ]
-    return {"name": volume["name"], **made}
+    return {"name": volume["name"], **sanitized}
 
 
 def placement(spec: JsonObject) -> JsonObject:
     """Return a pod's node constraints. Pod affinity is dropped because it is meaningless in another namespace."""
-    found = _only(spec, ("nodeSelector", "tolerations"))
-    if affinity := _only(part(spec, "affinity"), ("nodeAffinity",)):
-        found["affinity"] = affinity
-    return found
+    constraints = _pick_keys(spec, ("nodeSelector", "tolerations"))
+    if affinity := _pick_keys(part(spec, "affinity"), ("nodeAffinity",)):
+        constraints["affinity"] = affinity
+    return constraints
 
 
 def on_node(spec: JsonObject, node: str) -> JsonObject:
@@ -177,7 +179,7 @@ def on_node(spec: JsonObject, node: str) -> JsonObject:
         return placement(spec)
     terms = [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}]
     affinity = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}
-    return {**_only(spec, ("tolerations",)), "affinity": {"nodeAffinity": affinity}}
+    return {**_pick_keys(spec, ("tolerations",)), "affinity": {"nodeAffinity": affinity}}
 
 
 def pull_secrets(site: Site, namespace: str, spec: JsonObject) -> list[JsonObject]:
@@ -186,14 +188,14 @@ def pull_secrets(site: Site, namespace: str, spec: JsonObject) -> list[JsonObjec
     return parts(spec, "imagePullSecrets") or parts(site.get(account) or {}, "imagePullSecrets")
 
 
-def _references(spec: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
+def _find_references(spec: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
     """Yield the kind, reference object and name field of each Secret and ConfigMap reference in a pod."""
     for kind, word in (("Secret", "secret"), ("ConfigMap", "configMap")):
-        for member in (*parts(spec, "initContainers"), *parts(spec, "containers")):
+        for pod_container in (*parts(spec, "initContainers"), *parts(spec, "containers")):
             yield from (
-                (kind, part(env, "valueFrom", f"{word}KeyRef"), "name") for env in parts(member, "env")
+                (kind, part(env, "valueFrom", f"{word}KeyRef"), "name") for env in parts(pod_container, "env")
             )
-            yield from ((kind, part(env, f"{word}Ref"), "name") for env in parts(member, "envFrom"))
+            yield from ((kind, part(env, f"{word}Ref"), "name") for env in parts(pod_container, "envFrom"))
         for volume in parts(spec, "volumes"):
             yield kind, part(volume, word), "secretName" if kind == "Secret" else "name"
             yield from (
@@ -204,22 +206,22 @@ def _references(spec: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
 def with_own_settings(site: Site, namespace: str, source: JsonObject) -> JsonObject:
     """Copy the Secret and ConfigMap keys that a pod uses, and return a spec that references the copies."""
     spec = copy.deepcopy(source)
-    for member in (*parts(spec, "initContainers"), *parts(spec, "containers")):
-        site.hide_variables({env["name"]: env.get("value", "") for env in parts(member, "env")})
-    named = defaultdict[tuple[str, str], list[tuple[JsonObject, str]]](list)
-    for kind, reference, field in _references(spec):
+    for pod_container in (*parts(spec, "initContainers"), *parts(spec, "containers")):
+        site.hide_variables({env["name"]: env.get("value", "") for env in parts(pod_container, "env")})
+    references_by_object = defaultdict[tuple[str, str], list[tuple[JsonObject, str]]](list)
+    for kind, reference, field in _find_references(spec):
         if reference.get(field):
-            named[kind, reference[field]].append((reference, field))
-    for (kind, name), references in named.items():
+            references_by_object[kind, reference[field]].append((reference, field))
+    for (kind, name), references in references_by_object.items():
         wanted = [
             [item["key"] for item in parts(reference, "items") or [reference] if "key" in item]
             for reference, _ in references
         ]
-        keys = {key for own in wanted for key in own} if all(wanted) else set[str]()
+        keys = {key for reference_keys in wanted for key in reference_keys} if all(wanted) else set[str]()
         optional = all(reference.get("optional") for reference, _ in references)
-        own_name = site.copy_of(kind, namespace, name, keys, optional=optional)
+        copy_name = site.copy_of(kind, namespace, name, keys, optional=optional)
         for reference, field in references:
-            reference[field] = own_name
+            reference[field] = copy_name
     for secret in parts(spec, "imagePullSecrets"):
         secret["name"] = site.copy_of("Secret", namespace, secret["name"], optional=True)
     return spec
@@ -227,7 +229,7 @@ def with_own_settings(site: Site, namespace: str, source: JsonObject) -> JsonObj
 
 def deadline_seconds(site: Site) -> int:
     """Return the `activeDeadlineSeconds` of a restore test pod."""
-    return round(_WAITS_OF_A_DRILL * deadlines.compute_cap(site.inventory.timeouts["restored"].within))
+    return round(_DEADLINE_FACTOR * deadlines.compute_cap(site.inventory.timeouts["restored"].within))
 
 
 def transient(site: Site, spec: Mapping[str, object]) -> JsonObject:

@@ -20,7 +20,7 @@ from clusterspec.probes.vantage import Completed
 from clusterspec.probes.web import pages
 
 _ABSENT, _EMPTY = 3, 4
-_HAS = (
+_CONTAINS_SCRIPT = (
     f'[ -f "$1" ] || exit {_ABSENT}; [ -s "$1" ] || exit {_EMPTY}; '
     # Whole words, except in a binary file, where the byte beside a text may be any letter.
     'case $2 in ""|[!a-zA-Z0-9]*|*[!a-zA-Z0-9]) words= ;; *) words=w ;; esac; '
@@ -44,16 +44,20 @@ class OnePort(Forwarded):
         return Forwarded.dial(self, host, self.port, timeout=timeout)
 
 
-def _wrong(drill: Drill, message: str, output: str = "") -> list[Finding]:
+def _report_wrong_data(drill: Drill, message: str, output: str = "") -> list[Finding]:
     copy, drill.is_refuted = drill.copy, True
     if stopped := watch.stopped(drill.site):
         return [*stopped.findings]
     where = f"in the copy of {copy.origin.data.ref} from {copy.name or 'its newest backup'}"
-    said = drill.site.without_secrets(message)
-    return [rules.finding(copy.origin.backup.plan, rules.RESTORED_DATA_WRONG, f"{where}, {said}", output)]
+    redacted_message = drill.site.without_secrets(message)
+    return [
+        rules.finding(
+            copy.origin.backup.plan, rules.RESTORED_DATA_WRONG, f"{where}, {redacted_message}", output
+        )
+    ]
 
 
-def _files(drill: Drill) -> Files:
+def _get_restored_files(drill: Drill) -> Files:
     if drill.copy.files is None or drill.copy.dump:
         raise ValueError(
             f"the backup of {drill.copy.origin.data.ref} is a database and has no files: use a query step"
@@ -63,25 +67,29 @@ def _files(drill: Drill) -> Files:
 
 def _restored_path(drill: Drill, path: str) -> str:
     """Return a file's path in the reader container. path: as the application sees it, or relative to the PVC root."""
-    origin, files = drill.copy.origin, _files(drill)
+    origin, files = drill.copy.origin, _get_restored_files(drill)
     places = (
         applications.path_in_claim(user, drill.site.live(user, origin.snapshot), origin.data.ref, path)
         for user in origin.applications
     )
-    inside = next(filter(None, places), None) if path.startswith("/") else PurePosixPath(path)
-    if inside is None or ".." in inside.parts:
+    pvc_path = next(filter(None, places), None) if path.startswith("/") else PurePosixPath(path)
+    if pvc_path is None or ".." in pvc_path.parts:
         raise ValueError(f"{path} is not where an application mounts {origin.data.ref}")
-    is_backed_up = inside.is_relative_to(files.sub_path)
-    return str(PurePosixPath(files.folder, inside.relative_to(files.sub_path))) if is_backed_up else ""
+    is_backed_up = pvc_path.is_relative_to(files.sub_path)
+    return str(PurePosixPath(files.folder, pvc_path.relative_to(files.sub_path))) if is_backed_up else ""
 
 
 def file(drill: Drill, path: str, text: str = "") -> list[Finding]:
     """Check that a file contains the text or, if no text is given, is not empty."""
-    done = drill.site.shell(_files(drill).reader)(_HAS, _restored_path(drill, path), text)
-    if not done.returncode:
+    process = drill.site.shell(_get_restored_files(drill).reader)(
+        _CONTAINS_SCRIPT, _restored_path(drill, path), text
+    )
+    if not process.returncode:
         return []
-    state = {_ABSENT: "does not exist", _EMPTY: "is empty"}.get(done.returncode, f"does not contain “{text}”")
-    return _wrong(drill, f"the file {path} {state}", done.stderr)
+    state = {_ABSENT: "does not exist", _EMPTY: "is empty"}.get(
+        process.returncode, f"does not contain “{text}”"
+    )
+    return _report_wrong_data(drill, f"the file {path} {state}", process.stderr)
 
 
 def row(drill: Drill, statement: str, wanted: str, database: str = "", sqlite: str = "") -> list[Finding]:
@@ -89,33 +97,37 @@ def row(drill: Drill, statement: str, wanted: str, database: str = "", sqlite: s
 
     sqlite: the path of a database file. By default, the query goes to the restored server.
     """
-    done = _of_sqlite(drill, sqlite, statement) if sqlite else _of_server(drill, database, statement)
-    if done.returncode:
-        return _wrong(drill, f"the query “{statement}” fails", done.stderr)
-    rows = [line.replace("\t", _COLUMNS) for line in done.stdout.splitlines()]
+    process = _query_sqlite(drill, sqlite, statement) if sqlite else _query_server(drill, database, statement)
+    if process.returncode:
+        return _report_wrong_data(drill, f"the query “{statement}” fails", process.stderr)
+    rows = [line.replace("\t", _COLUMNS) for line in process.stdout.splitlines()]
     # A server may keep responding while the watchdog truncates its files.
     if not watch.is_calm(drill.site) and (stopped := watch.stopped(drill.site)):
         drill.is_refuted = True
         return [*stopped.findings]
     if wanted in rows:
         return []
-    return _wrong(drill, f"the query “{statement}” returns {_shown(rows)}; expected “{wanted}”")
+    return _report_wrong_data(
+        drill, f"the query “{statement}” returns {_format_rows(rows)}; expected “{wanted}”"
+    )
 
 
-def _shown(rows: Sequence[str]) -> str:
+def _format_rows(rows: Sequence[str]) -> str:
     more = f" and {len(rows) - _SHOWN_ROWS} more rows" if rows[_SHOWN_ROWS:] else ""
     return ", ".join(f"“{row[:80]}”" for row in rows[:_SHOWN_ROWS]) + more or "no row"
 
 
-def _of_sqlite(drill: Drill, path: str, statement: str) -> Completed:
-    site, files = drill.site, _files(drill)
-    done = databases.query_sqlite(site.shell(files.reader), _restored_path(drill, path), statement)
+def _query_sqlite(drill: Drill, path: str, statement: str) -> Completed:
+    site, files = drill.site, _get_restored_files(drill)
+    process = databases.query_sqlite(site.shell(files.reader), _restored_path(drill, path), statement)
     for running in drill.applications:
-        if done.returncode == NO_PROGRAM and running.pod == files.reader.pod and path.startswith("/"):
-            done = databases.query_sqlite(site.shell(Place(running.pod, running.container)), path, statement)
-    if done.returncode == NO_PROGRAM:
+        if process.returncode == NO_PROGRAM and running.pod == files.reader.pod and path.startswith("/"):
+            process = databases.query_sqlite(
+                site.shell(Place(running.pod, running.container)), path, statement
+            )
+    if process.returncode == NO_PROGRAM:
         raise CannotDrill("neither the backup's image nor a started application's image has sqlite3")
-    return done
+    return process
 
 
 def started_server(drill: Drill, running: Application) -> Server | None:
@@ -132,7 +144,7 @@ def started_server(drill: Drill, running: Application) -> Server | None:
     return Server(running.pod, running.container, engine)
 
 
-def _server(drill: Drill) -> Server:
+def _find_server(drill: Drill) -> Server:
     if server := next((copy.server for copy in reversed(drill.copies) if copy.server), None):
         return server
     for running in reversed(drill.applications):
@@ -144,13 +156,13 @@ def _server(drill: Drill) -> Server:
     )
 
 
-def _of_server(drill: Drill, database: str, statement: str) -> Completed:
-    server = _server(drill)
+def _query_server(drill: Drill, database: str, statement: str) -> Completed:
+    server = _find_server(drill)
     shell = drill.site.shell(Place(server.pod, server.container))
-    done = databases.query(shell, server.engine, database or server.database, statement)
-    if done.returncode == NO_PROGRAM:
+    process = databases.query(shell, server.engine, database or server.database, statement)
+    if process.returncode == NO_PROGRAM:
         raise CannotDrill(f"the image of the container {server.container} has no client for its database")
-    return done
+    return process
 
 
 def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
@@ -159,7 +171,9 @@ def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
     path: "/PATH", or "http://HOST/PATH" if the application needs its hostname. port: defaults to the first port.
     """
     if not drill.applications:
-        raise ValueError("no application is running: first add the step `When its application is started on the copy`")
+        raise ValueError(
+            "no application is running: first add the step `When its application is started on the copy`"
+        )
     running, site = drill.applications[-1], drill.site
     if not path.startswith(("/", "http://")):
         raise ValueError(f'write the page {path} as "/PATH" or "http://HOST/PATH"')
@@ -167,25 +181,25 @@ def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
         raise ValueError(f'{running.workload} declares no port: write `the page "{path}" on port NUMBER`')
     url = f"http://localhost{path}" if path.startswith("/") else path
     vantage = OnePort(site.api, site.namespace, running.pod, port=port or running.port)
-    answer = site.wait(
+    visit = site.wait(
         lambda: pages.visit(vantage, url),
-        lambda answer: isinstance(answer, pages.Page) and not answer.dead_end,
+        lambda visit: isinstance(visit, pages.Page) and not visit.dead_end,
         f"the copy answers for {path}",
         "website_answers",
     )
-    if not isinstance(answer, pages.Page):
-        message = f"the restored application does not respond on port {port or running.port}: {answer}"
+    if not isinstance(visit, pages.Page):
+        message = f"the restored application does not respond on port {port or running.port}: {visit}"
         drill.is_refuted = True
         if stopped := watch.stopped(site):
             return [*stopped.findings]
         log = site.log(Place(running.pod, running.container))
         return [rules.finding(running.workload, rules.NOT_STARTING_ON_COPY, message, log)]
-    if not answer.served:
-        return _wrong(drill, f"the page {path} returns HTTP status {answer.response.status}")
-    if barrier := answer.interception.description:
+    if not visit.served:
+        return _report_wrong_data(drill, f"the page {path} returns HTTP status {visit.response.status}")
+    if barrier := visit.interception.description:
         # A login shows nothing about the restored data, so the backup is not blamed.
         raise CannotObserve(f"the page {path}", "the restore test", f"the request ends at {barrier}")
-    return [] if answer.has(text) else _wrong(drill, f"the page {path} does not contain “{text}”")
+    return [] if visit.has(text) else _report_wrong_data(drill, f"the page {path} does not contain “{text}”")
 
 
 def age(drill: Drill, at_most: timedelta) -> list[Finding]:

@@ -30,23 +30,28 @@ def policy(name: str, api_servers: list[JsonObject]) -> JsonObject:
         "podSelector": {"matchLabels": {CLUSTER_LABEL: name}},
         "policyTypes": ["Ingress", "Egress"],
         "ingress": [{"from": copies}, {"ports": [{"port": _STATUS_PORT}]}],
-        "egress": [{"to": copies}, *(rule for endpoints in api_servers for rule in _rules_to(endpoints))],
+        "egress": [
+            {"to": copies},
+            *(rule for endpoints in api_servers for rule in _build_endpoint_rules(endpoints)),
+        ],
     }
-    return _policy(name, spec)
+    return _build_manifest(name, spec)
 
 
-def _policy(name: str, spec: JsonObject) -> JsonObject:
+def _build_manifest(name: str, spec: JsonObject) -> JsonObject:
     metadata = {"name": name, "labels": {pods.ROLE: "policy"}}
     return {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": metadata, "spec": spec}
 
 
-def _block(address: str) -> JsonObject:
+def _build_ip_block(address: str) -> JsonObject:
     return {"ipBlock": {"cidr": str(ipaddress.ip_network(address))}}
 
 
-def _rules_to(endpoints: JsonObject) -> Iterator[JsonObject]:
+def _build_endpoint_rules(endpoints: JsonObject) -> Iterator[JsonObject]:
     blocks = [
-        _block(address) for endpoint in parts(endpoints, "endpoints") for address in endpoint["addresses"]
+        _build_ip_block(address)
+        for endpoint in parts(endpoints, "endpoints")
+        for address in endpoint["addresses"]
     ]
     for port in (port["port"] for port in parts(endpoints, "ports")):
         # In Cilium, ipBlock never matches nodes, so allow the port alone, unless that would open all HTTPS traffic.
@@ -70,21 +75,26 @@ def to_the_store(site: Site, name: str, store: JsonObject, env: Sequence[JsonObj
     ]
     services = site.api.list("the Services", "/api/v1/services")
     nodes = site.api.list("the nodes", "/api/v1/nodes")
-    of_nodes = {said["address"] for node in nodes for said in parts(node, "status", "addresses")}
+    node_addresses = {address["address"] for node in nodes for address in parts(node, "status", "addresses")}
     rules: list[JsonObject] = [
         {"ports": [{"port": _DNS_PORT, "protocol": protocol} for protocol in ("UDP", "TCP")]}
     ]
     for url in (urlsplit(url if "://" in url else f"http://{url}") for url in urls):
         host, port = url.hostname or "", url.port or (_HTTP_PORT if url.scheme == "http" else _HTTPS_PORT)
-        behind = [rule for service in services for rule in _rules_behind(service, host, port)]
+        backend_rules = [rule for service in services for rule in _build_backend_rules(service, host, port)]
         # NetworkPolicies cannot match hostnames, and in Cilium ipBlock never matches nodes or pods.
-        is_elsewhere = _is_address(host) and host not in of_nodes
-        rules += [{**({"to": [_block(host)]} if is_elsewhere else {}), "ports": [{"port": port}]}, *behind]
+        is_external = _is_address(host) and host not in node_addresses
+        rules += [
+            {**({"to": [_build_ip_block(host)]} if is_external else {}), "ports": [{"port": port}]},
+            *backend_rules,
+        ]
     selector = {
         "matchLabels": {CLUSTER_LABEL: name},
         "matchExpressions": [{"key": _ROLE_LABEL, "operator": "DoesNotExist"}],
     }
-    return _policy(f"{name}-store", {"podSelector": selector, "policyTypes": ["Egress"], "egress": rules})
+    return _build_manifest(
+        f"{name}-store", {"podSelector": selector, "policyTypes": ["Egress"], "egress": rules}
+    )
 
 
 def _is_address(host: str) -> bool:
@@ -95,7 +105,7 @@ def _is_address(host: str) -> bool:
     return True
 
 
-def _rules_behind(service: JsonObject, host: str, port: int) -> Iterator[JsonObject]:
+def _build_backend_rules(service: JsonObject, host: str, port: int) -> Iterator[JsonObject]:
     """Yield egress rules for a Service's pods and target ports. Any hostname may resolve to an exposed Service."""
     spec, metadata = part(service, "spec"), service["metadata"]
     is_named = host.split(".")[:2] == [metadata["name"], metadata.get("namespace")] or host == spec.get(
@@ -106,7 +116,9 @@ def _rules_behind(service: JsonObject, host: str, port: int) -> Iterator[JsonObj
         "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": metadata.get("namespace")}},
         "podSelector": {"matchLabels": spec.get("selector")},
     }
-    for served in parts(spec, "ports"):
-        if served.get("nodePort") == port or (served.get("port") == port and (is_named or is_exposed)):
+    for service_port in parts(spec, "ports"):
+        if service_port.get("nodePort") == port or (
+            service_port.get("port") == port and (is_named or is_exposed)
+        ):
             to = {"to": [peer]} if spec.get("selector") else {}
-            yield {**to, "ports": [{"port": served.get("targetPort", served["port"])}]}
+            yield {**to, "ports": [{"port": service_port.get("targetPort", service_port["port"])}]}

@@ -32,7 +32,7 @@ _SETTINGS = {
     },
 }
 """Without one of these variables or options, a failure says nothing about the backup."""
-_NOT_TOLD = 120
+_MISSING_SETTING_EXIT_CODE = 120
 _LISTING_SECONDS = 120
 """Timeout for listings. Without it, restic retries unreachable storage for 15 minutes."""
 _ROOT, _ITSELF = PurePosixPath("/"), PurePosixPath()
@@ -76,30 +76,34 @@ class Repository:
         lines += [
             "unset RESTIC_HOST",
             *(
-                f'[ -n "{variables}" ] || exit {_NOT_TOLD}'
+                f'[ -n "{variables}" ] || exit {_MISSING_SETTING_EXIT_CODE}'
                 for variables, options in _SETTINGS.items()
                 if options.isdisjoint(self._call.connection)
             ),
             f"command -v timeout >/dev/null && limit='timeout {limit}'" if limit else "",
             f'$limit restic --no-lock --no-cache {connection} "$@" </dev/null {output}',
         ]
-        done = self.shell('limit=; eval "$(cat)"', *arguments, stdin="\n".join(lines))
-        if done.returncode == _NOT_TOLD:
+        process = self.shell('limit=; eval "$(cat)"', *arguments, stdin="\n".join(lines))
+        if process.returncode == _MISSING_SETTING_EXIT_CODE:
             message = f"the variables and options of {self.plan} do not show its repository and password"
             raise CannotDrill(f"{message}: {GIVE_THE_COMMAND}")
-        if done.returncode == NO_PROGRAM:
+        if process.returncode == NO_PROGRAM:
             raise CannotDrill(f"the image of {self.plan} has no restic on its PATH: {GIVE_THE_COMMAND}")
-        return done
+        return process
 
     def _read(self, *arguments: str) -> str:
-        done = self._run(*arguments, "--json", limit=str(_LISTING_SECONDS))
-        if not done.returncode:
-            return done.stdout
-        if done.returncode == _WRONG_PASSWORD or _NO_KEY in done.stderr:
+        process = self._run(*arguments, "--json", limit=str(_LISTING_SECONDS))
+        if not process.returncode:
+            return process.stdout
+        if process.returncode == _WRONG_PASSWORD or _NO_KEY in process.stderr:
             rule, message = rules.REPOSITORY_PASSWORD_WRONG, "its password does not open its repository"
-        elif unknown := sorted(name for name, value in self._call.variables.items() if _is_lost(name, value)):
-            raise CannotDrill(f"{self.plan} determines {in_words(unknown)} only at run time: {GIVE_THE_COMMAND}")
-        elif done.returncode == _NO_REPOSITORY:
+        elif unknown := sorted(
+            name for name, value in self._call.variables.items() if _is_unresolved_setting(name, value)
+        ):
+            raise CannotDrill(
+                f"{self.plan} determines {in_words(unknown)} only at run time: {GIVE_THE_COMMAND}"
+            )
+        elif process.returncode == _NO_REPOSITORY:
             rule, message = rules.REPOSITORY_MISSING, "there is no repository at its address"
         elif arguments[0] == "snapshots":
             rule, message = (
@@ -111,7 +115,7 @@ class Repository:
                 rules.BACKUP_DAMAGED,
                 "the list of the files in its newest snapshot cannot be read",
             )
-        raise rules.failed(self.plan, rule, message, _prose(done.stderr))
+        raise rules.failed(self.plan, rule, message, _extract_messages(process.stderr))
 
     def newest(self, path: str = "") -> Stored:
         """Return the newest snapshot of this backup. path: a pattern for one of its paths.
@@ -122,19 +126,19 @@ class Repository:
 
         """
         try:
-            every = listed(json.loads(self._read("snapshots")) or [])
+            snapshots = listed(json.loads(self._read("snapshots")) or [])
         except ValueError as error:
             raise CannotObserve(
                 "the snapshots", "the drill's pod", f"restic printed no list: {error}"
             ) from None
-        own = self._own(every, path)
-        if not own:
-            message = f"none of the {len(every)} snapshots in its repository has its host, tags and paths"
+        matching_snapshots = self._select_snapshots(snapshots, path)
+        if not matching_snapshots:
+            message = f"none of the {len(snapshots)} snapshots in its repository has its host, tags and paths"
             raise rules.failed(
-                self.plan, rules.BACKUP_MISSING, message if every else "its repository is empty"
+                self.plan, rules.BACKUP_MISSING, message if snapshots else "its repository is empty"
             )
-        snapshot = max(own, key=_time)
-        name, taken = snapshot["id"][:8], _time(snapshot).strftime("%Y-%m-%dT%H:%M:%SZ")
+        snapshot = max(matching_snapshots, key=_get_snapshot_time)
+        name, taken = snapshot["id"][:8], _get_snapshot_time(snapshot).strftime("%Y-%m-%dT%H:%M:%SZ")
         size = part(snapshot, "summary").get("total_bytes_processed")
         if size is None:
             size = json.loads(self._read("stats", name).splitlines()[-1])["total_size"]
@@ -147,52 +151,63 @@ class Repository:
         lines = (parsed(line.encode()) or {} for line in self._read("ls", name, "/").splitlines())
         top = [node for node in lines if node.get("struct_type", node.get("message_type")) == "node"]
         top = [node for node in top if PurePosixPath(node["path"]).parent == _ROOT]
-        start, folder = _start(snapshot["paths"], top, self._call), PurePosixPath(self.access.folder)
+        start, folder = _find_tree_root(snapshot["paths"], top, self._call), PurePosixPath(self.access.folder)
         if folder != start and folder.is_relative_to(start):
             return Stored(name, taken, size, _ROOT / folder.relative_to(start))
         files = [node for node in top if node["name"] != "lost+found"]
         owner = f"{files[0].get('uid', 0)}:{files[0].get('gid', 0)}" if files else ""
         return Stored(name, taken, size, _ROOT, start.relative_to(folder), owner)
 
-    def _own(self, every: Sequence[JsonObject], path: str) -> list[JsonObject]:
+    def _select_snapshots(self, snapshots: Sequence[JsonObject], path: str) -> list[JsonObject]:
         """Select this backup's snapshots, because several backups may share a repository."""
         call, literals = self._call, self.access.literals
         host = scripts.pattern(call.host or call.variables.get("RESTIC_HOST", "${RESTIC_HOST}"), literals)
         tags = [scripts.pattern(tag, literals) for tag in call.tags]
-        found = [
+        matching_snapshots = [
             snapshot
-            for snapshot in every
+            for snapshot in snapshots
             if fnmatchcase(snapshot.get("hostname", ""), host)
             and all(
-                tag == "*" or any(fnmatchcase(own, tag) for own in snapshot.get("tags") or ()) for tag in tags
+                tag == "*"
+                or any(fnmatchcase(snapshot_tag, tag) for snapshot_tag in snapshot.get("tags") or ())
+                for tag in tags
             )
-            and any(self._is_its_path(own, literals, path) for own in snapshot["paths"])
+            and any(
+                self._matches_backup_path(snapshot_path, literals, path)
+                for snapshot_path in snapshot["paths"]
+            )
         ]
         by_its_pods = [
-            snapshot for snapshot in found if snapshot.get("hostname", "").startswith(self.access.usual_host)
+            snapshot
+            for snapshot in matching_snapshots
+            if snapshot.get("hostname", "").startswith(self.access.usual_host)
         ]
-        return by_its_pods or found
+        return by_its_pods or matching_snapshots
 
-    def _is_its_path(self, path: str, literals: Mapping[str, str], stated: str) -> bool:
+    def _matches_backup_path(self, path: str, literals: Mapping[str, str], requested_pattern: str) -> bool:
         if self.access.folder:
-            own, folder = PurePosixPath(path), PurePosixPath(self.access.folder)
-            return own.is_relative_to(folder) or folder.is_relative_to(own)
-        written = [scripts.pattern(word, literals).rstrip("/") for word in self._call.paths] or ["*"]
-        patterns = [word if word.startswith("/") else f"*{word.removeprefix('.')}" for word in written]
-        is_stated = not stated or fnmatchcase(path, f"*{stated}") or not PurePosixPath(path).suffix
+            snapshot_path, folder = PurePosixPath(path), PurePosixPath(self.access.folder)
+            return snapshot_path.is_relative_to(folder) or folder.is_relative_to(snapshot_path)
+        backup_paths = [scripts.pattern(word, literals).rstrip("/") for word in self._call.paths] or ["*"]
+        patterns = [word if word.startswith("/") else f"*{word.removeprefix('.')}" for word in backup_paths]
+        is_stated = (
+            not requested_pattern
+            or fnmatchcase(path, f"*{requested_pattern}")
+            or not PurePosixPath(path).suffix
+        )
         return is_stated and any(fnmatchcase(path, pattern) for pattern in patterns)
 
     def restore(self, stored: Stored, target: str) -> None:
         """Restore the data of a snapshot; its tree begins in ``target``. Raises Found."""
         only = ("--include", str(stored.inside)) if stored.inside != _ROOT else ()
-        done = self._run("restore", stored.id, "--target", target, *only)
-        if not done.returncode:
+        process = self._run("restore", stored.id, "--target", target, *only)
+        if not process.returncode:
             if stored.owner:
                 self.shell('chown "$1" "$2"', stored.owner, target)
             return
         self.require_readable(stored)
         message = f"its snapshot {stored.id} can be read, but was not written to the new volume"
-        raise rules.failed(self.plan, rules.RESTORE_FAILED, message, done.stderr)
+        raise rules.failed(self.plan, rules.RESTORE_FAILED, message, process.stderr)
 
     def require_readable(self, stored: Stored) -> None:
         """Read a whole snapshot without writing, to distinguish repository errors from volume errors. Raises Found."""
@@ -208,34 +223,38 @@ class Repository:
 
 def require_source(plan: Ref, access: Access) -> None:
     """Raise CannotDrill if the backup mounts the PVC but stores something else, such as an export of it."""
-    written = [scripts.pattern(path, access.literals) for path in access.call.paths] if access.call else []
+    backup_paths = (
+        [scripts.pattern(path, access.literals) for path in access.call.paths] if access.call else []
+    )
     folder = PurePosixPath(access.folder)
     elsewhere = [
         path
-        for path in map(PurePosixPath, written)
+        for path in map(PurePosixPath, backup_paths)
         if path.is_absolute() and "*" not in path.parts[:2] and not path.is_relative_to(folder)
         if not folder.is_relative_to(str(path).partition("*")[0])
     ]
-    if access.folder and written and len(elsewhere) == len(written):
-        raise CannotDrill(f"{plan} stores {elsewhere[0]} instead of the PVC mounted at {folder}: {GIVE_THE_COMMAND}")
+    if access.folder and backup_paths and len(elsewhere) == len(backup_paths):
+        raise CannotDrill(
+            f"{plan} stores {elsewhere[0]} instead of the PVC mounted at {folder}: {GIVE_THE_COMMAND}"
+        )
 
 
-def _is_lost(name: str, value: str) -> bool:
+def _is_unresolved_setting(name: str, value: str) -> bool:
     return UNKNOWN in value and name.startswith(
         ("RESTIC_", "AWS_", "B2_", "AZURE_", "GOOGLE_", "OS_", "RCLONE_")
     )
 
 
-def _time(snapshot: JsonObject) -> datetime:
+def _get_snapshot_time(snapshot: JsonObject) -> datetime:
     return datetime.fromisoformat(snapshot["time"]).astimezone(UTC)
 
 
-def _prose(stderr: str) -> str:
+def _extract_messages(stderr: str) -> str:
     """Extract the error messages, which restic prints as objects with ``--json``."""
     return "\n".join(str((parsed(line.encode()) or {}).get("message", line)) for line in stderr.splitlines())
 
 
-def _start(paths: Sequence[str], top: Sequence[JsonObject], call: Call) -> PurePosixPath:
+def _find_tree_root(paths: Sequence[str], top: Sequence[JsonObject], call: Call) -> PurePosixPath:
     """Return the folder at which the tree of a snapshot begins: the working folder, if its paths were relative."""
     common = PurePosixPath(os.path.commonpath(paths))
     if {path.rstrip("/") for path in call.paths} == {"."}:

@@ -21,30 +21,31 @@ ACCESSES: Mapping[str, Callable[[Site, Origin], Access]] = {
     **movers.BY_TOOL,
 }
 """Functions that derive storage access, by backup tool."""
-_OF_WHOLE_NAMESPACES = frozenset({"Velero", "K8up"})
+_NAMESPACE_WIDE_TOOLS = frozenset({"Velero", "K8up"})
 """Tools that back up whole namespaces, and report success even if a run skips a PVC."""
 _REFUSALS: Mapping[str, str] = {
     "Longhorn": "a Longhorn restore needs a Volume in Longhorn's namespace or a StorageClass for the specific backup, "
     "and a drill creates neither",
-    "VolumeSnapshot": "restoring a VolumeSnapshot into another namespace needs a ReferenceGrant or a VolumeSnapshotContent, "
+    "VolumeSnapshot": "restoring a VolumeSnapshot into another namespace needs a ReferenceGrant or a "
+    "VolumeSnapshotContent, "
     "and a drill creates neither",
     "Kopiur": "Kopiur uses a Kopia repository, which a restore test cannot read directly",
 }
 
 
-def _by_access(site: Site, origin: Origin) -> Copy:
+def _restore_with_access(site: Site, origin: Origin) -> Copy:
     access = ACCESSES[origin.backup.tool](site, origin)
     if access.call:
-        return _of_restic(site, origin, access)
+        return _restore_restic_snapshot(site, origin, access)
     if access.stores and not access.folder:
-        return _of_dump_file(site, origin, access)
+        return _restore_dump_file(site, origin, access)
     raise CannotDrill(
         f"{origin.backup.plan} has no recognizable `restic backup` command and no dump on a volume: {GIVE_THE_COMMAND}"
     )
 
 
 RESTORERS: Mapping[str, Restorer] = {
-    **dict.fromkeys(ACCESSES, _by_access),
+    **dict.fromkeys(ACCESSES, _restore_with_access),
     "CloudNativePG": cloudnative_pg.restore,
     "Velero": velero.restore,
 }
@@ -61,9 +62,9 @@ def restore(site: Site, origin: Origin) -> Copy:
     """
     tool = origin.backup.tool
     if tool not in RESTORERS:
-        why = _REFUSALS.get(tool, f"restore tests do not support {tool}")
-        raise CannotDrill(f"{why}; {GIVE_THE_COMMAND}")
-    if tool in _OF_WHOLE_NAMESPACES:
+        reason = _REFUSALS.get(tool, f"restore tests do not support {tool}")
+        raise CannotDrill(f"{reason}; {GIVE_THE_COMMAND}")
+    if tool in _NAMESPACE_WIDE_TOOLS:
         _require_claim_in_run(origin)
     return RESTORERS[tool](site, origin)
 
@@ -71,15 +72,17 @@ def restore(site: Site, origin: Origin) -> Copy:
 def _require_claim_in_run(origin: Origin) -> None:
     plan, data = origin.backup.plan, origin.data.ref
     if data not in origin.data.claims:
-        raise CannotDrill(f"{plan} has only the files of {data}, and a restore test cannot start a database from them")
+        raise CannotDrill(
+            f"{plan} has only the files of {data}, and a restore test cannot start a database from them"
+        )
     # An older backup may be complete, but a real restore would use the newest.
-    for left in origin.backup.left_out:
-        if left.data == data:
-            message = f"its newest completed run, {left.run.name}, lacks {data}: {left.why}"
-            raise rules.failed(plan, rules.BACKUP_MISSING, message, remediation=left.remediation)
+    for omission in origin.backup.left_out:
+        if omission.data == data:
+            message = f"its newest completed run, {omission.run.name}, lacks {data}: {omission.why}"
+            raise rules.failed(plan, rules.BACKUP_MISSING, message, remediation=omission.remediation)
 
 
-def _of_restic(site: Site, origin: Origin, access: Access) -> Copy:
+def _restore_restic_snapshot(site: Site, origin: Origin, access: Access) -> Copy:
     plan, workshop = origin.backup.plan, Workshop(site, origin, access)
     restic.require_source(plan, access)
     with workshop.without_claim() as shell:
@@ -96,15 +99,15 @@ def _of_restic(site: Site, origin: Origin, access: Access) -> Copy:
     return replace(copy, dump=dumps.whole(shell, plan, files.folder, file))
 
 
-def _of_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
+def _restore_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
     plan, workshop, store = origin.backup.plan, Workshop(site, origin, access), access.stores[0]
     with workshop.without_claim() as shell:
         file, seconds, size = dumps.newest(shell, plan, store, origin.path)
         dump = dumps.whole(shell, plan, store, file)
     files, shell = workshop.with_claim(size)
-    done = shell('cp "$1" "$2"', f"{store}/{file}", f"{files.folder}/dump")
-    if done.returncode:
-        raise rules.failed(plan, rules.RESTORE_FAILED, f"its dump {file} was not copied", done.stderr)
+    process = shell('cp "$1" "$2"', f"{store}/{file}", f"{files.folder}/dump")
+    if process.returncode:
+        raise rules.failed(plan, rules.RESTORE_FAILED, f"its dump {file} was not copied", process.stderr)
     taken = datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     return Copy(origin, taken, f"the file {file}", files, replace(dump, file="dump"))
 
@@ -128,12 +131,16 @@ def by_command(site: Site, origin: Origin, script: str, image: str = "", secrets
     files, shell = workshop.with_claim(
         capacity if used is None else used, size_bytes=capacity, is_assumed=used is None
     )
-    done = shell(
+    process = shell(
         'export TARGET="$1"; script=$(cat); sh -ec "$script" </dev/null 1>&2', files.folder, stdin=script
     )
-    if done.returncode:
-        ended = "calls a missing program" if done.returncode == NO_PROGRAM else f"exited with status {done.returncode}"
-        raise rules.failed(plan, rules.RESTORE_FAILED, f"the restore command {ended}", done.stderr)
+    if process.returncode:
+        outcome = (
+            "calls a missing program"
+            if process.returncode == NO_PROGRAM
+            else f"exited with status {process.returncode}"
+        )
+        raise rules.failed(plan, rules.RESTORE_FAILED, f"the restore command {outcome}", process.stderr)
     workshop.require_data(files, "the restore command's target directory")
     copy = Copy(origin, files=files)
     if not origin.path:

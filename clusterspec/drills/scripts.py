@@ -70,13 +70,13 @@ def calls(command: Sequence[str], scripts: Sequence[str] = (), *, is_restic: boo
     """
     # Kubernetes expands $(NAME) in a command.
     words = [re.sub(r"\$\(([A-Z_][A-Z0-9_]*)\)", r"${\1}", word) for word in command]
-    found = [*_calls([["restic", *words] if is_restic else words])]
+    restic_calls = [*_parse_calls([["restic", *words] if is_restic else words])]
     for script in (*(word for word in words if " " in word), *scripts):
-        found += _calls(_commands(script))
-    return found
+        restic_calls += _parse_calls(_split_commands(script))
+    return restic_calls
 
 
-def _commands(script: str) -> Iterator[list[str]]:
+def _split_commands(script: str) -> Iterator[list[str]]:
     text = _READS_A_FILE.sub("\x01\\1\x01", script.replace("\\\n", " "))
     while _SUBSTITUTION.search(text):
         text = _SUBSTITUTION.sub(UNKNOWN, text)
@@ -100,10 +100,10 @@ def _commands(script: str) -> Iterator[list[str]]:
         yield words
 
 
-def _calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterator[Call]:
+def _parse_calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterator[Call]:
     variables: dict[str, str] = {}
-    for written in commands:
-        words = [expanded(word, variables) for word in written]
+    for raw_words in commands:
+        words = [expanded(word, variables) for word in raw_words]
         for word in words[1:] if words[:1] in (["export"], ["local"], ["readonly"]) else words:
             if not (assignment := _ASSIGNMENT.fullmatch(word)):
                 break
@@ -111,11 +111,11 @@ def _calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterator[Call
         if words[:1] == ["for"] and words[1:]:
             variables[words[1]] = UNKNOWN
         programs = [PurePosixPath(word).name for word in words]
-        if "restic" in programs and (call := _call(words[programs.index("restic") + 1 :], variables)):
+        if "restic" in programs and (call := _parse_call(words[programs.index("restic") + 1 :], variables)):
             yield call
 
 
-def _call(words: Sequence[str], variables: Mapping[str, str]) -> Call | None:
+def _parse_call(words: Sequence[str], variables: Mapping[str, str]) -> Call | None:
     options: list[tuple[str, str]] = []
     positional: list[str] = []
     rest = iter(words)
@@ -131,17 +131,19 @@ def _call(words: Sequence[str], variables: Mapping[str, str]) -> Call | None:
             positional.append(word)
     if positional[:1] != ["backup"]:
         return None
-    given = dict(options)
-    is_stream = given.keys() & {"--stdin", "--stdin-from-command"}
+    option_values = dict(options)
+    is_stream = option_values.keys() & {"--stdin", "--stdin-from-command"}
     return Call(
         dict(variables),
         (
             *(word for option in options if option[0] in _CONNECTION for word in option),
-            *(name for name in given if name in _CONNECTION_FLAGS),
+            *(name for name in option_values if name in _CONNECTION_FLAGS),
         ),
-        next((given[name] for name in ("--host", "-H", "--hostname") if name in given), ""),
+        next((option_values[name] for name in ("--host", "-H", "--hostname") if name in option_values), ""),
         tuple(tag for name, tags in options if name == "--tag" for tag in tags.split(",")),
-        (f"/{given.get('--stdin-filename', 'stdin').lstrip('/')}",) if is_stream else tuple(positional[1:]),
+        (f"/{option_values.get('--stdin-filename', 'stdin').lstrip('/')}",)
+        if is_stream
+        else tuple(positional[1:]),
         tuple(
             ("--exclude" if name == "-e" else name, value)
             for name, value in options
@@ -152,7 +154,7 @@ def _call(words: Sequence[str], variables: Mapping[str, str]) -> Call | None:
 
 def expanded(word: str, variables: Mapping[str, str]) -> str:
     """Expand the given variables in a shell word, leaving other references unchanged."""
-    return _VARIABLE.sub(lambda found: variables.get(found[1] or found[2], found[0]), word)
+    return _VARIABLE.sub(lambda match: variables.get(match[1] or match[2], match[0]), word)
 
 
 def pattern(word: str, variables: Mapping[str, str]) -> str:
@@ -164,11 +166,12 @@ def for_shell(word: str) -> str:
     """Return a word without `UNKNOWN` as shell code that only expands its variables and reads its files."""
     pieces = _VARIABLE_OR_FILE.split(word)
     return "".join(
-        shlex.quote(piece) if number % 2 == 0 else _live_piece(piece) for number, piece in enumerate(pieces)
+        shlex.quote(piece) if number % 2 == 0 else _quote_expansion(piece)
+        for number, piece in enumerate(pieces)
     )
 
 
-def _live_piece(piece: str) -> str:
+def _quote_expansion(piece: str) -> str:
     if file := _FILE.fullmatch(piece):
         return f'"$(cat {shlex.quote(file[1])})"'
     return '"' + re.sub(r'["`\\]', "", piece) + '"'

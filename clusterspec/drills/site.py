@@ -117,14 +117,14 @@ class Site:
     def get(self, ref: Ref, version: str = "v1") -> JsonObject | None:
         """Fetch an object from the API, including the commands and values that snapshots omit."""
         base = f"/apis/{version}" if "/" in version else f"/api/{version}"
-        place = f"/namespaces/{ref.namespace}" if ref.namespace else ""
+        namespace_path = f"/namespaces/{ref.namespace}" if ref.namespace else ""
         plural = f"{ref.kind.partition('.')[0].lower()}s"
-        return self.api.get(str(ref), f"{base}{place}/{plural}/{ref.name}", optional=True)
+        return self.api.get(str(ref), f"{base}{namespace_path}/{plural}/{ref.name}", optional=True)
 
     def live(self, ref: Ref, snapshot: Snapshot) -> JsonObject:
         """As `get`, for an object of a snapshot. Raises CannotObserve if it is gone."""
-        if found := self.get(ref, snapshot.get(ref).get("apiVersion", "v1")):
-            return found
+        if manifest := self.get(ref, snapshot.get(ref).get("apiVersion", "v1")):
+            return manifest
         raise CannotObserve(str(ref), self.api.vantage.name, "it has just been deleted")
 
     def copy_of(
@@ -137,36 +137,41 @@ class Site:
             CannotDrill: the Secret is a ServiceAccount token.
 
         """
-        source, own = Ref(kind, namespace, name), self.new_name(kind.lower())
-        found = self.get(source)
-        if found is None:
+        source, object_name = Ref(kind, namespace, name), self.new_name(kind.lower())
+        manifest = self.get(source)
+        if manifest is None:
             if optional:
-                return own
+                return object_name
             raise rules.failed(source, NOT_FOUND, "it does not exist, and the restore needs it")
-        if found.get("type") == _TOKEN:
-            raise CannotDrill(f"{source} is a ServiceAccount token, which a restored application must not have")
+        if manifest.get("type") == _TOKEN:
+            raise CannotDrill(
+                f"{source} is a ServiceAccount token, which a restored application must not have"
+            )
         content: JsonObject = {
-            field: {key: value for key, value in part(found, field).items() if not keys or key in keys}
+            field: {key: value for key, value in part(manifest, field).items() if not keys or key in keys}
             for field in ("data", "binaryData")
-            if field in found
+            if field in manifest
         }
         if kind == "Secret":
             for key, value in part(content, "data").items():
                 self.hide(f"{key} of {source}", base64.b64decode(value).decode(errors="replace"), key)
-            content["type"] = "Opaque" if keys else found.get("type", "Opaque")
-        self.create({"apiVersion": "v1", "kind": kind, "metadata": {"name": own}, **content})
-        return own
+            content["type"] = "Opaque" if keys else manifest.get("type", "Opaque")
+        self.create({"apiVersion": "v1", "kind": kind, "metadata": {"name": object_name}, **content})
+        return object_name
 
     def variables(self, values: Mapping[str, str]) -> list[JsonObject]:
         """Put confidential values into a Secret; return them as the variables of a container."""
         if not values:
             return []
-        own = self.new_name("secret")
+        object_name = self.new_name("secret")
         for name, value in values.items():
             self.hide(name, value, name)
         data = {name: base64.b64encode(value.encode()).decode() for name, value in values.items()}
-        self.create({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": own}, "data": data})
-        return [{"name": name, "valueFrom": {"secretKeyRef": {"name": own, "key": name}}} for name in values]
+        self.create({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": object_name}, "data": data})
+        return [
+            {"name": name, "valueFrom": {"secretKeyRef": {"name": object_name, "key": name}}}
+            for name in values
+        ]
 
     def hide(self, name: str, value: str, key: str) -> None:
         """Redact a value from command output.
@@ -201,14 +206,14 @@ class Site:
             )
             seconds = self.inventory.timeouts["restored"].within
             try:
-                done = vantage.run(
+                process = vantage.run(
                     ("sh", "-c", guarded, "sh", *arguments), timeout=seconds, stdin=stdin.encode()
                 )
             except CannotObserve as error:
                 raise CannotObserve(
                     "the restore", vantage.name, self.without_secrets(error.because)
                 ) from None
-            return replace(done, argv=("sh",), stderr=self.without_secrets(done.stderr))
+            return replace(process, argv=("sh",), stderr=self.without_secrets(process.stderr))
 
         return run
 
@@ -225,13 +230,13 @@ class Site:
             timeouts = Timeouts(self.inventory.timeouts[timeouts].within)
         last: list[T] = []
 
-        def look() -> T:
+        def poll() -> T:
             last[:] = [observe()]
             return last[0]
 
         try:
             return eventually(
-                look, until, expected=expected, timeouts=timeouts, abort_if=abort_if, progress=self._progress
+                poll, until, expected=expected, timeouts=timeouts, abort_if=abort_if, progress=self._progress
             )
         except NeverHappened:
             return last[0]
@@ -246,12 +251,14 @@ class Site:
         """Wait for a pod to meet a condition; return "" on success, or the reason that the pod is blocked."""
         latest: JsonObject = {}
 
-        def look() -> str:
+        def poll_pod() -> str:
             nonlocal latest
             latest = self.pod(name)
             return "" if until(latest) and not has_failed(latest) else obstacle(latest)
 
-        return self.wait(look, not_, expected, timeouts, lambda why: why if has_failed(latest) else None)
+        return self.wait(
+            poll_pod, not_, expected, timeouts, lambda reason: reason if has_failed(latest) else None
+        )
 
     def remove_pod(self, name: str) -> None:
         """Delete a pod and wait until it has released its volumes."""
@@ -289,9 +296,9 @@ def is_running(container: str) -> Callable[[JsonObject], bool]:
 def broken_container(pod: JsonObject) -> JsonObject:
     """Return the status of the first container that has ended too early, or cannot start; empty if there is none."""
     for status in statuses(pod):
-        ended = part(status, "state", "terminated")
+        terminated = part(status, "state", "terminated")
         is_main = status in parts(pod, "status", "containerStatuses")
-        if (ended and (is_main or ended.get("exitCode"))) or (
+        if (terminated and (is_main or terminated.get("exitCode"))) or (
             part(status, "state", "waiting").get("reason") in _NEVER_STARTS
         ):
             return status
@@ -306,12 +313,17 @@ def has_failed(pod: JsonObject) -> bool:
 def obstacle(pod: JsonObject) -> str:
     """Describe why a pod is not ready."""
     if broken := broken_container(pod):
-        if ended := part(broken, "state", "terminated"):
+        if terminated := part(broken, "state", "terminated"):
             return (
-                f"its container {broken['name']} exited with status {ended.get('exitCode')} ({ended.get('reason')})"
+                f"its container {broken['name']} exited with status {terminated.get('exitCode')} "
+                f"({terminated.get('reason')})"
             )
         waiting = part(broken, "state", "waiting")
         return f"its container {broken['name']} cannot start: {waiting.get('message') or waiting['reason']}"
-    unmet = [said for said in parts(pod, "status", "conditions") if said.get("status") == "False"]
-    messages = (said["message"] for said in (part(pod, "status"), *unmet) if said.get("message"))
+    unmet = [
+        condition for condition in parts(pod, "status", "conditions") if condition.get("status") == "False"
+    ]
+    messages = (
+        condition["message"] for condition in (part(pod, "status"), *unmet) if condition.get("message")
+    )
     return next(messages, "it is not ready")

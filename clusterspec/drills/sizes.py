@@ -30,10 +30,10 @@ def of_files(site: Site, origin: Origin) -> int | None:
             for volume in parts(spec, "volumes")
             if part(volume, "persistentVolumeClaim").get("claimName") == claim.name
         }
-        for member in parts(spec, "containers"):
-            for mount in parts(member, "volumeMounts"):
+        for container in parts(spec, "containers"):
+            for mount in parts(container, "volumeMounts"):
                 if mount["name"] in volumes and not (mount.get("subPath") or mount.get("subPathExpr")):
-                    place = Place(pod.name, member["name"])
+                    place = Place(pod.name, container["name"])
                     return measured(site.moved_to(pod.namespace), place, _DU, mount["mountPath"])
     return None
 

@@ -13,7 +13,7 @@ from clusterspec.state import locks
 from clusterspec.state.formats import Format, Unreadable
 
 FORMAT = Format("turn of drills")
-_RED = (Verdict.FAIL.value, Verdict.UNKNOWN.value)
+_FAILING_VERDICTS = (Verdict.FAIL.value, Verdict.UNKNOWN.value)
 
 
 def taken(drills: Collection[str], known: Iterable[Drilled], number: int) -> list[str]:
@@ -23,21 +23,21 @@ def taken(drills: Collection[str], known: Iterable[Drilled], number: int) -> lis
     run, so it does not block the rotation.
     """
     last = {drilled.scenario: drilled for drilled in known}
-    red = sorted(name for name in drills if name in last and last[name].verdict in _RED)
+    failing_ids = sorted(name for name in drills if name in last and last[name].verdict in _FAILING_VERDICTS)
     waiting = sorted(
-        set(drills) - set(red), key=lambda name: (last[name].tried if name in last else "", name)
+        set(drills) - set(failing_ids), key=lambda name: (last[name].tried if name in last else "", name)
     )
-    return [*red, *waiting[:number]]
+    return [*failing_ids, *waiting[:number]]
 
 
-def _file(out: Path, inventory: str) -> Path:
+def _get_state_path(out: Path, inventory: str) -> Path:
     return out / "nights" / f"{text.slug(inventory)}.drills.json"
 
 
 def resting(out: Path, inventory: str, night: str) -> list[str] | None:
     """Return the restore tests that a nightly run skips; None until `decide` has been called for the run."""
     try:
-        document = FORMAT.read(_file(out, inventory), dict)
+        document = FORMAT.read(_get_state_path(out, inventory), dict)
     except Unreadable:  # the file only matters for one nightly run
         return None
     return document.get("resting") if document.get("night") == night else None
@@ -48,10 +48,10 @@ def decide(out: Path, inventory: str, night: str, drills: Collection[str], numbe
 
     out: the directory of saved runs. inventory: the inventory's file name. Raises OSError.
     """
-    file = _file(out, inventory)
+    file = _get_state_path(out, inventory)
     with locks.exclusive(file.with_suffix(".lock")):
-        found = resting(out, inventory, night)
-        if found is None:
-            found = sorted(set(drills) - set(taken(drills, restores.every(out, inventory), number)))
-            FORMAT.write(file, {"night": night, "resting": found})
-    return found
+        skipped_ids = resting(out, inventory, night)
+        if skipped_ids is None:
+            skipped_ids = sorted(set(drills) - set(taken(drills, restores.every(out, inventory), number)))
+            FORMAT.write(file, {"night": night, "resting": skipped_ids})
+    return skipped_ids

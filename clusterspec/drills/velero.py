@@ -24,11 +24,11 @@ from clusterspec.probes.outcomes import CannotObserve
 
 _VERSION, _KIND = "velero.io/v1", "PodVolumeRestore"
 _UPLOADS = (("velero.io/v1", "podvolumebackups"), ("velero.io/v2alpha1", "datauploads"))
-_AWAITED = "restore-wait"
+_WAIT_CONTAINER = "restore-wait"
 """The node agent restores only into a pod whose init container of this name runs."""
 _NO_HOST_PATH = {"volumeType": "local"}
 """This PVC annotation makes local-path create a volume that the node agent can access."""
-_ENDED = frozenset({"Completed", "Failed", "Canceled"})
+_FINAL_PHASES = frozenset({"Completed", "Failed", "Canceled"})
 _CHECKED_AGAIN = "re-establish on BSL change"
 _RULES = (
     (
@@ -45,7 +45,9 @@ _RULES = (
     ("error to initialize data path", rules.REPOSITORY_UNREADABLE, "its repository cannot be opened"),
 )
 """Maps text in Velero and Kopia errors to a rule and a message."""
-_NEW_BACKUP = "Find out what modified the bucket. Test the next backup too, because it may reference the lost data."
+_NEW_BACKUP = (
+    "Find out what modified the bucket. Test the next backup too, because it may reference the lost data."
+)
 
 
 def restore(site: Site, origin: Origin) -> Copy:
@@ -59,14 +61,14 @@ def restore(site: Site, origin: Origin) -> Copy:
     """
     plan, claim = origin.backup.plan, origin.data.ref
     run, began = _newest_run(origin)
-    upload = _upload(site, origin, run)
-    source = _source(site, origin, run, upload)
+    upload = _find_upload(site, origin, run)
+    source = _build_source_fields(site, origin, run, upload)
     status = part(upload, "status")
     access = Access(
         claim.namespace,
         {},
         {"image": site.inventory.drills.image},
-        init_container=_AWAITED,
+        init_container=_WAIT_CONTAINER,
         claim_annotations=_NO_HOST_PATH,
     )
     workshop, size = Workshop(site, origin, access), part(status, "progress").get("totalBytes")
@@ -93,21 +95,21 @@ def _newest_run(origin: Origin) -> tuple[Ref, str]:
     return max(starts.items(), key=lambda pair: pair[1])
 
 
-def _upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
+def _find_upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
     """Return the PodVolumeBackup or DataUpload of the PVC in a run."""
     plan, claim = origin.backup.plan, origin.data.ref
     selector = f"velero.io/pvc-uid={uid_of(origin.snapshot.get(claim))}"
     served = parts(site.api.get("Velero's versions", "/apis/velero.io", optional=True) or {}, "versions")
-    found = (
+    uploads = (
         upload
         for version, plural in _UPLOADS
-        if version == _VERSION or any(one["groupVersion"] == version for one in served)
+        if version == _VERSION or any(api_version["groupVersion"] == version for api_version in served)
         for upload in site.api.list(
             "Velero's uploads", f"/apis/{version}/namespaces/{run.namespace}/{plural}", labelSelector=selector
         )
-        if _run_of(upload) == run.name and part(upload, "status").get("phase") == "Completed"
+        if _get_backup_name(upload) == run.name and part(upload, "status").get("phase") == "Completed"
     )
-    upload = next(found, None)
+    upload = next(uploads, None)
     if upload is None and origin.backup.is_snapshot:
         raise CannotDrill(
             f"{plan} keeps {claim} as a storage snapshot. Restoring it requires a Velero Restore, "
@@ -130,13 +132,13 @@ def _upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
     return upload
 
 
-def _run_of(upload: JsonObject) -> str:
+def _get_backup_name(upload: JsonObject) -> str:
     """Return an upload's Backup name. Owner references are preferred because labels truncate long names."""
     owners = (owner["name"] for owner in parts(upload, "metadata", "ownerReferences"))
     return next(owners, labels(upload).get("velero.io/backup-name", ""))
 
 
-def _source(site: Site, origin: Origin, run: Ref, upload: JsonObject) -> JsonObject:
+def _build_source_fields(site: Site, origin: Origin, run: Ref, upload: JsonObject) -> JsonObject:
     """Return the fields of a PodVolumeRestore that name a snapshot. The data mover writes the same repositories."""
     spec, claim = upload["spec"], origin.data.ref
     uploader = spec.get("datamover", "").removeprefix("velero") or spec.get("uploaderType", "kopia")
@@ -153,7 +155,10 @@ def _source(site: Site, origin: Origin, run: Ref, upload: JsonObject) -> JsonObj
         "backupStorageLocation": location,
         "repositoryType": "kopia",
     }
-    if not any(wanted.items() <= one["spec"].items() for one in site.api.list("Velero's repositories", path)):
+    if not any(
+        wanted.items() <= repository["spec"].items()
+        for repository in site.api.list("Velero's repositories", path)
+    ):
         raise CannotDrill(
             f"Velero has no BackupRepository for {claim.namespace} in {location}. For a restore it would create "
             "one, and that may write to the store; its next backup creates it too"
@@ -192,17 +197,19 @@ def _download(site: Site, plan: Ref, namespace: str, source: JsonObject, files: 
         {"apiVersion": _VERSION, "kind": _KIND, "metadata": metadata, "spec": spec}
     )
 
-    def look() -> JsonObject:
+    def poll_status() -> JsonObject:
         if stopped := watch.stopped(site):
             raise stopped
         return part(site.get(ref, _VERSION) or {}, "status")
 
     try:
-        status = site.wait(look, _is_accepted, "Velero's node agent begins", "volume_mounted")
+        status = site.wait(poll_status, _is_accepted, "Velero's node agent begins", "volume_mounted")
         if not _is_accepted(status):
-            why = f"no Velero node agent on {pod['spec'].get('nodeName')} has accepted it"
-            raise CannotObserve("the restore", "the drill's namespace", why)
-        status = site.wait(look, lambda seen: seen.get("phase") in _ENDED, "Velero has restored the files")
+            reason = f"no Velero node agent on {pod['spec'].get('nodeName')} has accepted it"
+            raise CannotObserve("the restore", "the drill's namespace", reason)
+        status = site.wait(
+            poll_status, lambda seen: seen.get("phase") in _FINAL_PHASES, "Velero has restored the files"
+        )
     finally:
         site.scratch.delete(_KIND, ref.name)
     if status.get("phase") != "Completed":
@@ -215,13 +222,13 @@ def _is_accepted(status: JsonObject) -> bool:
 
 def failure(plan: Ref, status: JsonObject) -> Exception:
     """Convert the status of an incomplete PodVolumeRestore to an exception."""
-    phase, said = status.get("phase"), status.get("message", "")
-    if phase != "Failed" or said.startswith("error to expose") or _CHECKED_AGAIN in said:
-        return CannotObserve("the restore", "Velero's node agent", f"it is {phase}. {said}".strip())
+    phase, status_message = status.get("phase"), status.get("message", "")
+    if phase != "Failed" or status_message.startswith("error to expose") or _CHECKED_AGAIN in status_message:
+        return CannotObserve("the restore", "Velero's node agent", f"it is {phase}. {status_message}".strip())
     # The root cause is at the end of a long error chain.
-    chain = said.replace(": ", ":\n")
-    for words, rule, message in _RULES:
-        if words in said:
+    chain = status_message.replace(": ", ":\n")
+    for error_text, rule, message in _RULES:
+        if error_text in status_message:
             remediation = _NEW_BACKUP if rule is rules.BACKUP_DAMAGED else None
             return rules.failed(plan, rule, message, chain, remediation=remediation)
     return rules.failed(plan, rules.RESTORE_FAILED, "Velero has not restored its newest upload", chain)

@@ -19,7 +19,7 @@ from clusterspec.probes.outcomes import CannotObserve
 VOLUMES = "/clusterspec/watched"
 """The directory under which the watchdog mounts each volume by name."""
 _STATE, _STATE_FOLDER = "clusterspec-watch", "/clusterspec/watch"
-_SAYS = re.compile(r"^no room on (\S+): (\d+) KiB free, (\d+) KiB reserved$", re.MULTILINE)
+_NO_SPACE_MESSAGE = re.compile(r"^no room on (\S+): (\d+) KiB free, (\d+) KiB reserved$", re.MULTILINE)
 _STATES = ("state", "lastState")
 SCRIPT = f"""
 armed=$1 state=$2 volumes=$3; shift 3
@@ -101,9 +101,9 @@ def add(spec: JsonObject, container: JsonObject, dedicated: Collection[str] = ()
 def arm(site: Site, watched: Watched, dedicated: Sequence[str] = ()) -> None:
     """Activate a watchdog before the first write. dedicated: directories that need no reserve. Raises CannotObserve."""
     script = 'cd "$1" && shift && for disk; do : >"dedicated${disk##*/}"; done && : >armed'
-    done = site.shell(watched.place)(script, _STATE_FOLDER, *dedicated)
-    if done.returncode:
-        raise CannotObserve("the disk watchdog", "the drill's pod", str(done))
+    process = site.shell(watched.place)(script, _STATE_FOLDER, *dedicated)
+    if process.returncode:
+        raise CannotObserve("the disk watchdog", "the drill's pod", str(process))
     site.watches.append(watched)
 
 
@@ -129,13 +129,15 @@ def stopped(site: Site) -> Found | None:
     for watched in site.watches:
         # An evicted pod has no log, and the kubelet may have dropped its Event among those of a failing probe.
         log, pod = site.log(watched.place), site.pod(watched.place.pod)
-        own = statuses(pod)
-        last_words = (
-            part(status, state, "terminated").get("message", "") for status in own for state in _STATES
+        container_statuses = statuses(pod)
+        termination_messages = (
+            part(status, state, "terminated").get("message", "")
+            for status in container_statuses
+            for state in _STATES
         )
-        if said := _SAYS.search("\n".join((log, *last_words))):
-            disk = "its disk" if said[1].startswith(VOLUMES) else "the node's own disk"
-            message = f"the copy was stopped, because {disk} came near the reserve of {int(said[3]) / 2**10:,.0f} MiB"
+        if match := _NO_SPACE_MESSAGE.search("\n".join((log, *termination_messages))):
+            disk = "its disk" if match[1].startswith(VOLUMES) else "the node's own disk"
+            message = f"the copy was stopped, because {disk} came near the reserve of {int(match[3]) / 2**10:,.0f} MiB"
             return rules.failed(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)
         # The termination message may be lost with the container, but only the watchdog overfills this volume.
         if _STATE in part(pod, "status").get("message", ""):

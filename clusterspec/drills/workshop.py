@@ -20,7 +20,7 @@ RESTORED = "/clusterspec/restored"
 _CONTAINER = "restorer"
 _CLAIM = "clusterspec-claim"
 _WHOLE_CLAIM = f"{watch.VOLUMES}/{_CLAIM}"
-_OF_A_USER = ("runAsUser", "runAsGroup", "runAsNonRoot", "fsGroup", "supplementalGroups")
+_USER_FIELDS = ("runAsUser", "runAsGroup", "runAsNonRoot", "fsGroup", "supplementalGroups")
 _ANY_FILE = 'cd "$1" && find . -type f {} ! -path "./lost+found/*" | head -n 1'
 
 
@@ -44,7 +44,7 @@ class Workshop:
     def _spec(self) -> JsonObject:
         access, site = self._access, self._site
         site.hide_variables(access.call.variables if access.call else {})
-        volumes, demanded = accesses.volumes(site, self._origin, access)
+        volumes, required_placement = accesses.volumes(site, self._origin, access)
         empty = {volume["name"] for volume in volumes if "emptyDir" in volume}
         mounts = [
             mount | {"readOnly": mount["name"] not in empty or mount.get("readOnly", False)}
@@ -61,11 +61,11 @@ class Workshop:
         if self._is_root:
             container["securityContext"] |= pods.AS_ROOT
             context = confined["securityContext"]
-            confined["securityContext"] = {key: context[key] for key in context if key not in _OF_A_USER}
+            confined["securityContext"] = {key: context[key] for key in context if key not in _USER_FIELDS}
         node = next((site.nodes[user] for user in self._origin.applications if user in site.nodes), "")
         spec = {
             **confined,
-            **(demanded or self._placement or pods.on_node(self._application, node)),
+            **(required_placement or self._placement or pods.on_node(self._application, node)),
             "containers": [container],
             "volumes": volumes,
             "imagePullSecrets": pods.pull_secrets(site, access.namespace, access.spec),
@@ -92,19 +92,19 @@ class Workshop:
         """Whether to restore as root. A non-root user is kept because NFS or SSH storage may accept only that user."""
         return not self._context.get("runAsUser", self._context.get("runAsNonRoot"))
 
-    def _user(self) -> int:
+    def _get_restore_uid(self) -> int:
         """Return the UID for the restore. If the backup only sets `runAsNonRoot`, use the image's user."""
         if self._is_root or "runAsUser" in self._context:
             return self._context.get("runAsUser", 0)
         if self._user_of_image is None:
             with self.without_claim() as shell:
-                done = shell("id -u")
-            if not done.stdout.strip().isdigit():
-                raise CannotObserve("the user of the backup's image", "the drill's pod", str(done))
-            self._user_of_image = int(done.stdout)
+                process = shell("id -u")
+            if not process.stdout.strip().isdigit():
+                raise CannotObserve("the user of the backup's image", "the drill's pod", str(process))
+            self._user_of_image = int(process.stdout)
         return self._user_of_image
 
-    def _start(
+    def _start_pod(
         self, claim: str = "", folder: str = "", sub_path: str = "", *, is_copy: bool = False
     ) -> Place:
         site, spec = self._site, self._spec
@@ -117,7 +117,7 @@ class Workshop:
                 mounts.insert(0, {"name": "clusterspec-tree", "mountPath": RESTORED})
                 spec["volumes"].append({"name": "clusterspec-tree", "emptyDir": {}})
             container["volumeMounts"] = [*container["volumeMounts"], *mounts]
-            if user := self._user():
+            if user := self._get_restore_uid():
                 # A new volume belongs to root, and restic sets the mode of each folder on the way to it.
                 command = ["sh", "-c", f"chown -R {user} {RESTORED}; true"]
                 owner = {
@@ -148,7 +148,7 @@ class Workshop:
             for status in statuses(site.pod(name))
         ):
             raise CannotDrill(f"no shell runs in the image {container['image']}: {obstacle}")
-        why = f"the pod for the restore does not start: {obstacle}"
+        reason = f"the pod for the restore does not start: {obstacle}"
         if (
             claim
             and part(site.get(Ref("PersistentVolumeClaim", site.namespace, claim)) or {}, "status").get(
@@ -156,20 +156,20 @@ class Workshop:
             )
             != "Bound"
         ):
-            why = f"the PVC for the restore is not bound: {obstacle}"
-        raise CannotObserve("the backup", "the drill's namespace", f"{why}\n{site.warnings()}".strip())
+            reason = f"the PVC for the restore is not bound: {obstacle}"
+        raise CannotObserve("the backup", "the drill's namespace", f"{reason}\n{site.warnings()}".strip())
 
     @contextlib.contextmanager
     def without_claim(self) -> Generator[Shell]:
         """Provide a shell for inspecting backup storage before any volume is created."""
-        place = self._start()
+        place = self._start_pod()
         yield self._site.shell(place)
         self._site.scratch.delete("Pod", place.pod)
 
     @contextlib.contextmanager
     def with_source(self, folder: str) -> Generator[Shell]:
         """Provide a shell with write access to the source PVC. The Site must use the PVC's namespace."""
-        place = self._start(self._origin.data.ref.name, folder, self._access.sub_path)
+        place = self._start_pod(self._origin.data.ref.name, folder, self._access.sub_path)
         yield self._site.shell(place)
         self._site.remove_pod(place.pod)
 
@@ -196,7 +196,7 @@ class Workshop:
         class_name = claims.storage_class(site, source.get("storageClassName", ""))
         size_bytes = size_bytes or claims.size_for(needed_bytes)
         claim = claims.create(site, class_name, size_bytes, self._access.claim_annotations)
-        place = self._start(claim, folder, sub_path, is_copy=True)
+        place = self._start_pod(claim, folder, sub_path, is_copy=True)
         shell = site.shell(place)
         if (files := shell(_ANY_FILE.format(""), _WHOLE_CLAIM)).stdout:
             raise CannotDrill(f"a new volume of the StorageClass {class_name} has files already")
@@ -214,7 +214,7 @@ class Workshop:
         site.nodes |= dict.fromkeys(origin.applications, node)
         placement = pods.on_node(self._spec, node)
         return Files(
-            claim, place, folder, tools, placement, sub_path, self._user(), class_name, dedicated
+            claim, place, folder, tools, placement, sub_path, self._get_restore_uid(), class_name, dedicated
         ), shell
 
     def require_data(self, files: Files, what: str) -> None:

@@ -69,29 +69,34 @@ def _find(site: Site, copy: Copy, preferred: str) -> Original:
     data, start = copy.origin.data, starts.of(copy)
     namespace = data.ref.namespace
 
-    def look() -> list[tuple[Place, tuple[Mount, ...], bool]]:
+    def list_candidates() -> list[tuple[Place, tuple[Mount, ...], bool]]:
         pods = site.api.list(f"the pods that mount {data.ref}", f"/api/v1/namespaces/{namespace}/pods")
         return [
             (Place(pod["metadata"]["name"], container), mounts, is_ready(pod) and is_running(container)(pod))
-            for pod in filter(_serves, pods)
-            for container, mounts in _containers(pod, copy)
+            for pod in filter(_is_application_pod, pods)
+            for container, mounts in _find_mounting_containers(pod, copy)
         ]
 
     # During a rollout, a workload may briefly have no pod.
-    found = look()
-    if not any(ready for *_, ready in found) and (found or _should_run(copy)):
-        found = site.wait(
-            look, lambda now: any(ready for *_, ready in now), "the original is ready", "pod_ready"
+    candidates = list_candidates()
+    if not any(ready for *_, ready in candidates) and (candidates or _should_run(copy)):
+        candidates = site.wait(
+            list_candidates, lambda now: any(ready for *_, ready in now), "the original is ready", "pod_ready"
         )
-        if not any(ready for *_, ready in found):
+        if not any(ready for *_, ready in candidates):
             raise CannotObserve(f"the original of {data.ref}", "its pod", "none is ready")
-    found.sort(key=lambda one: (one[0].container != preferred, all(mount.folder != "/" for mount in one[1])))
-    for place, mounts, ready in found:
+    candidates.sort(
+        key=lambda candidate: (
+            candidate[0].container != preferred,
+            all(mount.folder != "/" for mount in candidate[1]),
+        )
+    )
+    for place, mounts, ready in candidates:
         shell, now = site.moved_to(namespace).shell(place), int(time.time())
-        if ready and (clock := _clock(shell)):
+        if ready and (clock := _read_clock(shell)):
             return Original(namespace, place.pod, mounts, start.earlier(now - clock), shell)
-    what = "no container that mounts it has a shell and `date`" if found else "no pod mounts it"
-    raise CannotDrill(f"{data.ref} cannot be compared with its copy: {what}")
+    reason = "no container that mounts it has a shell and `date`" if candidates else "no pod mounts it"
+    raise CannotDrill(f"{data.ref} cannot be compared with its copy: {reason}")
 
 
 def _should_run(copy: Copy) -> bool:
@@ -99,17 +104,17 @@ def _should_run(copy: Copy) -> bool:
     return any(spec.get("replicas", 1) for spec in users)
 
 
-def _clock(shell: Shell) -> int:
+def _read_clock(shell: Shell) -> int:
     try:
-        done = shell("date +%s")
+        process = shell("date +%s")
     except CannotObserve as error:
         if _NO_SHELL in error.because:
             return 0
         raise
-    return int(done.stdout) if done.returncode != NO_PROGRAM and done.stdout.strip().isdigit() else 0
+    return int(process.stdout) if process.returncode != NO_PROGRAM and process.stdout.strip().isdigit() else 0
 
 
-def _serves(pod: JsonObject) -> bool:
+def _is_application_pod(pod: JsonObject) -> bool:
     """Whether a pod is a live application pod. A backup Job's pod may mount a copy over the real file."""
     return (
         "deletionTimestamp" not in pod["metadata"]
@@ -118,7 +123,7 @@ def _serves(pod: JsonObject) -> bool:
     )
 
 
-def _containers(pod: JsonObject, copy: Copy) -> Iterator[tuple[str, tuple[Mount, ...]]]:
+def _find_mounting_containers(pod: JsonObject, copy: Copy) -> Iterator[tuple[str, tuple[Mount, ...]]]:
     data = copy.origin.data
     primary = part(copy.origin.snapshot.get(data.ref), "status").get("currentPrimary")
     if primary not in {None, pod["metadata"]["name"]}:
@@ -129,17 +134,20 @@ def _containers(pod: JsonObject, copy: Copy) -> Iterator[tuple[str, tuple[Mount,
         for volume in parts(pod, "spec", "volumes")
         if part(volume, "persistentVolumeClaim").get("claimName") in claims
     }
-    for member in parts(pod, "spec", "containers"):
-        every = parts(member, "volumeMounts")
-        paths = [PurePosixPath(mount["mountPath"]) for mount in every]
-        own = [
+    for container in parts(pod, "spec", "containers"):
+        volume_mounts = parts(container, "volumeMounts")
+        paths = [PurePosixPath(mount["mountPath"]) for mount in volume_mounts]
+        pvc_mounts = [
             Mount(
                 str(path),
                 str(PurePosixPath("/", mount.get("subPath", ""))),
                 tuple(str(other) for other in paths if path in other.parents),
             )
-            for mount, path in zip(every, paths, strict=True)
+            for mount, path in zip(volume_mounts, paths, strict=True)
             if mount["name"] in volumes and not mount.get("subPathExpr")
         ]
-        if own:
-            yield member["name"], tuple([mount for mount in own if mount.folder == "/"][:1] or own)
+        if pvc_mounts:
+            yield (
+                container["name"],
+                tuple([mount for mount in pvc_mounts if mount.folder == "/"][:1] or pvc_mounts),
+            )

@@ -26,7 +26,7 @@ from clusterspec.probes.web import http
 _REQUEST_SECONDS = 60.0
 
 
-def _files(drill: Drill, *, is_untouched: bool = False) -> tuple[Files, Shell]:
+def _get_restored_files(drill: Drill, *, is_untouched: bool = False) -> tuple[Files, Shell]:
     copy = drill.copy
     if copy.files is None or copy.dump:
         raise ValueError(f"the backup of {copy.origin.data.ref} is a database: compare its rows")
@@ -46,7 +46,7 @@ def _with_selection(drill: Drill, scope: Scope) -> Scope:
 
 def files(drill: Drill, scope: Scope) -> Comparison:
     """Compare the files of the last copy."""
-    copied, scope = _files(drill, is_untouched=True), _with_selection(drill, scope)
+    copied, scope = _get_restored_files(drill, is_untouched=True), _with_selection(drill, scope)
     return originals.read(drill, lambda original: of_files.compare(original, *copied, scope))
 
 
@@ -59,18 +59,18 @@ def rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "") -> Co
             raise ValueError(
                 f"no server has the database {database}: start its application on the copy first"
             )
-        copied = _files(drill, is_untouched=True)
+        copied = _get_restored_files(drill, is_untouched=True)
         return originals.read(
             drill, lambda original: of_rows.of_sqlite(original, trees.of(original, *copied, scope), sqlite)
         )
     if copy.files and drill.applications[-1].pod != server.pod:
         raise ValueError("an application changes its rows: compare them before it is started on the copy")
-    reading = SERVERS[server.engine]
-    restored = reading(drill.site.shell(Place(server.pod, server.container)), "the copy")
+    server_class = SERVERS[server.engine]
+    restored = server_class(drill.site.shell(Place(server.pod, server.container)), "the copy")
     return originals.read(
         drill,
         lambda original: of_rows.of_server(
-            original, copy.dump, (reading(original.shell, str(original)), restored), scope, database
+            original, copy.dump, (server_class(original.shell, str(original)), restored), scope, database
         ),
         server.container,
     )
@@ -80,48 +80,57 @@ def _started_server(drill: Drill) -> Server | None:
     return questions.started_server(drill, drill.applications[-1]) if _is_started(drill) else None
 
 
-def _application(drill: Drill) -> Application:
+def _get_last_application(drill: Drill) -> Application:
     if not drill.applications:
-        raise ValueError("no application is running: first add the step `When its application is started on the copy`")
+        raise ValueError(
+            "no application is running: first add the step `When its application is started on the copy`"
+        )
     if not drill.applications[-1].port:
         raise ValueError(f"{drill.applications[-1].workload} declares no port")
     return drill.applications[-1]
 
 
-def _gets(drill: Drill, original: Original, headers: Mapping[str, str]) -> tuple[Get, Get]:
+def _build_getters(drill: Drill, original: Original, headers: Mapping[str, str]) -> tuple[Get, Get]:
     """Return GET functions for the original and the copy. Both connect through the API server."""
-    site, running = drill.site, _application(drill)
+    site, running = drill.site, _get_last_application(drill)
 
     def get(namespace: str, pod: str, path: str) -> http.Response:
         vantage = questions.OnePort(site.api, namespace, pod, port=running.port)
-        answer = site.wait(
+        response = site.wait(
             lambda: http.get(vantage, f"http://{pod}{path}", headers=headers, timeout=_REQUEST_SECONDS),
-            lambda answer: (
-                isinstance(answer, http.Response) and answer.status != HTTPStatus.SERVICE_UNAVAILABLE
+            lambda response: (
+                isinstance(response, http.Response) and response.status != HTTPStatus.SERVICE_UNAVAILABLE
             ),
             f"{pod} answers",
             "website_answers",
         )
-        if isinstance(answer, NetworkFailure):
-            raise CannotObserve(f"the page {path}", f"the pod {namespace}/{pod}", str(answer))
-        return answer
+        if isinstance(response, NetworkFailure):
+            raise CannotObserve(f"the page {path}", f"the pod {namespace}/{pod}", str(response))
+        return response
 
-    def of_copy(path: str) -> http.Response:
+    def get_from_copy(path: str) -> http.Response:
         # Credentials that the copy rejects cannot lock a real account.
         with refusals.expected():
             return get(site.namespace, running.pod, path)
 
-    return lambda path: get(original.namespace, original.pod, path), of_copy
+    return lambda path: get(original.namespace, original.pod, path), get_from_copy
 
 
 def repositories(drill: Drill, scope: Scope, headers: Mapping[str, str]) -> Comparison:
     """Compare the Git repositories of the last started application. headers: administrator credentials."""
-    running, copied, scope = _application(drill), _files(drill), _with_selection(drill, scope)
+    running, copied, scope = (
+        _get_last_application(drill),
+        _get_restored_files(drill),
+        _with_selection(drill, scope),
+    )
     application = drill.site.shell(Place(running.pod, running.container))
     return originals.read(
         drill,
         lambda original: of_repositories.compare(
-            original, trees.of(original, *copied, scope), application, _gets(drill, original, headers)
+            original,
+            trees.of(original, *copied, scope),
+            application,
+            _build_getters(drill, original, headers),
         ),
         running.container,
     )
@@ -129,13 +138,13 @@ def repositories(drill: Drill, scope: Scope, headers: Mapping[str, str]) -> Comp
 
 def items(drill: Drill, path: str, name: str, date: str, headers: Mapping[str, str]) -> Comparison:
     """Compare the items listed by an endpoint of the last started application; see `lists.compare`."""
-    running = _application(drill)
+    running = _get_last_application(drill)
     if not path.startswith("/"):
         raise ValueError(f'write the page {path} as "/PATH"')
     if running.workload not in drill.copy.origin.applications:
         raise ValueError(f"{running.workload} does not mount {drill.copy.origin.data.ref}, the last copy")
     return originals.read(
         drill,
-        lambda original: lists.compare(original, _gets(drill, original, headers), path, name, date),
+        lambda original: lists.compare(original, _build_getters(drill, original, headers), path, name, date),
         running.container,
     )

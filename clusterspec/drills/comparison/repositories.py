@@ -28,7 +28,7 @@ _IN_FILE = re.compile(
     rf"(/.*\.git)/(?:({_REF}):([0-9a-f]{{40,64}})|packed-refs:([0-9a-f]{{40,64}}) ({_REF}))"
 )
 _ADVERTISED = re.compile(rf"[0-9a-f]{{4}}([0-9a-f]{{64}}|[0-9a-f]{{40}}) ({_REF})(?=[\n\x00])")
-_IS_WHOLE = """
+_CHECK_OBJECTS_SCRIPT = """
 command -v git >/dev/null || exit 127
 while read -r number objects; do
   eval "folder=\\${$number}"
@@ -36,30 +36,30 @@ while read -r number objects; do
 done
 """
 _FIRST_FILES = ("HEAD", "config", "description")
-_AT_ONCE = 200
+_BATCH_SIZE = 200
 _REFUSED = {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}
 
 
-def compare(original: Original, both: Trees, application: Shell, gets: tuple[Get, Get]) -> Comparison:
+def compare(original: Original, tree_pair: Trees, application: Shell, gets: tuple[Get, Get]) -> Comparison:
     """Compare the repositories. application: a shell in the restored container. gets: for the original and the copy."""
     result = Comparison("repositories", original.start.words)
-    entries = both.original.entries
+    entries = tree_pair.original.entries
     folders = [
         folder
         for folder in sorted(entries)
         if re.search(r"[^/]\.git$", folder) and {f"{folder}/HEAD", f"{folder}/objects"} <= entries.keys()
-        if not (both.is_excepted(folder) or both.is_excepted(folder.removesuffix(".git")))
+        if not (tree_pair.is_excepted(folder) or tree_pair.is_excepted(folder.removesuffix(".git")))
     ]
-    refs = _refs(both.original, folders)
+    refs = _read_refs(tree_pair.original, folders)
     # List the files again: only timestamps read after the refs can prove that the refs predate the backup.
-    now = replace(both, original=trees.listed(original.shell, original.mounts, str(original)))
-    said = defaultdict[str, list[str]](list)
+    now = replace(tree_pair, original=trees.listed(original.shell, original.mounts, str(original)))
+    names_by_kind = defaultdict[str, list[str]](list)
     served: dict[str, Iterable[str]] = {}
     for folder in folders:
-        witnesses = (
+        initial_files = (
             {f"{folder}/{name}" for name in _FIRST_FILES} & entries.keys() & now.original.entries.keys()
         )
-        if not any(both.predates(file) and now.predates(file) for file in witnesses):
+        if not any(tree_pair.predates(file) and now.predates(file) for file in initial_files):
             result.later += 1
             continue
         old = {
@@ -67,26 +67,26 @@ def compare(original: Original, both: Trees, application: Shell, gets: tuple[Get
             for ref, (commit, file) in refs[folder].items()
             if now.original.entries.get(file) == entries[file] and now.is_unchanged(file)
         }
-        kind, words = _served(_name(both, folder), old, gets)
+        kind, message = _check_served_refs(_get_repository_name(tree_pair, folder), old, gets)
         if kind:
-            said[kind].append(words)
+            names_by_kind[kind].append(message)
         else:
             served[folder] = old.values()
-    broken = _broken(both, application, served, result)
+    broken = _find_broken_repositories(tree_pair, application, served, result)
     result.same = len(served) - len(broken)
     if broken:
-        names = listed([_name(both, folder) for folder in broken])
+        names = listed([_get_repository_name(tree_pair, folder) for folder in broken])
         result.losses.append((rules.BACKUP_INCONSISTENT, f"Git lacks commits or files of {names}"))
-    for kind, names in said.items():
-        words = f"{_WORDS[kind]} {listed(names)}"
+    for kind, names in names_by_kind.items():
+        message = f"{_DESCRIPTIONS[kind]} {listed(names)}"
         if kind in {"missing", "behind"}:
-            result.losses.append((rules.BACKUP_LACKS_ITEMS, words))
+            result.losses.append((rules.BACKUP_LACKS_ITEMS, message))
         else:
-            (result.doubts if kind == "refused" else result.notes).append(words)
+            (result.doubts if kind == "refused" else result.notes).append(message)
     return result
 
 
-_WORDS = {
+_DESCRIPTIONS = {
     "missing": "the application does not serve",
     "behind": "the application lacks the last commit of",
     "refused": "without an administrator's credential that the copy accepts, these are not compared:",
@@ -94,81 +94,87 @@ _WORDS = {
 }
 
 
-def _name(both: Trees, folder: str) -> str:
-    return "/".join(PurePosixPath(both.shown(folder)).parts[-2:]).removesuffix(".git")
+def _get_repository_name(tree_pair: Trees, folder: str) -> str:
+    return "/".join(PurePosixPath(tree_pair.shown(folder)).parts[-2:]).removesuffix(".git")
 
 
-def _refs(tree: Tree, folders: Iterable[str]) -> Mapping[str, dict[str, tuple[str, str]]]:
+def _read_refs(tree: Tree, folders: Iterable[str]) -> Mapping[str, dict[str, tuple[str, str]]]:
     """Return the commit and the file of each branch and tag, by repository."""
     wanted = set(folders)
     files = [
         path
         for path, entry in tree.entries.items()
         if entry.is_file
-        and (found := re.match(rf"(.*\.git)/(?:packed-refs$|{_REF}$)", path))
-        and found[1] in wanted
+        and (match := re.match(rf"(.*\.git)/(?:packed-refs$|{_REF}$)", path))
+        and match[1] in wanted
     ]
     refs = defaultdict[str, dict[str, tuple[str, str]]](dict)
     for line in tree.each('grep "" /dev/null "$@" 2>/dev/null', files).splitlines():
-        if (said := _IN_FILE.fullmatch(line)) and (folder := tree.in_claim(said[1])) in wanted:
-            if said[2]:
-                refs[folder][said[2]] = said[3], f"{folder}/{said[2]}"
-            elif f"{folder}/{said[5]}" not in tree.entries:
-                refs[folder][said[5]] = said[4], f"{folder}/packed-refs"
+        if (ref_match := _IN_FILE.fullmatch(line)) and (folder := tree.in_claim(ref_match[1])) in wanted:
+            if ref_match[2]:
+                refs[folder][ref_match[2]] = ref_match[3], f"{folder}/{ref_match[2]}"
+            elif f"{folder}/{ref_match[5]}" not in tree.entries:
+                refs[folder][ref_match[5]] = ref_match[4], f"{folder}/packed-refs"
     return refs
 
 
-def _served(name: str, old: Mapping[str, str], gets: tuple[Get, Get]) -> tuple[str, str]:
+def _check_served_refs(name: str, old: Mapping[str, str], gets: tuple[Get, Get]) -> tuple[str, str]:
     """Return a key of `_DESCRIPTIONS` and the repository name. The key is "" if the copy serves all expected refs."""
     path = f"/{quote(name)}.git/info/refs?service=git-upload-pack"
-    answer = gets[1](path)
-    if answer.status in _REFUSED:
+    response = gets[1](path)
+    if response.status in _REFUSED:
         return "refused", name
-    copied = _advertised(answer)
-    if copied is not None and old.items() <= copied.items():
+    restored_refs = _parse_advertised_refs(response)
+    if restored_refs is not None and old.items() <= restored_refs.items():
         return "", name
-    own = _advertised(gets[0](path))
-    if own is None:
+    original_refs = _parse_advertised_refs(gets[0](path))
+    if original_refs is None:
         return "unserved", name
-    if copied is None:
+    if restored_refs is None:
         return "missing", name
     behind = [
-        ref.split("/", 2)[2] for ref, commit in old.items() if own.get(ref) == commit != copied.get(ref)
+        ref.split("/", 2)[2]
+        for ref, commit in old.items()
+        if original_refs.get(ref) == commit != restored_refs.get(ref)
     ]
     return ("behind", f"{name} ({listed(behind, 3)})") if behind else ("", name)
 
 
-def _advertised(answer: Response) -> dict[str, str] | None:
+def _parse_advertised_refs(response: Response) -> dict[str, str] | None:
     # A response that stops after the service header has no Git output; even an empty list has a flush packet.
-    if answer.status != HTTPStatus.OK or not re.match(r".{4}# service=git-upload-pack\n?0000.", answer.text):
+    if response.status != HTTPStatus.OK or not re.match(
+        r".{4}# service=git-upload-pack\n?0000.", response.text
+    ):
         return None
-    return {ref: commit for commit, ref in _ADVERTISED.findall(answer.text)}
+    return {ref: commit for commit, ref in _ADVERTISED.findall(response.text)}
 
 
-def _broken(
-    both: Trees, application: Shell, served: Mapping[str, Iterable[str]], result: Comparison
+def _find_broken_repositories(
+    tree_pair: Trees, application: Shell, served: Mapping[str, Iterable[str]], result: Comparison
 ) -> list[str]:
     """Return the repositories that lack objects only in the copy.
 
     Git advertises a branch even if objects are missing.
     """
 
-    def failing(shell: Shell, folders: list[str]) -> list[str] | None:
-        found: list[str] = []
-        for first in range(0, len(folders), _AT_ONCE):
-            some = folders[first : first + _AT_ONCE]
-            lines = "".join(f"{number} {' '.join(served[folder])}\n" for number, folder in enumerate(some, 1))
-            done = shell(_IS_WHOLE, *map(both.shown, some), stdin=lines)
-            if done.returncode == NO_PROGRAM:
+    def check_objects(shell: Shell, folders: list[str]) -> list[str] | None:
+        failed_folders: list[str] = []
+        for first in range(0, len(folders), _BATCH_SIZE):
+            batch = folders[first : first + _BATCH_SIZE]
+            lines = "".join(
+                f"{number} {' '.join(served[folder])}\n" for number, folder in enumerate(batch, 1)
+            )
+            process = shell(_CHECK_OBJECTS_SCRIPT, *map(tree_pair.shown, batch), stdin=lines)
+            if process.returncode == NO_PROGRAM:
                 return None
-            found += (some[int(number) - 1] for number in done.stdout.split())
-        return found
+            failed_folders += (batch[int(number) - 1] for number in process.stdout.split())
+        return failed_folders
 
-    broken = failing(application, [folder for folder, commits in served.items() if [*commits]])
+    broken = check_objects(application, [folder for folder, commits in served.items() if [*commits]])
     if broken is None:
         result.doubts.append(
             "the application's image has no `git`, so the contents of the commits were not checked"
         )
         return []
-    in_both = failing(both.original.shell, broken) or []
+    in_both = check_objects(tree_pair.original.shell, broken) or []
     return [folder for folder in broken if folder not in in_both]

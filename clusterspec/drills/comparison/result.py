@@ -55,7 +55,7 @@ class Comparison:
         counts = (
             f"{self.noun} of the original: {self.same:,} in the copy, {self.later:,} newer than the backup"
         )
-        losses = (words for _, words in self.losses)
+        losses = (description for _, description in self.losses)
         return clean(
             "; ".join((counts, f"the backup began {self.start}", *losses, *self.doubts, *self.notes))
         )
@@ -71,17 +71,19 @@ class Comparison:
         elif self.doubts and not self.same:
             raise CannotObserve(f"the {self.noun} of {where}", "the drill", clean("; ".join(self.doubts)))
         by_rule = defaultdict[Rule, list[str]](list)
-        for rule, words in self.losses:
-            by_rule[rule].append(words)
+        for rule, description in self.losses:
+            by_rule[rule].append(description)
         source = f"in {where} from {copy.name or 'its newest backup'}"
         evidence = f"the backup began {self.start}"
-        found = [
-            Finding.of(rule, plan, clean(f"{source}, {'; '.join(words)}"), evidence)
-            for rule, words in by_rule.items()
+        findings = [
+            Finding.of(rule, plan, clean(f"{source}, {'; '.join(description)}"), evidence)
+            for rule, description in by_rule.items()
         ]
         if self.doubts:
-            found.append(Finding.of(rules.NOT_COMPARED, plan, clean(f"in {where}, {'; '.join(self.doubts)}")))
-        return found
+            findings.append(
+                Finding.of(rules.NOT_COMPARED, plan, clean(f"in {where}, {'; '.join(self.doubts)}"))
+            )
+        return findings
 
 
 def are(count: int, noun: str) -> str:

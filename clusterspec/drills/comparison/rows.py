@@ -28,7 +28,8 @@ def of_sqlite(original: Original, both: Trees, file: str = "") -> Comparison:
         paths = sorted(sqlite.among(both.original, (path for path in files if not both.is_excepted(path))))
         if not paths:
             raise ValueError(
-                f"{original} has no SQLite file in this PVC: if the PVC belongs to a database server, start its application first"
+                f"{original} has no SQLite file in this PVC: if the PVC belongs to a database server, "
+                "start its application first"
             )
     for path in paths:
         sqlite.compare(both, path, result)
@@ -39,55 +40,69 @@ def of_server(
     original: Original, dump: Dump | None, servers: tuple[Server, Server], scope: Scope, database: str = ""
 ) -> Comparison:
     """Compare one database, or all that the backup has. servers: the original's, and the copy's."""
-    (own, copied), start = servers, original.start
+    (original_server, restored_server), start = servers, original.start
     written = dump.written if dump else 0
     stale_since = written if 0 < written < start.seconds else 0
     if stale_since and not scope.selection.dumps:
         # Another job created the dump; this backup only uploads it.
         start, stale_since = starts.assumed(written), 0
     result, excluded = Comparison("rows", start.words), scope.selection.tables
-    every = own.databases()
-    if database and database not in every:
-        raise ValueError(f"{original} has no database {database}, only {listed(every)}")
-    pairs = _pairs(own, copied, every, dump, database)
+    database_names = original_server.databases()
+    if database and database not in database_names:
+        raise ValueError(f"{original} has no database {database}, only {listed(database_names)}")
+    pairs = _pair_databases(original_server, restored_server, database_names, dump, database)
     for name, name_in_copy in pairs.items():
-        theirs = copied.tables(name_in_copy, start.seconds, scope.excepted) if name_in_copy else {}
-        if not dump and own.engine == "postgresql":
+        restored_tables = (
+            restored_server.tables(name_in_copy, start.seconds, scope.excepted) if name_in_copy else {}
+        )
+        if not dump and original_server.engine == "postgresql":
             # The WAL records sequences ahead of their actual values.
-            theirs = {key: replace(table, counter=0) for key, table in theirs.items()}
-        ours = {
+            restored_tables = {key: replace(table, counter=0) for key, table in restored_tables.items()}
+        original_tables = {
             key: replace(table, is_excluded=(table.is_excluded and not dump) or tables.fits(key, excluded))
-            for key, table in own.tables(name, start.seconds, scope.excepted).items()
+            for key, table in original_server.tables(name, start.seconds, scope.excepted).items()
         }
         hint = "its dump is older than the run that has stored it" if stale_since else ""
-        both = Databases(f"the database {name}", ours, theirs, start.seconds, stale_since, hint=hint)
+        both = Databases(
+            f"the database {name}", original_tables, restored_tables, start.seconds, stale_since, hint=hint
+        )
         tables.compare(both, scope, result)
     others = [
-        name for name in every if name not in pairs and not (database or tables.fits(name, scope.excepted))
+        name
+        for name in database_names
+        if name not in pairs and not (database or tables.fits(name, scope.excepted))
     ]
-    if others := [name for name in others if own.columns(name)]:
+    if others := [name for name in others if original_server.columns(name)]:
         result.doubts.append(f"these databases of the original are not compared: {listed(others)}")
     return result
 
 
-def _pairs(
-    own: Server, copied: Server, every: list[str], dump: Dump | None, wanted: str
+def _pair_databases(
+    original_server: Server,
+    restored_server: Server,
+    database_names: list[str],
+    dump: Dump | None,
+    wanted: str,
 ) -> Mapping[str, str]:
     """Map each compared database to its name in the copy, or to "" if it is missing."""
-    filled = {name: columns.keys() for name in copied.databases() if (columns := copied.columns(name))}
+    filled = {
+        name: columns.keys()
+        for name in restored_server.databases()
+        if (columns := restored_server.columns(name))
+    }
     if dump and not dump.database and len(filled) <= 1:
         # A dump without a name was loaded into the default database.
         loaded = next(iter(filled), "")
         if wanted or not loaded:
-            return dict.fromkeys([wanted] if wanted else every, loaded)
-        shared = {name: len(filled[loaded] & own.columns(name).keys()) for name in every}
-        best = [name for name in every if shared[name] == max(shared.values()) > 0]
+            return dict.fromkeys([wanted] if wanted else database_names, loaded)
+        shared = {name: len(filled[loaded] & original_server.columns(name).keys()) for name in database_names}
+        best = [name for name in database_names if shared[name] == max(shared.values()) > 0]
         if best[1:]:
             raise ValueError(f'the dump may be of {listed(best)}: write `in the database "NAME"`')
         return dict.fromkeys(best, loaded)
     named = wanted or (dump.database if dump else "")
     return {
         name: name if name in filled else ""
-        for name in every
+        for name in database_names
         if name == named or (not named and name in filled)
     }

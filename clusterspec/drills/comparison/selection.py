@@ -49,64 +49,68 @@ def of(site: Site, copy: Copy) -> Selection:
     origin = copy.origin
     if origin.backup.tool not in {"CronJob", "K8up"}:
         return Selection(copy.excluded)
-    access, command = (k8up.selecting if origin.backup.tool == "K8up" else _of_cron_job)(site, origin)
+    access, command = (k8up.selecting if origin.backup.tool == "K8up" else _read_cron_job)(site, origin)
     options = access.call.exclusions if access.call else _FILE.findall(command)
     options = [(name, scripts.pattern(value, access.literals)) for name, value in options]
     patterns = (
-        own
+        pvc_pattern
         for name, value in options
-        for one in _patterns(site, access, name, value)
-        for own in _in_claim(access, one)
+        for pattern in _expand_patterns(site, access, name, value)
+        for pvc_pattern in _to_pvc_patterns(access, pattern)
     )
     return Selection(
         (*copy.excluded, *patterns),
         tuple(value.partition(":")[0] for name, value in options if name == "--exclude-if-present"),
-        max((_bytes(value) for name, value in options if name == "--exclude-larger-than"), default=0),
+        max((_parse_size(value) for name, value in options if name == "--exclude-larger-than"), default=0),
         tuple(_TABLE.findall(command)),
         bool(_DUMPS.search(command)),
     )
 
 
-def _of_cron_job(site: Site, origin: Origin) -> tuple[Access, str]:
+def _read_cron_job(site: Site, origin: Origin) -> tuple[Access, str]:
     """Return a CronJob's storage access and the text of its commands and scripts."""
     pod = template(site.live(origin.backup.plan, origin.snapshot))
     access = accesses.of_cron_job(site, origin)
     command = " ".join(
-        word for one in containers(pod) for word in (*one.get("command", ()), *one.get("args", ()))
+        word
+        for container in containers(pod)
+        for word in (*container.get("command", ()), *container.get("args", ()))
     )
     mounted = (part(volume, "configMap").get("name") for volume in parts(pod, "spec", "volumes"))
-    texts = (_config_map(site, access, name) for name in filter(None, mounted))
+    texts = (_read_config_map(site, access, name) for name in filter(None, mounted))
     return access, " ".join(
         (command, *(text for data in texts for key, text in data.items() if key in command))
     )
 
 
-def _config_map(site: Site, access: Access, name: str) -> dict[str, str]:
+def _read_config_map(site: Site, access: Access, name: str) -> dict[str, str]:
     return part(site.get(Ref("ConfigMap", access.namespace, name)) or {}, "data")
 
 
-def _bytes(size: str) -> int:
+def _parse_size(size: str) -> int:
     """Parse a size limit. A limit that is only known at run time could exclude any file, so it counts as 1 byte."""
-    said = re.fullmatch(r"(\d+)([bkmgt]?)", size.lower())
-    return int(said[1]) * 1024 ** "bkmgt".index(said[2]) if said else 1
+    match = re.fullmatch(r"(\d+)([bkmgt]?)", size.lower())
+    return int(match[1]) * 1024 ** "bkmgt".index(match[2]) if match else 1
 
 
-def _patterns(site: Site, access: Access, option: str, value: str) -> Iterator[str]:
+def _expand_patterns(site: Site, access: Access, option: str, value: str) -> Iterator[str]:
     if option.endswith(("-file", "-from")):
-        lines = (line.strip() for line in _text(site, access, value).splitlines())
-        found = [scripts.pattern(line, access.literals) for line in lines if line[:1] not in {"", "#", "!"}]
+        lines = (line.strip() for line in _read_exclusion_file(site, access, value).splitlines())
+        patterns = [
+            scripts.pattern(line, access.literals) for line in lines if line[:1] not in {"", "#", "!"}
+        ]
     else:
-        found = [value] * option.endswith("exclude")
-    for pattern in found:
+        patterns = [value] * option.endswith("exclude")
+    for pattern in patterns:
         is_any_case = option.startswith("--i") and "[" not in pattern
         yield (
-            re.sub(r"[a-zA-Z]", lambda one: f"[{one[0].lower()}{one[0].upper()}]", pattern)
+            re.sub(r"[a-zA-Z]", lambda letter: f"[{letter[0].lower()}{letter[0].upper()}]", pattern)
             if is_any_case
             else pattern
         )
 
 
-def _text(site: Site, access: Access, file: str) -> str:
+def _read_exclusion_file(site: Site, access: Access, file: str) -> str:
     """Read an exclusion file from its ConfigMap. A file from any other source is assumed to exclude everything."""
     volumes = {volume["name"]: part(volume, "configMap") for volume in parts(access.spec, "volumes")}
     for mount in parts(access.container, "volumeMounts"):
@@ -115,11 +119,11 @@ def _text(site: Site, access: Access, file: str) -> str:
                 PurePosixPath(mount.get("subPath", ""), PurePosixPath(file).relative_to(mount["mountPath"]))
             )
             key = next((item["key"] for item in parts(source, "items") if item["path"] == path), path)
-            return _config_map(site, access, source["name"]).get(key, _ANYTHING)
+            return _read_config_map(site, access, source["name"]).get(key, _ANYTHING)
     return _ANYTHING
 
 
-def _in_claim(access: Access, pattern: str) -> Iterator[str]:
+def _to_pvc_patterns(access: Access, pattern: str) -> Iterator[str]:
     """Convert a pattern, which may include parents of the mount path, to patterns within the PVC."""
     if not pattern.startswith("/") or "**" in pattern:
         yield pattern

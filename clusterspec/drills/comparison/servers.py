@@ -56,11 +56,11 @@ class _Selected(NamedTuple):
     writers: dict[str, int]
 
 
-def _text(hexadecimal: str) -> str:
+def _decode_hex(hexadecimal: str) -> str:
     return bytes.fromhex(hexadecimal).decode(errors="replace")
 
 
-def _number(word: str) -> int | None:
+def _parse_int(word: str) -> int | None:
     return int(word) if word.removeprefix("-").isdigit() else None
 
 
@@ -77,7 +77,7 @@ class Server(ABC):
     _INDEX_HINT: ClassVar[str] = ""
 
     def _query(self, database: str, statements: str, *, may_fail: bool = False) -> list[list[str]]:
-        done = sessions.run_limited(
+        process = sessions.run_limited(
             self.shell,
             self.engine,
             database,
@@ -85,25 +85,31 @@ class Server(ABC):
             f"{statements};\nselect 'end';\n",
             may_fail=may_fail,
         )
-        if done.returncode == NO_PROGRAM:
+        if process.returncode == NO_PROGRAM:
             raise CannotDrill(f"the image of {self.whose} has no client for its database")
-        lines = done.stdout.splitlines()
+        lines = process.stdout.splitlines()
         if lines[-1:] != ["end"]:
             raise CannotObserve(
-                "the tables", self.whose, first_line(done.stderr) or "the response is truncated"
+                "the tables", self.whose, first_line(process.stderr) or "the response is truncated"
             )
         return [line.split("\t") for line in lines[:-1]]
 
     def databases(self) -> list[str]:
         """List the user databases. Like all queries, raises CannotObserve, or CannotDrill if there is no client."""
-        return sorted(_text(name) for (name,) in self._query("", self._DATABASES))
+        return sorted(_decode_hex(name) for (name,) in self._query("", self._DATABASES))
 
     def columns(self, database: str) -> dict[str, list[Column]]:
         """Return the columns of each table."""
         by_table = defaultdict[str, list[Column]](list)
         for table, name, kind, is_key, is_counted, position in self._query(database, self._COLUMNS):
-            by_table[_text(table)].append(
-                Column(_text(name), _text(kind), is_key == "1", is_counted == "1", _number(position) or 0)
+            by_table[_decode_hex(table)].append(
+                Column(
+                    _decode_hex(name),
+                    _decode_hex(kind),
+                    is_key == "1",
+                    is_counted == "1",
+                    _parse_int(position) or 0,
+                )
             )
         return by_table
 
@@ -113,19 +119,21 @@ class Server(ABC):
         lines = self._read_rows(
             database, {name: columns[name] for name in columns if not tables.fits(name, excepted)}
         )
-        selected = {name: _selected(lines.get(name, ())) for name in columns}
+        selected = {name: _parse_rows(lines.get(name, ())) for name in columns}
         by_table = {
             name: Table(
-                tuple(f"{column.name} {column.type}" for column in own),
-                tuple(column.name for column in own if column.is_key),
+                tuple(f"{column.name} {column.type}" for column in table_columns),
+                tuple(column.name for column in table_columns if column.is_key),
                 selected[name].rows,
                 selected[name].count,
-                is_sample=(selected[name].count or 0) > MOST_ROWS and not _list_index_columns(own),
+                is_sample=(selected[name].count or 0) > MOST_ROWS and not _list_index_columns(table_columns),
             )
-            for name, own in columns.items()
+            for name, table_columns in columns.items()
         }
         # Read modification times last, so that they include changes made while the rows were read.
-        return self._with_ages(database, by_table, {name: own.writers for name, own in selected.items()}, start)
+        return self._with_ages(
+            database, by_table, {name: selection.writers for name, selection in selected.items()}, start
+        )
 
     def _read_rows(
         self, database: str, columns: Mapping[str, Sequence[Column]]
@@ -138,11 +146,11 @@ class Server(ABC):
                 self._select(number, name, columns[name]) for number, name in enumerate(pending)
             )
             deferred: list[str] = []
-            for number, *words in self._query(database, selects, may_fail=True):
-                if words[1] == _DEFERRED:
+            for number, *fields in self._query(database, selects, may_fail=True):
+                if fields[1] == _DEFERRED:
                     deferred.append(pending[int(number)])
                 else:
-                    lines[pending[int(number)]].append(words)
+                    lines[pending[int(number)]].append(fields)
             pending = deferred
         return lines
 
@@ -157,7 +165,9 @@ class Server(ABC):
             next((self._as_text(column) for column in columns if column.name == dated), "''"),
             self._writer(),
         )
-        index_columns = ", ".join(f"t.{self._quote_identifier(name)}" for name in _list_index_columns(columns))
+        index_columns = ", ".join(
+            f"t.{self._quote_identifier(name)}" for name in _list_index_columns(columns)
+        )
         hint, order = (self._INDEX_HINT, f"order by {index_columns}") if index_columns else ("", "")
         source = self._source(table)
         # Every batch reads at least its first table.
@@ -182,7 +192,11 @@ class Server(ABC):
     def _as_text(self, column: Column) -> str: ...
     @abstractmethod
     def _with_ages(
-        self, database: str, by_table: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
+        self,
+        database: str,
+        by_table: dict[str, Table],
+        writers: Mapping[str, Mapping[str, int]],
+        start: float,
     ) -> dict[str, Table]:
         """Add auto-increment counters, and mark the data that the engine knows to predate the backup."""
 
@@ -193,9 +207,9 @@ def _list_index_columns(columns: Sequence[Column]) -> list[str]:
     return [names[position] for position in itertools.takewhile(names.__contains__, itertools.count(1))]
 
 
-def _selected(lines: Sequence[Sequence[str]]) -> _Selected:
+def _parse_rows(lines: Sequence[Sequence[str]]) -> _Selected:
     rows = {
-        key: Row(content, _number(number), tables.date_of(date))
+        key: Row(content, _parse_int(number), tables.date_of(date))
         for key, content, number, date, _ in lines
         if key
     }
@@ -239,8 +253,10 @@ from information_schema.tables where table_schema = database()"""
         return self._quote_identifier(table)
 
     def _checksum(self, columns: Sequence[Column]) -> str:
-        each = (f"ifnull(sha1(cast(t.{self._quote_identifier(column.name)} as binary)), '')" for column in columns)
-        return f"left(sha1(concat_ws(',', {', '.join(each)})), 16)"
+        expressions = (
+            f"ifnull(sha1(cast(t.{self._quote_identifier(column.name)} as binary)), '')" for column in columns
+        )
+        return f"left(sha1(concat_ws(',', {', '.join(expressions)})), 16)"
 
     def _as_text(self, column: Column) -> str:
         name = f"t.{self._quote_identifier(column.name)}"
@@ -248,18 +264,22 @@ from information_schema.tables where table_schema = database()"""
         return f"left(cast({value} as char), 40)"
 
     def _with_ages(
-        self, database: str, by_table: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
+        self,
+        database: str,
+        by_table: dict[str, Table],
+        writers: Mapping[str, Mapping[str, int]],
+        start: float,
     ) -> dict[str, Table]:
         del writers
         (_, uptime), (now, keeps_all), *ages = self._query(database, self._AGES)
         remembers = keeps_all == "1" and int(now) - int(uptime) < start
         for name, counter, created, updated, is_innodb in ages:
-            if table := by_table.get(_text(name)):
-                existed, changed = (_number(created) or start) < start, _number(updated)
+            if table := by_table.get(_decode_hex(name)):
+                existed, changed = (_parse_int(created) or start) < start, _parse_int(updated)
                 is_known = existed and is_innodb == "1" and (changed is not None or remembers)
-                by_table[_text(name)] = replace(
+                by_table[_decode_hex(name)] = replace(
                     table,
-                    counter=_number(counter) or 0,
+                    counter=_parse_int(counter) or 0,
                     existed=existed,
                     # MariaDB notes when the transaction began (trx_t::commit_tables).
                     is_unchanged=is_known and (changed or 0) < start - LONG_TRANSACTION_SECONDS,
@@ -318,9 +338,7 @@ select 'file', {
         return "only " + ".".join(map(self._quoted, table.split(".", 1)))
 
     def _checksum(self, columns: Sequence[Column]) -> str:
-        return (
-            f"left(md5(row({', '.join(f't.{self._quote_identifier(column.name)}' for column in columns)})::text), 16)"
-        )
+        return f"left(md5(row({', '.join(f't.{self._quote_identifier(column.name)}' for column in columns)})::text), 16)"
 
     def _as_text(self, column: Column) -> str:
         return f"left(regexp_replace(t.{self._quote_identifier(column.name)}::text, '[^ -~]', '', 'g'), 40)"
@@ -329,13 +347,17 @@ select 'file', {
         return "t.xmin::text"
 
     def _with_ages(
-        self, database: str, by_table: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
+        self,
+        database: str,
+        by_table: dict[str, Table],
+        writers: Mapping[str, Mapping[str, int]],
+        start: float,
     ) -> dict[str, Table]:
-        said = defaultdict[str, dict[str, list[str]]](dict)
-        for kind, first, *words in self._query(database, self._AGES, may_fail=True):
-            said[kind][first if kind == "checkpoint" else _text(first)] = words
-        written = {name: int(seconds) for name, (seconds,) in said["file"].items() if seconds}
-        flushed, horizon = _checkpoint(said["checkpoint"], start)
+        records = defaultdict[str, dict[str, list[str]]](dict)
+        for kind, first, *fields in self._query(database, self._AGES, may_fail=True):
+            records[kind][first if kind == "checkpoint" else _decode_hex(first)] = fields
+        written = {name: int(seconds) for name, (seconds,) in records["file"].items() if seconds}
+        flushed, horizon = _parse_checkpoint(records["checkpoint"], start)
 
         def newest_on_disk(name: str, before: float) -> int:
             """Return the first transaction after those that wrote a table's file before a time."""
@@ -345,28 +367,33 @@ select 'file', {
                 * is_quiet
             )
 
-        horizon = max((horizon, *(newest_on_disk(name, start - LONG_TRANSACTION_SECONDS) for name in by_table)))
+        horizon = max(
+            (horizon, *(newest_on_disk(name, start - LONG_TRANSACTION_SECONDS) for name in by_table))
+        )
         for name, table in by_table.items():
-            if name not in said["table"]:
+            if name not in records["table"]:
                 continue
-            position, creator, persistence = said["table"][name]
-            own = max(horizon, newest_on_disk(name, start))
+            position, creator, persistence = records["table"][name]
+            table_horizon = max(horizon, newest_on_disk(name, start))
             by_table[name] = replace(
                 table,
-                rows={key: row._replace(is_old=writers[name][key] < own) for key, row in table.rows.items()},
-                counter=_number(said["counter"].get(name, [""])[0]) or 0,
+                rows={
+                    key: row._replace(is_old=writers[name][key] < table_horizon)
+                    for key, row in table.rows.items()
+                },
+                counter=_parse_int(records["counter"].get(name, [""])[0]) or 0,
                 position=int(position),
-                existed=int(creator) < own,
+                existed=int(creator) < table_horizon,
                 # A physical backup never contains the rows of an unlogged table.
                 is_excluded=persistence == "u",
             )
         return by_table
 
 
-def _checkpoint(said: Mapping[str, Sequence[str]], start: float) -> tuple[int, int]:
+def _parse_checkpoint(records: Mapping[str, Sequence[str]], start: float) -> tuple[int, int]:
     """Return the transaction IDs below which all are finished and flushed: now, and at backup start; 0 if unknown."""
-    for following, (oldest_open, seconds) in said.items():
-        epoch, _, number = following.partition(":")
+    for next_xid, (oldest_open, seconds) in records.items():
+        epoch, _, number = next_xid.partition(":")
         # In later epochs, transaction IDs have wrapped around.
         if epoch == "0":
             flushed = int(oldest_open) or int(number)

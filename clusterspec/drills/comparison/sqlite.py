@@ -21,7 +21,7 @@ from clusterspec.drills.comparison.trees import Tree, Trees
 from clusterspec.drills.site import NO_PROGRAM
 from clusterspec.text import size
 
-_MOST_BYTES = 256 * 2**20
+_MAX_BYTES = 256 * 2**20
 _SMALLEST_PAGE = 512
 _ATTEMPTS = 5
 _HAS_HEADER = """
@@ -43,7 +43,7 @@ _LOG_HEADER, _FRAME_HEADER = struct.Struct(">4I8s2I"), struct.Struct(">2I8s2I")
 _LOG_MAGIC = 0x377F0682
 
 
-class _Unread(Exception):
+class _NotComparable(Exception):
     """A file cannot be compared; the text says why."""
 
 
@@ -68,13 +68,13 @@ def among(tree: Tree, paths: Iterable[str]) -> set[str]:
     return set(filter(None, map(tree.in_claim, tree.each(_HAS_HEADER, sized).split("\0"))))
 
 
-def compare(both: Trees, path: str, result: Comparison) -> None:
+def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
     """Add the rows of one file to a result."""
-    name = both.shown(path)
-    if path not in both.copy.entries:
-        if both.is_excluded(path):
+    name = tree_pair.shown(path)
+    if path not in tree_pair.copy.entries:
+        if tree_pair.is_excluded(path):
             result.doubts.append(f"{name} is missing because the backup is configured to exclude it")
-        elif both.predates(path):
+        elif tree_pair.predates(path):
             result.losses.append(
                 (rules.BACKUP_LACKS_FILES, f"{name} is missing, which the original already had")
             )
@@ -82,60 +82,65 @@ def compare(both: Trees, path: str, result: Comparison) -> None:
             result.doubts.append(f"{name} is missing, and may be newer than the backup")
         return
     try:
-        copied, own = _fetch(both.copy, path), _fetch(both.original, path)
-        original = _tables(with_log(own.file, own.log or b""))
+        restored_file, original_file = _fetch(tree_pair.copy, path), _fetch(tree_pair.original, path)
+        original = _tables(with_log(original_file.file, original_file.log or b""))
         if original is None:
-            raise _Unread("the original itself does not pass `pragma quick_check`")  # noqa: TRY301
-        if copied.is_amid_write:
-            raise _Unread("it was copied during a transaction, which only its application can undo")  # noqa: TRY301
-        copy = _tables(with_log(copied.file, copied.log or b""))
-    except _Unread as why:
-        result.doubts.append(f"{name} is not compared: {why}")
+            raise _NotComparable("the original itself does not pass `pragma quick_check`")  # noqa: TRY301
+        if restored_file.is_amid_write:
+            raise _NotComparable("it was copied during a transaction, which only its application can undo")  # noqa: TRY301
+        copy = _tables(with_log(restored_file.file, restored_file.log or b""))
+    except _NotComparable as error:
+        result.doubts.append(f"{name} is not compared: {error}")
         return
     if copy is None:
-        words = f"{name} does not pass `pragma quick_check`, which the original does"
-        result.losses.append((rules.BACKUP_INCONSISTENT, words))
+        message = f"{name} does not pass `pragma quick_check`, which the original does"
+        result.losses.append((rules.BACKUP_INCONSISTENT, message))
         return
-    if max(own.times) < both.start and both.predates(path):
+    if max(original_file.times) < tree_pair.start and tree_pair.predates(path):
         original = {key: replace(table, existed=True, is_unchanged=True) for key, table in original.items()}
     # `cp` gives its copy a new mtime.
-    written = own.times[0] if copied.file == own.file else copied.times[0]
-    is_stale = copied.file[_VERSIONS] == _WITH_LOG and copied.log is None and written < both.start
+    written = original_file.times[0] if restored_file.file == original_file.file else restored_file.times[0]
+    is_stale = (
+        restored_file.file[_VERSIONS] == _WITH_LOG and restored_file.log is None and written < tree_pair.start
+    )
     hint = f"the file is older than the backup, and has no {name}-wal beside it" if is_stale else ""
     databases = Databases(
-        name, original, copy, both.start, written * is_stale, has_one_writer=True, hint=hint
+        name, original, copy, tree_pair.start, written * is_stale, has_one_writer=True, hint=hint
     )
-    tables.compare(databases, both.scope, result)
+    tables.compare(databases, tree_pair.scope, result)
 
 
-def _unpacked(text: str) -> bytes:
+def _decompress(text: str) -> bytes:
     return zlib.decompress(base64.b64decode(text), wbits=31)
 
 
 def _fetch(tree: Tree, path: str) -> _Fetched:
-    if sum(tree.entries[own].size for own in (path, f"{path}-wal") if own in tree.entries) > _MOST_BYTES:
-        raise _Unread(f"it is larger than {size(_MOST_BYTES)}")
+    if (
+        sum(tree.entries[file_path].size for file_path in (path, f"{path}-wal") if file_path in tree.entries)
+        > _MAX_BYTES
+    ):
+        raise _NotComparable(f"it is larger than {size(_MAX_BYTES)}")
     for _ in range(_ATTEMPTS):
-        done = tree.shell(_FETCH, tree.there(path))
-        if done.returncode == NO_PROGRAM:
-            raise _Unread("an image lacks `gzip`, `base64` or `md5sum`")
-        if done.returncode:
+        process = tree.shell(_FETCH, tree.there(path))
+        if process.returncode == NO_PROGRAM:
+            raise _NotComparable("an image lacks `gzip`, `base64` or `md5sum`")
+        if process.returncode:
             continue
         try:
-            packed, packed_log, journal, times = done.stdout.split(":\n")
-            file, log = _unpacked(packed), _unpacked(packed_log) if packed_log else None
+            packed, packed_log, journal, times = process.stdout.split(":\n")
+            file, log = _decompress(packed), _decompress(packed_log) if packed_log else None
         except (ValueError, zlib.error):
             continue
         # Readers also create empty WALs. A WAL that disappeared meanwhile was checkpointed into the file.
         if len(mtimes := times.split()[: 1 + bool(log)]) > bool(log):
             return _Fetched(file, log, tuple(map(int, mtimes)), journal.strip() != "0")
-    raise _Unread("it cannot be read, or is written continuously")
+    raise _NotComparable("it cannot be read, or is written continuously")
 
 
 def with_log(content: bytes, log: bytes) -> bytes:
     """Return a database with the transactions of its write-ahead log: sqlite.org/fileformat2.html, section 4."""
     merged = bytearray(content)
-    for pages, frames in _transactions(log):
+    for pages, frames in _parse_transactions(log):
         page_size = len(frames[0][1])
         merged.extend(bytes(max(pages * page_size - len(merged), 0)))
         for number, page in frames:
@@ -147,28 +152,28 @@ def with_log(content: bytes, log: bytes) -> bytes:
     return bytes(merged)
 
 
-def _transactions(log: bytes) -> Iterator[tuple[int, list[tuple[int, bytes]]]]:
+def _parse_transactions(log: bytes) -> Iterator[tuple[int, list[tuple[int, bytes]]]]:
     """Yield the database size in pages and the written pages for each committed transaction."""
     if len(log) < _LOG_HEADER.size:
         return
-    magic, _, page_size, _, salt, *stated = _LOG_HEADER.unpack_from(log)
+    magic, _, page_size, _, salt, *stored_checksum = _LOG_HEADER.unpack_from(log)
     order = ">2I" if magic & 1 else "<2I"
 
-    def summed(first: int, second: int, data: bytes) -> list[int]:
-        for one, other in struct.iter_unpack(order, data):
-            first = (first + one + second) & 0xFFFFFFFF
-            second = (second + other + first) & 0xFFFFFFFF
+    def update_checksum(first: int, second: int, data: bytes) -> list[int]:
+        for even_word, odd_word in struct.iter_unpack(order, data):
+            first = (first + even_word + second) & 0xFFFFFFFF
+            second = (second + odd_word + first) & 0xFFFFFFFF
         return [first, second]
 
-    if magic & ~1 != _LOG_MAGIC or (checksum := summed(0, 0, log[:24])) != stated:
+    if magic & ~1 != _LOG_MAGIC or (checksum := update_checksum(0, 0, log[:24])) != stored_checksum:
         return
     frames: list[tuple[int, bytes]] = []
     length = _FRAME_HEADER.size + page_size
     for offset in range(_LOG_HEADER.size, len(log) - length + 1, length):
-        number, pages, own_salt, *stated = _FRAME_HEADER.unpack_from(log, offset)
+        number, pages, frame_salt, *stored_checksum = _FRAME_HEADER.unpack_from(log, offset)
         page = log[offset + _FRAME_HEADER.size : offset + length]
-        checksum = summed(checksum[0], checksum[1], log[offset : offset + 8] + page)
-        if own_salt != salt or checksum != stated:
+        checksum = update_checksum(checksum[0], checksum[1], log[offset : offset + 8] + page)
+        if frame_salt != salt or checksum != stored_checksum:
             return
         frames.append((number, page))
         if pages:
@@ -192,7 +197,7 @@ def _tables(content: bytes) -> dict[str, Table] | None:
                 "select name, sql, rowid from sqlite_master where type = 'table' and rootpage"
             ).fetchall()
         except sqlite3.OperationalError as error:
-            raise _Unread(
+            raise _NotComparable(
                 f"SQLite {sqlite3.sqlite_version} cannot open it ({error.sqlite_errorname})"
             ) from None
         except sqlite3.DatabaseError:
@@ -201,20 +206,24 @@ def _tables(content: bytes) -> dict[str, Table] | None:
         counters = dict(database.execute("select name, seq from sqlite_sequence")) if has_counters else {}
         return {
             name: replace(
-                _table(database, name, definition), counter=counters.get(name, 0), position=position
+                _read_table(database, name, definition), counter=counters.get(name, 0), position=position
             )
             for name, definition, position in defined
             if not name.startswith("sqlite_")
         }
 
 
-def _table(database: sqlite3.Connection, name: str, definition: str) -> Table:
-    described = database.execute("select name, type, pk from pragma_table_info(?)", (name,)).fetchall()
-    names = [column for column, *_ in described]
+def _read_table(database: sqlite3.Connection, name: str, definition: str) -> Table:
+    table_info = database.execute("select name, type, pk from pragma_table_info(?)", (name,)).fetchall()
+    names = [column for column, *_ in table_info]
     # A migration may rebuild a table only for a constraint.
     columns = (_checksum(definition.partition("(")[2]), *names)
-    key = [names.index(column) for column, _, place in sorted(described, key=lambda one: one[2]) if place]
-    is_counted = len(key) == 1 and described[key[0]][1].lower() == "integer"
+    key = [
+        names.index(column)
+        for column, _, place in sorted(table_info, key=lambda column_info: column_info[2])
+        if place
+    ]
+    is_counted = len(key) == 1 and table_info[key[0]][1].lower() == "integer"
     # Without AUTOINCREMENT, IDs are reused and are often assigned by the application.
     is_counted = is_counted and "autoincrement" in definition.lower()
     dated = tables.date_column(names) if key else ""
@@ -223,7 +232,7 @@ def _table(database: sqlite3.Connection, name: str, definition: str) -> Table:
         index: column.removesuffix("_id") for index, column in enumerate(names) if column.endswith("_id")
     }
     order = ", ".join(str(index + 1) for index in key or range(len(names)))
-    selected = f"select {', '.join(map(_quoted, names))} from {_quoted(name)}"  # noqa: S608 - names are quoted
+    selected = f"select {', '.join(map(_quote_identifier, names))} from {_quote_identifier(name)}"  # noqa: S608 - names are quoted
     try:
         rows = {
             _checksum([values[index] for index in key] or values): Row(
@@ -238,13 +247,13 @@ def _table(database: sqlite3.Connection, name: str, definition: str) -> Table:
             )
             for values in database.execute(f"{selected} order by {order} limit {tables.MOST_ROWS}")
         }
-        (count,) = database.execute(f"select count(*) from {_quoted(name)}").fetchone()  # noqa: S608
+        (count,) = database.execute(f"select count(*) from {_quote_identifier(name)}").fetchone()  # noqa: S608
     except sqlite3.Error:
         return Table(columns, count=None)
     return Table(columns, tuple(names[index] for index in key), rows, count)
 
 
-def _quoted(name: str) -> str:
+def _quote_identifier(name: str) -> str:
     return '"' + name.replace('"', '""') + '"'
 
 

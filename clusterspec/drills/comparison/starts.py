@@ -31,54 +31,54 @@ class Start:
         return Start(self.seconds - max(seconds, 0), self.words)
 
 
-def _seconds(stamp: str | None) -> float:
-    read = moment(stamp or "")
-    return read.timestamp() if read else 0
+def _parse_timestamp(stamp: str | None) -> float:
+    parsed_time = moment(stamp or "")
+    return parsed_time.timestamp() if parsed_time else 0
 
 
-def _shown(seconds: float) -> str:
+def _format_timestamp(seconds: float) -> str:
     return f"{datetime.fromtimestamp(seconds, UTC):%Y-%m-%dT%H:%M:%SZ}"
 
 
 def at(seconds: float, note: str = "") -> Start:
     """Return a known start time, less the allowed clock skew."""
-    return Start(seconds - MARGIN_SECONDS, f"at {_shown(seconds)}{note}")
+    return Start(seconds - MARGIN_SECONDS, f"at {_format_timestamp(seconds)}{note}")
 
 
 def assumed(written: float) -> Start:
     """Estimate a backup's start from the time it was written."""
-    words = f"before {_shown(written)} (no start time is recorded, so {_ASSUMED_HOURS} hours are assumed)"
+    words = f"before {_format_timestamp(written)} (no start time is recorded, so {_ASSUMED_HOURS} hours are assumed)"
     return Start(written - _ASSUMED_HOURS * 3600, words)
 
 
-def _runs(copy: Copy) -> Iterator[tuple[float, float]]:
+def _list_successful_runs(copy: Copy) -> Iterator[tuple[float, float]]:
     """Yield the start and the end of each run that is known to have succeeded."""
     origin, backup = copy.origin, copy.origin.backup
     for copied in backup.copied:
         if copied.data == origin.data.ref and copied.run != backup.plan:
-            yield _seconds(copied.started), _seconds(copied.ended)
-    yield from ((_seconds(run.started), _seconds(run.ended)) for run in backup.succeeded)
+            yield _parse_timestamp(copied.started), _parse_timestamp(copied.ended)
+    yield from ((_parse_timestamp(run.started), _parse_timestamp(run.ended)) for run in backup.succeeded)
     # Also use the CronJob's status, because the Job may have been deleted.
-    scheduled = _seconds(time_at(origin.snapshot.get(backup.plan), "status.lastScheduleTime"))
-    if backup.tool == "CronJob" and 0 < scheduled <= _seconds(backup.last_success):
-        yield scheduled, _seconds(backup.last_success)
+    scheduled = _parse_timestamp(time_at(origin.snapshot.get(backup.plan), "status.lastScheduleTime"))
+    if backup.tool == "CronJob" and 0 < scheduled <= _parse_timestamp(backup.last_success):
+        yield scheduled, _parse_timestamp(backup.last_success)
 
 
 def of(copy: Copy) -> Start:
     """Return the start of the run that has made a copy. Raises CannotDrill."""
     if copy.began:
-        return at(_seconds(copy.began))
-    backup, taken = copy.origin.backup, _seconds(copy.taken)
-    runs = sorted(run for run in _runs(copy) if run[0])
+        return at(_parse_timestamp(copy.began))
+    backup, taken = copy.origin.backup, _parse_timestamp(copy.taken)
+    runs = sorted(run for run in _list_successful_runs(copy) if run[0])
     last = runs[-1][0] if runs else 0
     if not taken:
         if not (last or backup.last_success):
             raise CannotDrill(f"no run of {backup.plan} records when the backup started")
-        return at(last) if last else assumed(_seconds(backup.last_success))
+        return at(last) if last else assumed(_parse_timestamp(backup.last_success))
     # If a Job succeeded without storing anything, expect all the data that it should have stored.
     if backup.tool == "CronJob" and not copy.origin.path and last > taken + MARGIN_SECONDS:
         return at(last, f" and succeeded, but the newest stored backup is from {copy.taken}")
-    runs += ((_seconds(run.started), taken) for run in backup.under_way)
+    runs += ((_parse_timestamp(run.started), taken) for run in backup.under_way)
     spanning = [
         started
         for started, ended in runs

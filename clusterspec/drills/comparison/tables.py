@@ -30,7 +30,7 @@ MOST_ROWS = 50_000
 MAX_COUNTED_ROWS = 1_000_000
 """A database server stops counting a table here."""
 LONG_TRANSACTION_SECONDS = 3600
-_PASSING = re.compile(r"(?:^|[_.])(?:session|cache|lock|nonce)s?(?:_|$)", re.IGNORECASE)
+_EPHEMERAL_TABLE = re.compile(r"(?:^|[_.])(?:session|cache|lock|nonce)s?(?:_|$)", re.IGNORECASE)
 _DATES = tuple(
     re.compile(rf"(?:date_?|time_?)?(?:{verbs})(?:_?(?:at|on|unix|ts|time|timestamp|date))?", re.IGNORECASE)
     for verbs in ("created?|creation|inserted|added", "updated?|modified")
@@ -120,10 +120,14 @@ def date_of(value: object) -> float | None:
         number = float(str(value))
     except ValueError:
         try:
-            read = datetime.fromisoformat(str(value))
+            parsed_time = datetime.fromisoformat(str(value))
         except ValueError:
             return None
-        number = read.timestamp() if read.tzinfo else read.replace(tzinfo=UTC).timestamp() + _WESTMOST_SECONDS
+        number = (
+            parsed_time.timestamp()
+            if parsed_time.tzinfo
+            else parsed_time.replace(tzinfo=UTC).timestamp() + _WESTMOST_SECONDS
+        )
     scaled = (number / per_second for per_second in (1, 10**3, 10**6, 10**9))
     return next((seconds for seconds in scaled if _FIRST_DATE < seconds < _LAST_DATE), None)
 
@@ -148,35 +152,41 @@ class _Verdict:
     is_lost: bool = False
 
 
-def compare(both: Databases, scope: Scope, result: Comparison) -> None:
+def compare(databases: Databases, scope: Scope, result: Comparison) -> None:
     """Add one database to a result."""
-    said: dict[str, list[str]] = {}
-    for name, table in sorted(both.original.items(), key=lambda named: (-(named[1].count or 0), named[0])):
-        copied = both.copy.get(name)
+    names_by_kind: dict[str, list[str]] = {}
+    for name, table in sorted(
+        databases.original.items(), key=lambda named: (-(named[1].count or 0), named[0])
+    ):
+        copied = databases.copy.get(name)
         if fits(name, scope.excepted):
-            said.setdefault("excepted", []).append(name)
+            names_by_kind.setdefault("excepted", []).append(name)
             continue
         if (copied and not _are_comparable(table, copied)) or table.count is None:
-            said.setdefault("unread", []).append(name)
+            names_by_kind.setdefault("unread", []).append(name)
             continue
-        verdict = _of_rows(both, table, copied) if copied else _of_absent(both, table)
+        verdict = (
+            _compare_rows(databases, table, copied) if copied else _classify_missing_table(databases, table)
+        )
         if table.is_sample or (copied and copied.is_sample):
-            said.setdefault("passing" if _PASSING.search(name) else "sampled", []).append(name)
+            names_by_kind.setdefault("passing" if _EPHEMERAL_TABLE.search(name) else "sampled", []).append(
+                name
+            )
         result.same += verdict.same
         result.later += verdict.later
-        for kind, words in _in_words(name, table, verdict, scope):
-            said.setdefault(kind, []).append(words)
-    for kind, names in said.items():
-        words = f"{both.name} {_WORDS[kind]} {listed([*dict.fromkeys(names)], 8)}"
+        for kind, description in _describe_verdict(name, table, verdict, scope):
+            names_by_kind.setdefault(kind, []).append(description)
+    for kind, names in names_by_kind.items():
+        description = f"{databases.name} {_DESCRIPTIONS[kind]} {listed([*dict.fromkeys(names)], 8)}"
         if kind in {"lost", "different"}:
-            result.losses.append((rules.BACKUP_LACKS_ROWS, words))
+            result.losses.append((rules.BACKUP_LACKS_ROWS, description))
         else:
-            (result.notes if kind in {"excepted", "passing", "cut"} else result.doubts).append(words)
-    if both.hint and said.keys() & {"lost", "different"}:
-        result.losses.append((rules.BACKUP_LACKS_ROWS, both.hint))
+            (result.notes if kind in {"excepted", "passing", "cut"} else result.doubts).append(description)
+    if databases.hint and names_by_kind.keys() & {"lost", "different"}:
+        result.losses.append((rules.BACKUP_LACKS_ROWS, databases.hint))
 
 
-_WORDS = {
+_DESCRIPTIONS = {
     "lost": "lacks data that predates the backup:",
     "different": "differs from data that predates the backup in",
     "undecided": "has missing or different rows that may be newer than the backup:",
@@ -189,14 +199,14 @@ _WORDS = {
 }
 
 
-def _in_words(name: str, table: Table, verdict: _Verdict, scope: Scope) -> Iterable[tuple[str, str]]:
+def _describe_verdict(name: str, table: Table, verdict: _Verdict, scope: Scope) -> Iterable[tuple[str, str]]:
     total = table.count or 0
     row_count = f"{'at least ' if total == MAX_COUNTED_ROWS else ''}{counted(total, 'row')}"
     if total > len(table.rows) >= MOST_ROWS and not table.is_sample:
         yield "cut", name
     if not (verdict.is_lost or verdict.lost or verdict.different or verdict.undecided):
         return
-    if _PASSING.search(name):
+    if _EPHEMERAL_TABLE.search(name):
         yield "passing", name
     elif table.is_excluded and not scope.is_strict:
         yield "excluded", name
@@ -220,34 +230,42 @@ def _is_dated_before(row: Row, seconds: float) -> bool:
     return row.date is not None and row.date < seconds
 
 
-def _is_stale(both: Databases, missing: Sequence[Row]) -> bool:
+def _is_stale(databases: Databases, missing: Sequence[Row]) -> bool:
     """Whether a stale copy explains the missing rows. Dates before its last write cannot be insertion times."""
-    before = both.stale_since - LONG_TRANSACTION_SECONDS
-    return bool(both.stale_since) and not any(_is_dated_before(row, before) for row in missing)
+    before = databases.stale_since - LONG_TRANSACTION_SECONDS
+    return bool(databases.stale_since) and not any(_is_dated_before(row, before) for row in missing)
 
 
-def _of_absent(both: Databases, table: Table) -> _Verdict:
+def _classify_missing_table(databases: Databases, table: Table) -> _Verdict:
     rows, total = [*table.rows.values()], table.count or 0
-    if any(other.columns == table.columns for name, other in both.copy.items() if name not in both.original):
+    if any(
+        other.columns == table.columns
+        for name, other in databases.copy.items()
+        if name not in databases.original
+    ):
         return _Verdict(later=total)  # it was renamed
-    is_dated = any(_is_dated_before(row, both.start) for row in rows)
+    is_dated = any(_is_dated_before(row, databases.start) for row in rows)
     has_successor = any(
-        other.position > table.position and name in both.copy and both.copy[name].columns == other.columns
-        for name, other in both.original.items()
+        other.position > table.position
+        and name in databases.copy
+        and databases.copy[name].columns == other.columns
+        for name, other in databases.original.items()
     )
-    if table.existed or (is_dated and (has_successor or not both.copy or _is_stale(both, rows))):
+    if table.existed or (is_dated and (has_successor or not databases.copy or _is_stale(databases, rows))):
         return _Verdict(is_lost=True)
-    later = sum(row.date is not None and row.date >= both.start for row in rows)
+    later = sum(row.date is not None and row.date >= databases.start for row in rows)
     return _Verdict(later=later, undecided=len(rows) - later)
 
 
-def _of_rows(both: Databases, table: Table, copied: Table) -> _Verdict:
-    verdict, highest = _Verdict(), _highest(copied)
-    is_cut = (copied.count or 0) > len(copied.rows) >= MOST_ROWS
+def _compare_rows(databases: Databases, table: Table, copied: Table) -> _Verdict:
+    verdict, highest = _Verdict(), _get_highest_id(copied)
+    is_truncated = (copied.count or 0) > len(copied.rows) >= MOST_ROWS
     missing: list[Row] = []
     for key, row in table.rows.items():
         if (other := copied.rows.get(key)) is None:
-            if not copied.is_sample and (not is_cut or (row.number is not None and row.number < highest)):
+            if not copied.is_sample and (
+                not is_truncated or (row.number is not None and row.number < highest)
+            ):
                 missing.append(row)
         elif other.content == row.content or table.columns != copied.columns:
             verdict.same += 1
@@ -257,32 +275,34 @@ def _of_rows(both: Databases, table: Table, copied: Table) -> _Verdict:
             verdict.undecided += 1
         else:
             verdict.later += 1
-    _judge_missing(both, table, copied, missing, verdict)
+    _classify_missing_rows(databases, table, copied, missing, verdict)
     if table.is_unchanged:
         verdict.lost = max(verdict.lost, (table.count or 0) - (copied.count or 0))
     return verdict
 
 
-def _highest(table: Table) -> int:
+def _get_highest_id(table: Table) -> int:
     return max((row.number or 0 for row in table.rows.values()), default=0)
 
 
-def _judge_missing(
-    both: Databases, table: Table, copied: Table, missing: Sequence[Row], verdict: _Verdict
+def _classify_missing_rows(
+    databases: Databases, table: Table, copied: Table, missing: Sequence[Row], verdict: _Verdict
 ) -> None:
     if table.counter < copied.counter:  # the counter was reset, as after TRUNCATE
         missing = [row._replace(number=None) for row in missing]
-    highest = _highest(copied)
-    is_stale, counter = _is_stale(both, missing), max(copied.counter, highest)
+    highest = _get_highest_id(copied)
+    is_stale, counter = _is_stale(databases, missing), max(copied.counter, highest)
     # A server's dump reads its counters after its rows, while further rows are added.
     committed, settled = (
-        (counter, both.start) if both.has_one_writer else (highest, both.start - LONG_TRANSACTION_SECONDS)
+        (counter, databases.start)
+        if databases.has_one_writer
+        else (highest, databases.start - LONG_TRANSACTION_SECONDS)
     )
     # A dump of the schema has no counters.
-    has_counted = counter > 0 or both.has_one_writer
+    has_counted = counter > 0 or databases.has_one_writer
     undecided: list[Row] = []
     for row in missing:
-        is_dated, number = _is_dated_before(row, both.start), row.number
+        is_dated, number = _is_dated_before(row, databases.start), row.number
         if row.is_old or table.is_unchanged:
             verdict.lost += 1
         elif row.date is not None and not is_dated:
@@ -298,24 +318,24 @@ def _judge_missing(
             number is not None
             and number > counter
             and has_counted
-            and not (is_dated or both.stale_since or table.seems_unchanged)
+            and not (is_dated or databases.stale_since or table.seems_unchanged)
         ):
             verdict.later += 1
         else:
             undecided.append(row)
-    newer = _count_children_of_new_rows(both, undecided)
+    newer = _count_children_of_new_rows(databases, undecided)
     verdict.later += newer
     verdict.undecided += len(undecided) - newer
 
 
-def _count_children_of_new_rows(both: Databases, rows: Sequence[Row]) -> int:
+def _count_children_of_new_rows(databases: Databases, rows: Sequence[Row]) -> int:
     """Count the undated rows with a parent that is newer than the backup by both its number and its date."""
     new_parents = {
         (name, parent.number)
         for name in {name for row in rows for name, _ in row.parents}
-        & both.original.keys()
-        & both.copy.keys()
-        for parent in both.original[name].rows.values()
-        if (parent.number or 0) > both.copy[name].counter and (parent.date or 0) >= both.start
+        & databases.original.keys()
+        & databases.copy.keys()
+        for parent in databases.original[name].rows.values()
+        if (parent.number or 0) > databases.copy[name].counter and (parent.date or 0) >= databases.start
     }
     return sum(row.date is None and not new_parents.isdisjoint(row.parents) for row in rows)

@@ -30,8 +30,8 @@ echo end
 """
 _ENTRY = re.compile(r"(-?\d+) (-?\d+) (\d+) ([0-9a-f]+) (/.*)")
 _GONE_MEANWHILE = re.compile(r"No such file|Stale file handle")
-_PASSING_FOLDERS = ("cache", "caches", ".cache", "tmp", "temp", ".tmp", "sessions", "locks")
-_PASSING_FILES = ("*.lock", "lock", ".lock", "*.pid", "*.tmp", ".nfs*", "*-wal", "*-shm", "*-journal")
+_EPHEMERAL_FOLDERS = ("cache", "caches", ".cache", "tmp", "temp", ".tmp", "sessions", "locks")
+_EPHEMERAL_FILES = ("*.lock", "lock", ".lock", "*.pid", "*.tmp", ".nfs*", "*-wal", "*-shm", "*-journal")
 """Ephemeral files. SQLite WALs and journals are covered by the row comparison."""
 _FIXED_TIMES = 10**9
 """Reproducible packages give all their files one mtime, long before this."""
@@ -94,26 +94,28 @@ def _is_below(name: str, folder: str) -> bool:
 
 def listed(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
     """List a PVC's files. Raises CannotObserve, or CannotDrill if `find` or `stat` is missing."""
-    done = shell(_LIST, *(mount.path for mount in mounts))
-    if done.returncode == NO_PROGRAM:
+    process = shell(_LIST, *(mount.path for mount in mounts))
+    if process.returncode == NO_PROGRAM:
         raise CannotDrill(f"the image of {whose} lacks `find` or `stat`, so its files cannot be compared")
-    found: list[tuple[str, Entry]] = []
-    for line in done.stdout.removesuffix("end\n").split("\n")[:-1]:
-        if said := _ENTRY.fullmatch(line):
-            found.append((said[5], Entry(int(said[1]), int(said[2]), int(said[3]), int(said[4], 16))))
-        elif found:  # a name with a line break
-            found[-1] = (f"{found[-1][0]}\n{line}", found[-1][1])
-    if not (found and done.stdout.endswith("\nend\n")):
-        raise CannotObserve("the files", whose, first_line(done.stderr) or "their list is not complete")
-    entries = {path: entry for name, entry in found if (path := _in_claim(mounts, name))}
-    errors = [line for line in done.stderr.splitlines() if not _GONE_MEANWHILE.search(line)]
+    named_entries: list[tuple[str, Entry]] = []
+    for line in process.stdout.removesuffix("end\n").split("\n")[:-1]:
+        if match := _ENTRY.fullmatch(line):
+            named_entries.append(
+                (match[5], Entry(int(match[1]), int(match[2]), int(match[3]), int(match[4], 16)))
+            )
+        elif named_entries:  # a name with a line break
+            named_entries[-1] = (f"{named_entries[-1][0]}\n{line}", named_entries[-1][1])
+    if not (named_entries and process.stdout.endswith("\nend\n")):
+        raise CannotObserve("the files", whose, first_line(process.stderr) or "their list is not complete")
+    entries = {path: entry for name, entry in named_entries if (path := _in_claim(mounts, name))}
+    errors = [line for line in process.stderr.splitlines() if not _GONE_MEANWHILE.search(line)]
     return Tree(shell, tuple(mounts), entries, sum(line.startswith(("find:", "stat:")) for line in errors))
 
 
 def fits(path: str, patterns: Iterable[str]) -> bool:
     """Whether a path or one of its parents matches a pattern in the syntax of `Copy.excluded`."""
-    for written in patterns:
-        pattern = written.rstrip("/").removeprefix("./").replace("**/", "*")
+    for raw_pattern in patterns:
+        pattern = raw_pattern.rstrip("/").removeprefix("./").replace("**/", "*")
         pattern = pattern if pattern.startswith(("/", "*")) else f"*/{pattern}"
         if fnmatchcase(path, pattern) or fnmatchcase(path, f"{pattern}/*"):
             return True
@@ -151,8 +153,8 @@ class Trees:
     def is_passing(self, path: str) -> bool:
         """Whether the path is a cache, lock or session file."""
         name = posixpath.basename(path).lower()
-        return any(fnmatchcase(name, pattern) for pattern in _PASSING_FILES) or any(
-            posixpath.basename(folder).lower() in _PASSING_FOLDERS
+        return any(fnmatchcase(name, pattern) for pattern in _EPHEMERAL_FILES) or any(
+            posixpath.basename(folder).lower() in _EPHEMERAL_FOLDERS
             or f"{folder}/{_CACHE_MARK}" in self.original.entries
             for folder in above(path)
         )
@@ -177,35 +179,37 @@ class Trees:
 
     def is_unchanged(self, path: str) -> bool:
         """Whether a file already had its current content when the backup began."""
-        own, copied = self.original.entries[path], self.copy.entries.get(path)
-        if own.ctime < self.start:
+        entry, restored_entry = self.original.entries[path], self.copy.entries.get(path)
+        if entry.ctime < self.start:
             return self.predates(path)
         # `fsGroup` also updates the parent directory's ctime; overwriting the file with `cp -p` does not.
-        folder = self.original.entries.get(posixpath.dirname(path), own)
-        is_touched = folder.ctime >= self.start and self._is_quiet(posixpath.dirname(path))
-        has_its_time = copied is not None and _FIXED_TIMES < own.mtime == copied.mtime < self.start
+        folder = self.original.entries.get(posixpath.dirname(path), entry)
+        is_touched = folder.ctime >= self.start and self._has_no_new_entries(posixpath.dirname(path))
+        has_its_time = (
+            restored_entry is not None and _FIXED_TIMES < entry.mtime == restored_entry.mtime < self.start
+        )
         return is_touched and has_its_time and self.predates(path)
 
     def _was_in_its_folder(self, path: str) -> bool:
-        own = self.original.entries.get(path)
+        entry = self.original.entries.get(path)
         # Directories above a mounted subPath are not visible.
-        if own is None or own.ctime < self.start or self._is_quiet(posixpath.dirname(path)):
+        if entry is None or entry.ctime < self.start or self._has_no_new_entries(posixpath.dirname(path)):
             return True
-        if not own.is_folder:
+        if not entry.is_folder:
             return False
         # A rename updates only the ctime. The copy then has the files under the old name, unless they were excluded.
-        return path in self.copy.entries or (own.ctime == own.mtime and not self._leaves_out_folders)
+        return path in self.copy.entries or (entry.ctime == entry.mtime and not self._leaves_out_folders)
 
-    def _is_quiet(self, folder: str) -> bool:
+    def _has_no_new_entries(self, folder: str) -> bool:
         """Whether a directory has gained no entries since the backup.
 
         `rsync` can set its mtime, but rarely to the old value.
         """
-        own, copied = self.original.entries.get(folder), self.copy.entries.get(folder)
-        if own is None or own.mtime >= self.start:
+        entry, restored_entry = self.original.entries.get(folder), self.copy.entries.get(folder)
+        if entry is None or entry.mtime >= self.start:
             return False
-        return own.ctime < self.start or (
-            own.mtime > _FIXED_TIMES and (copied is None or copied.mtime == own.mtime)
+        return entry.ctime < self.start or (
+            entry.mtime > _FIXED_TIMES and (restored_entry is None or restored_entry.mtime == entry.mtime)
         )
 
     @cached_property
@@ -217,14 +221,14 @@ class Trees:
         entries = self.original.entries
         # A new entry renews a folder's ctime as a rename does, but only a rename also changes its parent.
         may_be_renamed = any(
-            entries[folder].ctime >= self.start and not self._is_quiet(posixpath.dirname(folder))
+            entries[folder].ctime >= self.start and not self._has_no_new_entries(posixpath.dirname(folder))
             for folder in above(path)
             if folder in entries
         )
-        own = entries[path]
+        entry = entries[path]
         return may_be_renamed and any(
-            own.mtime >= self.start
-            or (other.size == own.size and (other.mtime == own.mtime or not self._has_times))
+            entry.mtime >= self.start
+            or (other.size == entry.size and (other.mtime == entry.mtime or not self._has_times))
             for other in self._vanished.get(posixpath.basename(path), ())
         )
 
@@ -233,24 +237,26 @@ class Trees:
         """Whether the restore has kept the mtimes."""
         entries = self.original.entries
         return any(
-            path in entries and entries[path].mtime == own.mtime < self.start
-            for path, own in self.copy.entries.items()
+            path in entries and entries[path].mtime == entry.mtime < self.start
+            for path, entry in self.copy.entries.items()
         )
 
     @cached_property
     def _vanished(self) -> Mapping[str, list[Entry]]:
         """The files that exist only in the copy, by base name."""
-        found: dict[str, list[Entry]] = {}
+        entries_by_name: dict[str, list[Entry]] = {}
         for path, entry in self.copy.entries.items():
             if not entry.is_folder and path not in self.original.entries:
-                found.setdefault(posixpath.basename(path), []).append(entry)
-        return found
+                entries_by_name.setdefault(posixpath.basename(path), []).append(entry)
+        return entries_by_name
 
 
 def of(original: Original, files: Files, reader: Shell, scope: Scope) -> Trees:
     """List both file trees. reader: a shell with access to the restored files. Raises as `listed`."""
-    copied = listed(reader, [Mount(files.folder, str(PurePosixPath("/", files.sub_path)))], "the drill's pod")
-    if copied.unread:
+    restored_tree = listed(
+        reader, [Mount(files.folder, str(PurePosixPath("/", files.sub_path)))], "the drill's pod"
+    )
+    if restored_tree.unread:
         raise CannotObserve("the files of the copy", "the drill's pod", "some of them cannot be listed")
-    own = listed(original.shell, original.mounts, str(original))
-    return Trees(own, copied, original.start.seconds, scope)
+    original_tree = listed(original.shell, original.mounts, str(original))
+    return Trees(original_tree, restored_tree, original.start.seconds, scope)
