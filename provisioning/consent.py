@@ -19,10 +19,11 @@ PLAN_OPTION = "--confirm-plan"
 
 @dataclass(frozen=True, slots=True)
 class Consent:
-    """What the command line says about a rebuild. name: of the cluster; plan: the SHA-256 of what is destroyed.
+    """The command-line confirmation of a rebuild.
 
-    procedure: what `resume` does with a procedure that has run; None: it is repeated unless it has built every layer.
-    inventory: the file, for the commands in messages.
+    name: the cluster name. plan: the SHA-256 of the confirmed plan.
+    procedure: how `resume` handles a procedure that has already run; None repeats it unless it built every layer.
+    inventory: the inventory file, used in suggested commands.
     """
 
     name: str | None

@@ -34,7 +34,7 @@ from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, PlanError, Unit, nothing, order, plan, sorter
 
 PARALLEL = 16
-"""The maximum number of units in progress. Units mostly wait, so this exceeds the number of processors."""
+"""The maximum number of units in progress. Units mostly wait, so this exceeds the number of CPUs."""
 
 LOOK_EVERY = 2.0
 """Seconds between two checks for dead processes."""
@@ -53,7 +53,7 @@ _THREAD = "unit "
 
 
 class Context(Protocol):
-    """What the units of one build share."""
+    """The state shared by the units of one build."""
 
     @property
     def inventory(self) -> Inventory:
@@ -76,7 +76,7 @@ Lacking = Callable[[Sequence[str]], Sequence[str]]
 
 
 def all_there(_artifacts: Sequence[str]) -> tuple[()]:
-    """The `Lacking` of a build whose artifacts were made before it."""
+    """The `Lacking` callback for a build whose artifacts already exist."""
     return ()
 
 
@@ -155,7 +155,7 @@ def converge(
     Raises:
         PlanError: the graph is invalid, or the inventory lacks a gate's timeouts; nothing was started.
         ProvisioningFailed: the first unit that failed.
-        Problem: that of ``lacking``, as it is.
+        Problem: raised by ``lacking`` and passed on unchanged.
 
     """
     units = tuple(units)
@@ -207,14 +207,14 @@ class _Build:
         self.clock = clock
         self.lacking = lacking
         self.stopping = threading.Event()
-        self.looking = threading.Lock()
-        self.looked = clock.now() - LOOK_EVERY
+        self.process_check_lock = threading.Lock()
+        self.last_process_check = clock.now() - LOOK_EVERY
         self.ended: queue.SimpleQueue[tuple[Unit[Any], BaseException | None]] = queue.SimpleQueue()
         self.running: set[str] = set()
-        self.over: dict[str, threading.Event] = {}
+        self.done_events: dict[str, threading.Event] = {}
         self.waiting_to_start = set(self.units)
         self.failures: list[tuple[Unit[Any], BaseException]] = []
-        self.lost: set[str] = set()
+        self.failed_optional: set[str] = set()
 
     def run(self, parallel: int) -> None:
         names = sorter(self.units.values())
@@ -240,17 +240,18 @@ class _Build:
         self.running.add(unit.name)
         self.waiting_to_start.discard(unit.name)
         # A daemon, so that a start that hangs does not keep the process alive.
-        self.over[unit.name] = threading.Event()
+        self.done_events[unit.name] = threading.Event()
         threading.Thread(target=self._live, args=(unit,), name=_THREAD + unit.name, daemon=True).start()
 
     def _come_to_rest(self, within: float | None = None) -> None:
-        """Stop the waits, and join the threads of all units for at most so many seconds.
+        """Stop all waits, and join the unit threads for at most ``within`` seconds.
 
-        Not by their reports: an interrupt between the arrival and the reading of a report loses the report.
+        This waits on events instead of the result queue, because an interrupt can lose a result that was just
+        dequeued.
         """
         self.stopping.set()
         until = None if within is None else self.clock.now() + within
-        for over in self.over.values():
+        for over in self.done_events.values():
             over.wait(None if until is None else max(0.0, until - self.clock.now()))
         while not self.ended.empty():
             self._rest(lambda _name: None)
@@ -262,7 +263,7 @@ class _Build:
         if failure is None:
             done(unit.name)
         elif unit.optional and isinstance(failure, Exception) and not isinstance(failure, _Abandoned):
-            self.lost.add(unit.name)
+            self.failed_optional.add(unit.name)
             done(unit.name)
         elif isinstance(failure, _Unsupplied) or not isinstance(failure, _Abandoned):
             self.failures.append((unit, failure))
@@ -290,10 +291,10 @@ class _Build:
             failure = failure or error
         finally:
             self.ended.put((unit, failure))
-            self.over[unit.name].set()
+            self.done_events[unit.name].set()
 
     def _await_artifacts(self, unit: Unit[Any]) -> str:
-        """Wait without a limit, since each download has its own. Return how long that took, in words, if it did."""
+        """Wait for a unit's artifacts and describe the delay, if any. Each download has its own timeout."""
         begin, reported = self.clock.now(), None
 
         def report(missing: Sequence[str]) -> None:
@@ -321,7 +322,7 @@ class _Build:
 
     def _start(self, unit: Unit[Any]) -> str:
         """Run the unit's start; retry while a server that it needs does not answer."""
-        if lost := self.lost.intersection(unit.needs):
+        if lost := self.failed_optional.intersection(unit.needs):
             raise Problem(f"it needs {', '.join(sorted(lost))}", "correct that first")
         return eventually(
             lambda: self._asked(unit, lambda: unit.start(self.context) or ""),
@@ -354,7 +355,7 @@ class _Build:
 
         timeouts = self.context.inventory.patience[gate.timeouts]
         if timeouts.hold and unit.start is nothing:
-            # What was ready before the unit began, and what the unit does not touch, has had its time to settle.
+            # Skip the hold time if the unit changes nothing and its gate is already satisfied.
             with contextlib.suppress(CannotObserve):
                 if gate.until(self._asked(unit, observe)):
                     return
@@ -370,10 +371,10 @@ class _Build:
 
     def _check_processes(self) -> None:
         """Check for dead processes, on behalf of all waiting gates."""
-        with self.looking:
-            if self.clock.now() - self.looked < LOOK_EVERY:
+        with self.process_check_lock:
+            if self.clock.now() - self.last_process_check < LOOK_EVERY:
                 return
-            self.looked = self.clock.now()
+            self.last_process_check = self.clock.now()
             dead = self.context.alive()
         if dead:
             raise _Died("\n".join(dead))

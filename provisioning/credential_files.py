@@ -1,4 +1,4 @@
-"""The file of a credential, for programs that need one."""
+"""Provides credentials as files for programs that require a path."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from clusterspec.provisioning import credentials
 
 
 def file(inventory: Inventory, api: Api, name: str, stack: ExitStack) -> Path:
-    """Return the file of a credential; one from another source is a file in memory until the stack is closed.
+    """Return a credential's path. Credentials from other sources use an in-memory file until the stack closes.
 
     Raises:
         LeftOut: the inventory has no such credential.

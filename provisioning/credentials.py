@@ -51,10 +51,10 @@ def read_secret(api: Api, namespace: str, name: str) -> dict[str, str]:
 
 
 def access(inventory: Inventory, *, server: str = "") -> Kubeconfig:
-    """Return the way to the inventory's cluster, as the files have it now. See `kubeconfig.find`.
+    """Return the kubeconfig context of the inventory's cluster, read from the current files. See `kubeconfig.find`.
 
     Raises:
-        Refusal: it is a lab's, and the inventory's workstation is not in that lab; or the current context,
+        Refusal: it belongs to a lab, but the inventory's workstation is not in that lab; or the current context,
             used by default, does not match `cluster.name`.
 
     """
@@ -73,7 +73,7 @@ def access(inventory: Inventory, *, server: str = "") -> Kubeconfig:
 
 
 def refuse_outside_its_lab(inventory: Inventory) -> None:
-    """Raise the Refusal of `access`, for a command that would go on without the API. Other problems are its own."""
+    """Raise only the Refusal of `access`, for commands that can continue without the API."""
     try:
         access(inventory)
     except Refusal:
@@ -85,7 +85,7 @@ def refuse_outside_its_lab(inventory: Inventory) -> None:
 def kubeconfig(inventory: Inventory) -> Path:
     """Return the path of a kubeconfig for the inventory's cluster; the redactor then knows its secrets.
 
-    That is the inventory's own file if this says all. Its current context can change: a run uses ``access(…).path``.
+    This is the inventory's own file if that suffices. Its current context can change, so runs use ``access(…).path``.
 
     Raises:
         Problem: the file does not exist, or is not a kubeconfig.
@@ -99,7 +99,7 @@ def kubeconfig(inventory: Inventory) -> Path:
 
 
 def directed(inventory: Inventory, file: Path | str | None = None, context: str | None = None) -> Inventory:
-    """Return the inventory with the kubeconfig and the context of a command line, where these are given."""
+    """Apply the command line's kubeconfig and context overrides to the inventory."""
     cluster = replace(inventory.cluster, context=context or inventory.cluster.context)
     if not file:
         return _with_name(replace(inventory, cluster=cluster))
@@ -110,7 +110,7 @@ def directed(inventory: Inventory, file: Path | str | None = None, context: str 
 
 
 def _with_name(inventory: Inventory) -> Inventory:
-    """A cluster that its inventory does not name is called as in the kubeconfig."""
+    """Take the cluster name from the kubeconfig if the inventory has none."""
     if inventory.cluster.name == UNNAMED:
         with suppress(Problem):  # whoever needs the cluster reports it
             name = find(_kubeconfigs(inventory), inventory.cluster.context).cluster_name

@@ -1,4 +1,4 @@
-"""The events of a build: passed to listeners, appended to a file, read from it."""
+"""Build events, their listeners, and the event log file."""
 
 from __future__ import annotations
 
@@ -79,10 +79,10 @@ class Silence:
     """Ignores the events."""
 
     def waiting(self, wait: Wait) -> None:
-        """Nothing."""
+        """Ignore the wait."""
 
     def finished(self, event: PhaseEvent) -> None:
-        """Nothing."""
+        """Ignore the event."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,12 +92,12 @@ class Everyone:
     listeners: Sequence[Listener]
 
     def waiting(self, wait: Wait) -> None:
-        """A gate waits."""
+        """Forward a wait to all listeners."""
         for listener in self.listeners:
             listener.waiting(wait)
 
     def finished(self, event: PhaseEvent) -> None:
-        """A unit ended."""
+        """Forward a finished unit to all listeners."""
         for listener in self.listeners:
             listener.finished(event)
 
@@ -124,13 +124,13 @@ class Pauses(Silence):
         self._work: list[tuple[float, float]] = []
 
     def waiting(self, wait: Wait) -> None:
-        """Note since when a unit waits for its artifacts."""
+        """Record the period in which a unit waits for artifacts."""
         if wait.is_for_artifacts:
             now = self._now()
             self._waits[wait.unit] = (now - wait.elapsed, now)
 
     def finished(self, event: PhaseEvent) -> None:
-        """Note when a unit has worked."""
+        """Record the period in which a unit ran."""
         self._work.append((event.started, event.started + event.seconds))
 
     def after(self, moment: float) -> float:

@@ -30,11 +30,11 @@ class ExistingProvider:
     def __init__(self, inventory: Inventory, options: Options | None = None) -> None:
         self._described = inventory
         self._verified = options.identity if options else ""
-        self._handed = options.kubeconfig if options else None
+        self._inherited_kubeconfig = options.kubeconfig if options else None
 
     @property
     def inventory(self) -> Inventory:
-        """What the cluster must be."""
+        """The expected configuration of the cluster."""
         return self._described
 
     @property
@@ -50,7 +50,7 @@ class ExistingProvider:
 
         """
         workstation = vantages.open_all(self.inventory)["workstation"]
-        self._identified(self._found(), workstation)
+        self._identified(self._find_context(), workstation)
 
     def attach(self) -> Target:
         """Return the target, after ``check`` unless the options have its identity."""
@@ -70,23 +70,23 @@ class ExistingProvider:
         )
 
     def build(self) -> Target:
-        """Raise Problem: this is not the suite's cluster."""
+        """Raise Problem: an existing cluster is never built."""
         self._refuse("build")
 
     def destroy(self) -> None:
-        """Raise Problem: this is not the suite's cluster."""
+        """Raise Problem: an existing cluster is never destroyed."""
         self._refuse("destroy")
 
-    def _found(self) -> Kubeconfig:
+    def _find_context(self) -> Kubeconfig:
         return credentials.access(self.inventory)
 
     def _access(self) -> tuple[Kubeconfig, str]:
-        """Return the way to the cluster, and the identity that another process has verified behind it, if any."""
-        if self._handed is None:
-            return self._found(), self._verified
+        """Return the kubeconfig context, and its cluster identity if another process has verified it."""
+        if self._inherited_kubeconfig is None:
+            return self._find_context(), self._verified
         with suppress(Problem):
-            return kubeconfig.adopted(self._handed), self._verified
-        return self._found(), ""
+            return kubeconfig.adopted(self._inherited_kubeconfig), self._verified
+        return self._find_context(), ""
 
     def _refuse(self, verb: str) -> NoReturn:
         raise Problem(
@@ -126,7 +126,7 @@ class ExistingProvider:
 
 
 def _identity(api: Api, *, needed: bool) -> str:
-    """Return "" for a user who may not read it, unless it is to be compared. Nothing is disrupted without it."""
+    """Read the cluster identity. If access is forbidden and it is not needed, return "", which prevents disruptions."""
     try:
         return identity(api)
     except CannotObserve as error:

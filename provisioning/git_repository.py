@@ -1,4 +1,4 @@
-"""The platform's Git repository: how to log in there, and branches that are pushed to it and removed."""
+"""Authenticates to the platform's Git repository, and pushes and deletes test branches."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from clusterspec.provisioning import credential_files
 KEY, KNOWN_HOSTS, TOKEN = "git-key", "git-known-hosts", "git-token"
 """The credentials for the Git server."""
 PUSH = "git-push"
-"""Another key or token for pushes, as a deploy key may only fetch."""
+"""A separate key or token for pushes, because a deploy key may be read-only."""
 _AS_IS = "surrogateescape"
 _COMMIT = (
     *("-c", "user.name=clusterspec", "-c", "user.email=clusterspec@localhost", "-c", "commit.gpgsign=false"),
@@ -29,8 +29,7 @@ _COMMIT = (
 def remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: bool = False) -> Remote:
     """Return the repository with the inventory's login, whose files exist until the stack is closed.
 
-    pushes: with the login for pushes, if there is one of its own. Without any login, a repository at an HTTP address is
-    taken for public.
+    pushes: use the push credential, if there is one. An HTTP repository without credentials is assumed to be public.
 
     Raises:
         LeftOut: the inventory has no [gitops], or no credential for the repository.
@@ -72,7 +71,7 @@ def read(vantage: Vantage, remote: Remote, branch: str, folder: str) -> dict[str
     """Return the path and the text of each file below a folder of a branch. Raises CannotObserve."""
     with _clone(vantage, remote, branch) as clone:
         paths = _git(vantage, remote, "-C", clone, "ls-tree", "-rz", "--name-only", "HEAD", "--", folder)
-        # From Git, and not from the checkout, in which a link may lead anywhere.
+        # Read from Git objects, because a symlink in the working tree could point anywhere.
         return {
             path: _git(vantage, remote, "-C", clone, "show", f"HEAD:{path}") + "\n"
             for path in filter(None, paths.split("\0"))
@@ -80,7 +79,7 @@ def read(vantage: Vantage, remote: Remote, branch: str, folder: str) -> dict[str
 
 
 def edit(vantage: Vantage, remote: Remote, branch: str, path: str, change: Callable[[str], str]) -> None:
-    """Add a commit that changes one file to a branch, whose history stays. Raises CannotObserve."""
+    """Append a commit that changes one file to a branch. Raises CannotObserve."""
     with _clone(vantage, remote, branch) as clone:
         file = Path(clone, path).resolve()
         if not file.is_relative_to(Path(clone).resolve()) or not file.is_file():
@@ -102,7 +101,7 @@ def _clone(vantage: Vantage, remote: Remote, branch: str) -> Generator[str]:
 def remove(vantage: Vantage, remote: Remote, branch: str) -> None:
     """Delete a branch on the server; a missing one is ignored. Raises CannotObserve."""
     if git.branches(vantage, remote, branch):
-        # git pushes only from a repository, and the suite's image is none.
+        # git can only push from inside a repository, and the container image has none.
         with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
             _git(vantage, remote, "-C", folder, "init", "--quiet")
             _push(vantage, remote, folder, f":refs/heads/{branch}")

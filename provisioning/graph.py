@@ -49,7 +49,7 @@ class Unit(Generic[C]):
     start: does the work and may return a short summary. It must be idempotent: a second bootstrap runs it again, and
     it is retried after CannotObserve or ConnectionError.
     gate: the condition that shows that it is ready; without one it is ready when ``start`` returns.
-    artifacts: names of those that must be built before it starts, besides what the units that it needs wait for.
+    artifacts: the artifacts that must be built before it starts, in addition to those of its dependencies.
     optional: its failure is reported, and the bootstrap goes on without it and without the optional units that need it.
     """
 

@@ -29,7 +29,7 @@ _OPTION = re.compile(r"--[\w-]*(?:key|password|secret|token)[= ]([^\s-]\S+)")
 def find(
     file: Path | str | Sequence[Path] | None = None, context: str | None = None, *, server: str = ""
 ) -> Kubeconfig:
-    """Return the way to a cluster. Its `path` leads there whatever happens to the files later.
+    """Return a kubeconfig context. Its `path` keeps pointing to that cluster even if the files change.
 
     Args:
         file: see `files`.
@@ -50,7 +50,7 @@ def find(
 def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tuple[Path, ...]:
     """Return the files of a path, or of a list as in KUBECONFIG; None: those of KUBECONFIG, or else ~/.kube/config.
 
-    As for kubectl, a list may name files that do not exist. source: who names them, for the message.
+    As for kubectl, a list may name files that do not exist. source: the setting that names them, for the message.
 
     Raises:
         Problem: none of them exists.
@@ -75,7 +75,7 @@ def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tupl
 
 
 def _is_there(path: Path) -> bool:
-    """Whether it is a file or a pipe, as of `--kubeconfig <(…)`."""
+    """Whether the path is a file or a pipe, as with `--kubeconfig <(…)`."""
     return os.access(path, os.F_OK) and not path.is_dir()
 
 
@@ -98,7 +98,7 @@ def adopted(path: Path) -> Kubeconfig:
 
 
 def learn(path: Path) -> None:
-    """Announce the secrets of a kubeconfig.
+    """Register a kubeconfig's secrets for redaction.
 
     Raises:
         Problem: it is not a kubeconfig.

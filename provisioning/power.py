@@ -1,4 +1,4 @@
-"""Switch the nodes of an existing cluster by the operator's commands."""
+"""Powers the nodes of an existing cluster on and off with user-defined commands."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The interface of the providers of a target, and the choice of one."""
+"""The interface and selection of target providers."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ class Options:
     keep: do not destroy a built target after the run.
     build: the label of this build's events.
     listener: receives the events of a build.
-    rebuild: the consent of the command line to rebuild an owner's cluster; None: it is only attached to.
-    identity: of the cluster, if another process of this run has verified it; attaching then needs no API.
-    kubeconfig: with ``identity``, that process' copy, which leads there even if the files no longer do.
-    obstacles: finds what in the files of a checkout would let its rebuild fail.
+    rebuild: the command-line confirmation to rebuild the user's cluster; None to only attach.
+    identity: the cluster identity, if another process of this run has verified it. Attaching then needs no API call.
+    kubeconfig: that process's kubeconfig copy, which still reaches the cluster if the original files change.
+    obstacles: finds problems in a checkout's files that would make its rebuild fail.
     """
 
     keep: bool = False
@@ -42,7 +42,7 @@ class Options:
 
 @dataclass(frozen=True, slots=True)
 class Residue:
-    """What a destroy has left of a cluster, in words."""
+    """Descriptions of the resources that remain after a destroy."""
 
     things: tuple[str, ...]
 

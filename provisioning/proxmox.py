@@ -1,6 +1,6 @@
-"""Switch a virtual machine by the API of Proxmox VE, for the commands in an inventory's ``[power]``.
+"""Powers VMs on and off through the Proxmox VE API, for the commands in an inventory's ``[power]``.
 
-Paths and answers are those of `PVE/API2/Qemu.pm` (qemu-server 9.2) and `PVE/API2/Tasks.pm` (pve-manager).
+Paths and responses follow `PVE/API2/Qemu.pm` (qemu-server 9.2) and `PVE/API2/Tasks.pm` (pve-manager).
 """
 
 from __future__ import annotations
@@ -26,12 +26,12 @@ _SUCCEEDED = re.compile(r"OK|WARNINGS: \d+")
 _RIGHTS = "give the token VM.Audit and VM.PowerMgmt on /vms/ID"
 _ADVICE = {401: "correct the token, or renew it", 403: _RIGHTS}
 _SWITCHED = Timeouts(within=40.0)
-"""Below the minute after which a run ends a command of ``[power]``."""
+"""Shorter than the one-minute timeout of ``[power]`` commands."""
 
 
 @dataclass(frozen=True, slots=True)
 class Proxmox:
-    """One host of Proxmox VE. Every method raises Problem if the API does not do what is asked.
+    """A Proxmox VE host. Every method raises Problem if an API request fails.
 
     url: "https://HOST:PORT". host: its name in Proxmox. ids: the only machines that may be switched.
     token: "USER@REALM!NAME=SECRET". roots: a PEM file; None for those of the system.
@@ -47,20 +47,20 @@ class Proxmox:
     def __post_init__(self) -> None:
         address = urlsplit(self.url)
         if address.scheme != "https" or not address.hostname or "@" in address.netloc:
-            raise Problem("the URL of Proxmox is not https://HOST[:PORT]", "correct --url")
+            raise Problem("the Proxmox URL is not https://HOST[:PORT]", "correct --url")
         # An HTTP client would repeat a malformed header in its error.
         if not _TOKEN.fullmatch(self.token.reveal()):
-            raise Problem("the token of Proxmox is not USER@REALM!NAME=SECRET", "write it so, in one line")
+            raise Problem("the Proxmox token is not USER@REALM!NAME=SECRET", "use this format, on one line")
 
     def is_on(self, name: str) -> bool:
         """Return whether the machine with this name runs."""
         return self._runs(self._id(name))
 
     def switch(self, name: str, *, on: bool) -> None:
-        """Start a machine, or stop it as a power cut does; return when it is so, at once if it already is.
+        """Start or hard-stop a VM, and wait until it has reached that state.
 
         Raises:
-            NeverHappened: the task or the machine has not got there in time.
+            NeverHappened: the task or the machine timed out.
 
         """
         machine, verb = self._id(name), "start" if on else "stop"
@@ -75,7 +75,7 @@ class Proxmox:
         )
         if not _SUCCEEDED.fullmatch(result := str(ended.get("exitstatus"))):
             raise Problem(f"Proxmox could not {verb} {name}: {result}", f"read the log of the task {task}")
-        # The task of a machine under Proxmox' own HA only passes the request on.
+        # For a VM under Proxmox HA, the task only forwards the request.
         eventually(
             lambda: self._runs(machine),
             lambda runs: runs == on,
@@ -107,7 +107,7 @@ class Proxmox:
         headers = {"Authorization": f"PVEAPIToken={self.token.reveal()}"}
         answer = http.request(_HERE, method, url, verify=self.roots or True, headers=headers)
         if isinstance(answer, NetworkFailure):
-            advice = "name its authority by --roots" if isinstance(answer, Untrusted) else "correct --url"
+            advice = "pass its CA certificate with --roots" if isinstance(answer, Untrusted) else "correct --url"
             raise Problem(f"{method} {url}: {answer}", advice)
         # No part of the body is shown: the error page of a proxy may repeat the request.
         if answer.status != 200:  # noqa: PLR2004
@@ -116,4 +116,4 @@ class Proxmox:
         try:
             return shaped(answer.json(), {"data": shape})["data"]
         except ValueError as error:
-            raise Problem(f"{method} {url}: not an answer of Proxmox: {error}", "correct --url") from None
+            raise Problem(f"{method} {url}: not a Proxmox response: {error}", "correct --url") from None

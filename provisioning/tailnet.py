@@ -18,7 +18,7 @@ from clusterspec.provisioning.secret import Secret
 
 
 def survey(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]) -> Survey:
-    """Return the tailnet as the VPS sees it. credential: returns the file of one. Raises LeftOut."""
+    """Return the tailnet as the VPS sees it. credential: returns a credential's path. Raises LeftOut."""
     planned = Planned.of(inventory)
     tailnet = planned.tailnet
     plan = Plan(
@@ -29,7 +29,7 @@ def survey(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]
         days_left=tailnet.days_left,
     )
 
-    # Read at the first request: what only asks the VPS' client needs no key.
+    # Read the key lazily, because queries to the VPS's Tailscale client do not need it.
     @cache
     def key() -> Secret:
         return Secret(API_KEY, credential(API_KEY).read_text().strip())

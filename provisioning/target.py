@@ -1,4 +1,4 @@
-"""A running cluster: its access data, without any observation."""
+"""The connection details and controls of a running cluster."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ class Target:
     """One running cluster.
 
     provider: "lab" only for the lab of this checkout; an attached lab is "existing".
-    kubeconfig: of an existing cluster, a copy in memory that stays with it (`Kubeconfig.path`).
+    kubeconfig: for an existing cluster, an in-memory copy that always points to it (`Kubeconfig.path`).
     identity: the UID of the namespace kube-system when the target was attached.
     vantages: the vantage points, by their names in the inventory's ``[vantages]``.
     capabilities: what the suite may do here; ``power`` and ``processes`` are set if the capability of that name is.

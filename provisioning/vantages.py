@@ -37,10 +37,10 @@ def opened(name: VantageName, spec: VantageSpec) -> Vantage:
 
 
 def with_a_client(inventory: Inventory) -> dict[str, Vantage]:
-    """Return every vantage point; without `[vantages.internet]`, another one is the client of public websites.
+    """Return all vantage points, with a fallback if `[vantages.internet]` is missing.
 
-    That is the workstation. If it resolves them to another address than the VPS', and so would bypass the VPS, the
-    client is the VPS itself. The name of the vantage point, and so every observation, tells that it is not outside.
+    The fallback is the workstation, or the VPS if the workstation's DNS would bypass the VPS. The fallback's name
+    shows in every observation that the request did not come from the internet.
     """
     places, vps = open_all(inventory), inventory.vantages.get("vps")
     if _INTERNET not in places and vps is not None and vps.address is not None:
@@ -128,7 +128,7 @@ def on_node(target: Target, node: str, pod: str) -> ExecVantage:
     probe = target.inventory.probe
     if probe is None:
         raise Problem(
-            "the inventory has no [probe], by which commands run on a node", "add [probe] to the inventory"
+            "the inventory has no [probe], which is needed to run commands on a node", "add [probe] to the inventory"
         )
     inside = in_pod(target, probe.namespace, pod)
     return ExecVantage(f"the node {node}", inside.prefix)

@@ -94,7 +94,7 @@ def _parse_leniently(private: Path) -> JsonObject:
 
 
 def _delete_context(documents: Sequence[dict[str, Any]], name: str, remaining: JsonObject) -> None:
-    """Also delete its cluster and user, if the command did so and no other context uses them."""
+    """Delete a context, and its cluster and user if the command deleted them and no other context uses them."""
     others = _get_entries(documents, "context")
     references = {**others.pop(name, {}), "context": name}
     for key in ("context", "cluster", "user"):
@@ -130,13 +130,13 @@ def _put_context(
 
 
 def _is_token_refresh(previous: JsonObject, user: JsonObject) -> bool:
-    """Kubectl stores renewed OIDC tokens in the kubeconfig, and the old refresh token may then be invalid."""
+    """Whether only OIDC tokens changed. kubectl stores renewed tokens, and the old refresh token may be invalid."""
     old, new = (part(entry, "auth-provider", "config") for entry in (previous, user))
     return bool(old) and all(old.get(key) == new.get(key) for key in ("idp-issuer-url", "client-id"))
 
 
 def _embed_files(user: JsonObject, directory: Path) -> JsonObject:
-    """Credential files that the command wrote beside the private kubeconfig are removed with it."""
+    """Inline credential files from the private kubeconfig's directory, which is about to be deleted."""
     embedded = dict(user)
     for key in ("client-certificate", "client-key", "tokenFile"):
         if user.get(key) and Path(user[key]).is_relative_to(directory):

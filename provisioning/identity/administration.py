@@ -1,4 +1,4 @@
-"""The administration of an identity provider, whichever product it is: users and their groups."""
+"""A product-independent interface for managing an identity provider's users and groups."""
 
 from __future__ import annotations
 
@@ -49,11 +49,11 @@ class Administration(Protocol):
         ...
 
     def join(self, username: str, group: str) -> None:
-        """Add a user to a group; a member stays one."""
+        """Add a user to a group; do nothing if the user is already a member."""
         ...
 
     def leave(self, username: str, group: str) -> None:
-        """Remove a user from a group; a user outside it is no error."""
+        """Remove a user from a group; do nothing if the user is not a member."""
         ...
 
     def enable(self, username: str, enabled: bool) -> None:  # noqa: FBT001 - the value itself, as it is stored
@@ -71,10 +71,10 @@ def administration(
     """Return the administration of the inventory's provider; no request is sent before its first method is called.
 
     Args:
-        inventory: it has the section [identity].
-        vantage: from where; requests go to the provider's public name.
+        inventory: must have an [identity] section.
+        vantage: the origin of the requests, which go to the provider's public hostname.
         secret: the credential `identity-admin`.
-        roots: PEM file of the authorities to trust; None: this machine's.
+        roots: PEM file of the CAs to trust; None for the system's CAs.
 
     Raises:
         ValueError: the inventory has no [identity].

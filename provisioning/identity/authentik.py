@@ -30,7 +30,7 @@ _SAID = 300
 
 
 class Authentik:
-    """Users at an authentik. All methods raise OSError with its error, never with a secret."""
+    """Manages authentik users. All methods raise OSError with authentik's error, never with a secret."""
 
     def __init__(self, vantage: Vantage, base: str, token: Secret, roots: Path | None) -> None:
         """base: "https://auth.example.org"; roots: PEM, None for the machine's."""

@@ -1,4 +1,4 @@
-"""What the clients of all identity providers share: a user, and the requests to the server."""
+"""The user type and HTTP client shared by all identity provider clients."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class Person:
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """A provider as a vantage point reaches it. base: without a path. roots: PEM; None: this machine's."""
+    """An identity provider's server. base: the URL without a path. roots: a CA file; None for the system's CAs."""
 
     vantage: Vantage
     base: str

@@ -1,4 +1,4 @@
-"""One realm of a Keycloak, by its admin API.
+"""A client for the admin API of one Keycloak realm.
 
 Source: Keycloak 26, Admin REST API; the token comes from the password grant of the client `admin-cli` in `master`.
 """
@@ -44,12 +44,12 @@ class KeycloakApi:
         """Store the settings; no request is sent yet.
 
         Args:
-            vantage: from where.
+            vantage: the origin of the requests.
             base: address of the server without a path: "https://auth.example.org".
-            realm: its name.
+            realm: the realm name.
             administrator: account of the realm `master`.
             secret: its password.
-            roots: PEM file of the authorities to trust; None: this machine's.
+            roots: PEM file of the CAs to trust; None for the system's CAs.
 
         """
         self.realm_name = realm
@@ -72,7 +72,7 @@ class KeycloakApi:
     def ask(
         self, method: str, path: str, body: object = None, *, optional: bool = False, **query: str
     ) -> Any:
-        """As `call`, by the whole path."""
+        """Send a request like `call`, but to a path from the server root."""
         headers = {"Authorization": f"Bearer {self._bearer().reveal()}", "Accept": "application/json"}
         if body is not None:
             headers["Content-Type"] = "application/json"
@@ -108,7 +108,7 @@ class KeycloakApi:
 
 
 def _words(reply: Response) -> str:
-    """Return the status and the error of an answer; nothing of a successful one."""
+    """Describe a response by its status and error fields, without any other content."""
     found = parsed(reply.body) or {}
     said = [str(found[key]) for key in ("error", "error_description", "errorMessage") if found.get(key)]
     return f"HTTP {reply.status}" + (f" ({'; '.join(said)})" if said else "")

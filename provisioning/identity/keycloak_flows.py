@@ -65,7 +65,7 @@ def allowed_only(role: str) -> tuple[Step, ...]:
 def put_browser_flow(keycloak: Keycloak, alias: str, steps: tuple[Step, ...]) -> None:
     """Use these steps for logins; a flow of this name with other steps is replaced. Raises OSError."""
     if alias in flows(keycloak) and list(_found(keycloak, alias)) != list(_wanted(steps)):
-        # The one in use cannot be removed.
+        # The active flow cannot be deleted.
         keycloak.call("PUT", "", {"browserFlow": BUILT_IN})
         keycloak.call("DELETE", f"/authentication/flows/{flows(keycloak)[alias]['id']}")
     if alias not in flows(keycloak):

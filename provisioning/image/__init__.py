@@ -1,1 +1,1 @@
-"""The OCI image of the suite, for nights that Kubernetes starts."""
+"""The clusterspec OCI image, for nightly runs inside Kubernetes."""

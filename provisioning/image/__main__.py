@@ -1,4 +1,4 @@
-"""The former spelling of ``clusterspec lab image``. Exit status: 0, or 1 after an error."""
+"""A legacy alias of ``clusterspec lab image``. Exit status: 0, or 1 after an error."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Build the image with umoci, layer on layer. Each is cached, so that a change costs only the layers above it."""
+"""Builds the image with umoci. Layers are cached, so a change only rebuilds the layers above it."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _RECIPE = b"1"  # increase it when this module's output changes for the same inp
 
 @dataclass(frozen=True, slots=True)
 class Built:
-    """The image. layout: the folder of an OCI layout, in the cache, which contains it as `TAG`."""
+    """A built image. layout: the cached OCI layout directory that contains the image as `TAG`."""
 
     layout: Path
 
@@ -37,7 +37,7 @@ class Built:
 
     @property
     def size(self) -> int:
-        """The bytes of its layers, which a registry stores compressed."""
+        """The total compressed size of the layers in bytes."""
         manifest = json.loads((self.layout / "blobs" / self.digest.replace(":", "/")).read_bytes())
         return sum(each["size"] for each in manifest["layers"])
 

@@ -1,4 +1,4 @@
-"""The layers of the image, from the one that changes least: Debian's programs, Python packages, this checkout."""
+"""The image layers, from least to most frequently changed: Debian packages, Python packages, this checkout."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ class Layer:
 
 
 def debian() -> Layer:
-    """Debian's programs, in the versions that its mirrors have now. Problem if they do not answer."""
+    """Return the layer with current Debian packages. Raises Problem if the mirrors are unreachable."""
     argv = (
         # In namespaces of its own, so that nothing stays mounted if it is killed.
         *("unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"),
@@ -120,7 +120,7 @@ def packages(lock: str) -> Layer:
         file.unlink()
         programs = root / "usr/local/bin"
         programs.mkdir()
-        # The other programs start with the path of the Python that has installed them.
+        # The installed scripts have shebangs that point to the build machine's Python.
         shutil.rmtree(installed / "bin")
         conda.install(["kubectl"], programs)
         (programs / "python").symlink_to("/usr/bin/python3.11")
@@ -148,9 +148,9 @@ def without(lock: str, left_out: Collection[str]) -> str:
 
 
 def checkout(image: definitions.Image, folder: Path) -> Layer:
-    """The files of a checkout that Git tracks, as they are now, and those of the definition.
+    """Return the layer with the checkout's tracked files and the image definition's files.
 
-    Others are left out: they may be an owner's inventories or credentials.
+    Untracked files are omitted because they may be the user's inventories or credentials.
     """
 
     def tracked(*patterns: str) -> set[str]:

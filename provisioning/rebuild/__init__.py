@@ -1,1 +1,1 @@
-"""Destroy and rebuild an owner's cluster by the owner's own layers and procedure, or by two commands."""
+"""Destroys and rebuilds a user's cluster, with Terraform layers and a bootstrap procedure or with two commands."""

@@ -1,4 +1,4 @@
-"""The saved plans of a rebuild, and the consent to exactly these."""
+"""Saves a rebuild plan (the agreement) and ties the user's confirmation to its exact content."""
 
 from __future__ import annotations
 
@@ -22,37 +22,37 @@ from clusterspec.state.formats import Format
 
 FORMAT = Format("agreement", indented=True, private=True)
 Obstacles = Callable[[Path], Sequence[str]]
-"""Finds what in the files of a checkout would let its rebuild fail."""
+"""Finds problems in a checkout's files that would make its rebuild fail."""
 _FILE = "agreement.json"
 HEADINGS = {
     "destroy": "the destroy:",
-    "needs": "what the rebuild needs, and where that is:",
+    "needs": "dependencies of the rebuild and their locations:",
     "volumes": "the data of these volumes is lost, unless you restore it:",
     "inline_volumes": "this data outside PVCs is lost too, if the destroy removes its node or its server:",
-    "backups": "their backups, which help only if they lie outside of this cluster:",
+    "backups": "their backups, which only help if they are stored outside this cluster:",
     "without_backup": "these have NO BACKUP; by agreeing you accept that they are lost:",
     "restore_needs": "a restore needs these, and the destroy REMOVES them; keep a copy or a fallback:",
     "procedure": "the procedure:",
-    "obstacles": "by the files of the repository, the rebuild is LIKELY TO FAIL after the destroy:",
+    "obstacles": "based on the repository's files, the rebuild is LIKELY TO FAIL after the destroy:",
 }
-"""The lists of an agreement besides its layers. One of an earlier release has none of them."""
+"""Headings of an agreement's sections besides the layers. Agreements from earlier releases lack these sections."""
 _STORES = {"etcd": "etcd: every object that is not in Git", "vault": "Vault: every secret in it"}
 
 
 @dataclass(frozen=True, slots=True)
 class Agreement:
-    """What the owner agrees to, by the SHA-256 of the file that lists it.
+    """A rebuild plan, which the user confirms by the SHA-256 of its file.
 
-    content: the cluster, its identity, the commit, the fingerprints of the persistent layers, and for each ephemeral
-    layer its state, the digest of its plan and what that deletes; and what the owner was told of losses and obstacles.
-    With two commands it has no layers, and what `terms` adds.
+    content: the cluster name and identity, the commit, the fingerprints of persistent layers, the reported data loss
+    and obstacles, and each ephemeral layer's state, plan digest and deletions. A two-command rebuild has no layers
+    and adds the entries from `terms`.
     """
 
     digest: str
     content: Mapping[str, Any]
 
     def deletions(self, layer: Layer) -> frozenset[Deletion]:
-        """What may be deleted in a layer."""
+        """Return the confirmed deletions of a layer."""
         return frozenset(Deletion(*each) for each in self.content["layers"][layer.name]["deletes"])
 
     def __str__(self) -> str:
@@ -77,10 +77,10 @@ def plan_file(journal: Journal, layer: Layer) -> Path:
 
 
 def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Agreement:
-    """Plan the destroy of every ephemeral layer, judge the plans, and save them with all that is known beforehand.
+    """Create and validate a destroy plan for every ephemeral layer, and save the plans with the known risks.
 
     Raises:
-        Problem: a plan is refused, or leaves a machine of the inventory alone.
+        Problem: a plan is refused, or no plan deletes one of the inventory's machines.
 
     """
     journal, kept = Journal.new(site.name), site.intact()
@@ -108,9 +108,9 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
 
 
 def renew(site: Site, journal: Journal) -> Agreement:
-    """Plan what a rebuild has left to destroy. The result replaces its agreement. Raises as `propose`."""
+    """Replace a rebuild's agreement with a plan for the remaining resources. Raises as `propose`."""
     layers, _ = _plans(site, journal)
-    # What was said about the old cluster has been agreed to.
+    # The user has already confirmed the sections about the old cluster.
     before = {key: value for key, value in of(journal).content.items() if key not in HEADINGS}
     for name, layer in layers.items():
         layer["refresh"] |= before["layers"].get(name, {}).get("refresh", False)
@@ -135,7 +135,7 @@ def still_true(site: Site, agreed: Agreement) -> None:
 
 
 def _plans(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Mapping[str, Any]]]:
-    """Return what an agreement says of each layer, and the plans. Without a refresh, these have no effects."""
+    """Return each layer's agreement entry and its plan. Planning without a refresh has no side effects."""
     layers: dict[str, Any] = {}
     plans: list[Mapping[str, Any]] = []
     for layer in site.doomed:
@@ -173,7 +173,7 @@ def of(journal: Journal) -> Agreement:
 
 
 def _content(file: Path, data: bytes) -> Mapping[str, Any]:
-    """The file is read once, so that the digest is that of this content."""
+    """Parse bytes that were already read, so that the content matches the digest."""
     with refusing_unreadable():
         return FORMAT.current(json.loads(data), file)
 
@@ -204,7 +204,7 @@ def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
 
 
 def successor(inventory: Inventory) -> str | None:
-    """The identity that the cluster of an inventory has now: that which it pins, or that of its last rebuild."""
+    """Return the cluster's current identity: the pinned identity, followed through all later rebuilds."""
     identity = inventory.cluster.identity
     for journal in Journal.all(inventory.cluster.name):
         built, file = journal.last("built"), journal.folder / _FILE
@@ -215,7 +215,7 @@ def successor(inventory: Inventory) -> str | None:
 
 
 def ask(site: Site, agreement: Agreement) -> Problem:
-    """The end of a run that has only planned: what would be deleted, and how to agree."""
+    """Build the Refusal that ends a planning run. It shows the plan and how to confirm it."""
     return Refusal(
         f"nothing was destroyed yet. This is the plan for {site.name}:\n{agreement}",
         f"to agree, add {OPTION}={site.name} {PLAN_OPTION}={agreement.digest}",

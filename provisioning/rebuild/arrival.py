@@ -1,4 +1,4 @@
-"""Whether the cluster that a command has built is a new one, and has all that Git gave to the old one."""
+"""Checks that a rebuilt cluster is new and has all the GitOps resources of the old cluster."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _EVERY = 2.0
 
 
 def ready(items: Iterable[JsonObject]) -> list[str]:
-    """The Kustomizations, HelmReleases and Applications among these objects that have applied their part of Git."""
+    """List the Kustomizations, HelmReleases and Applications that have reconciled successfully."""
     return sorted(str(ref_of(item)) for item in items if _is_ready(item))
 
 
@@ -49,7 +49,7 @@ def converged(site: Site, journal: Journal, agreed: Agreement) -> str:
 
 
 def refuse_an_older_cluster(site: Site, journal: Journal) -> None:
-    """Raise Refusal if the cluster that answers was there before the destroy. Raises CannotObserve."""
+    """Raise Refusal if the reachable cluster existed before the destroy. Raises CannotObserve."""
     if predates_destroy(live.api(site.inventory), journal):
         raise Refusal(
             f"the kubeconfig leads to the cluster {live.identity(site.inventory)}, which is older than this rebuild",
@@ -58,7 +58,7 @@ def refuse_an_older_cluster(site: Site, journal: Journal) -> None:
 
 
 def delivered(site: Site, agreed: Agreement, progress: Progress) -> None:
-    """Wait until all is ready that was in the old cluster: an empty one would look settled. Raises Problem."""
+    """Wait for the old cluster's GitOps resources, because an empty cluster would look healthy. Raises Problem."""
     wanted, seconds = set(agreed.content["delivered"]), site.rebuild.deadline
     if not wanted:
         return
@@ -66,14 +66,14 @@ def delivered(site: Site, agreed: Agreement, progress: Progress) -> None:
         eventually(
             lambda: sorted(wanted.difference(_ready_now(live.api(site.inventory)))),
             lambda missing: not missing,
-            expected="all that Git gave to the old cluster is ready",
+            expected="all GitOps resources of the old cluster are ready",
             timeouts=Timeouts(within=seconds, every=_EVERY),
             progress=progress,
         )
     except NeverHappened as error:
         raise Problem(
             f"after {seconds:g} s these are not ready as in the old cluster: {error.history[-1].value}",
-            "repair that; what was made by hand belongs into Git",
+            "fix these resources, and commit manually created ones to Git",
         ) from error
 
 

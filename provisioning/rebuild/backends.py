@@ -1,7 +1,7 @@
-"""Where the Terraform roots of a checkout keep their states. Nothing here runs a command; only hosts leave it.
+"""Finds the state backends of a checkout's Terraform roots. Runs no commands, and reports only hostnames.
 
-`init` records a root's backend, with the values of `-backend-config`, in `.terraform/terraform.tfstate`. What is not
-there comes from the environment: https://opentofu.org/docs/language/settings/backends/configuration/.
+`init` records a root's backend, with the values of `-backend-config`, in `.terraform/terraform.tfstate`. Other settings
+come from the environment: https://opentofu.org/docs/language/settings/backends/configuration/.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ _HOST = re.compile(r"[a-z0-9_][a-z0-9_.-]*|[0-9a-f:]+")
 
 @dataclass(frozen=True, slots=True)
 class Backend:
-    """That of one root. folder: below the checkout. hosts: "" among them for an address that cannot be read."""
+    """A Terraform root's backend. folder: relative to the checkout. hosts: includes "" for an unparsable address."""
 
     folder: str
     type: str
@@ -56,7 +56,7 @@ class Backend:
 
 
 def every(rebuild: Rebuild, environment: Mapping[str, str]) -> list[Backend]:
-    """Those of the roots that the two commands may use. Raises Refusal for one that is not known."""
+    """Return the backends that the rebuild commands may use. Raises Refusal if one cannot be determined."""
     root = rebuild.root.resolve()
     folders = _folders(root) if rebuild.states is None else [root / name for name in rebuild.states]
     found: list[Backend] = []
@@ -66,9 +66,9 @@ def every(rebuild: Rebuild, environment: Mapping[str, str]) -> list[Backend]:
             if backend := _of(folder, name, environment):
                 found.append(backend)
             elif rebuild.states is not None:
-                raise Refusal(f"{name} is no Terraform root with a state", "correct rebuild.states")
+                raise Refusal(f"{name} is not a Terraform root with a state", "correct rebuild.states")
         except (OSError, ValueError, AttributeError):
-            # Not the error itself, which may quote a secret.
+            # Omit the original error, which may quote a secret.
             raise Refusal(
                 f"the backend of {name} cannot be read", "run `init` there, or correct rebuild.states"
             ) from None
@@ -93,8 +93,8 @@ def _of(folder: Path, name: str, environment: Mapping[str, str]) -> Backend | No
     kind = record.get("type", "local")
     if declared and kind not in declared:
         raise Refusal(
-            f"{name} is not initialised for its backend {min(declared)}, so the place of its state is not known",
-            "run `init` there; or name in rebuild.states the roots that the two commands use",
+            f"{name} is not initialised for its backend {min(declared)}, so the location of its state is unknown",
+            "run `init` there, or list the roots that the two commands use in rebuild.states",
         )
     if not (record or declared or any(folder.glob("terraform.tfstate*"))):
         return None
@@ -129,7 +129,10 @@ def hosts_in(address: str) -> list[str]:
 
 
 def _of_postgres(address: str) -> list[str]:
-    """Without a host, the environment has it: https://www.postgresql.org/docs/current/libpq-connect.html."""
+    """Return the hosts in a libpq connection string; if there are none, the environment provides the host.
+
+    See https://www.postgresql.org/docs/current/libpq-connect.html.
+    """
     if "://" in address:
         settings = parse_qsl(address.partition("?")[2])
         hosts = [] if re.search(r"://(?:[^/@]*@)?(?:[/?]|$)", address) else hosts_in(address)

@@ -1,4 +1,4 @@
-"""The way to a rebuild by two commands, and back into one that was cut."""
+"""Starts or resumes a two-command rebuild."""
 
 from __future__ import annotations
 
@@ -41,12 +41,12 @@ def begin(
 
 
 def _checked(here: Site, salt: str = "") -> terms.Terms:
-    """The caller has compared the name that was typed."""
+    """Run the preflight checks and return the current terms. The caller has already checked the confirmed name."""
     return terms.now(here, site.refuse(here, here.name), salt)
 
 
 def _was_only_agreed(here: Site, consent: Consent) -> bool:
-    """Whether the rebuild was cut between its consent and its destroy."""
+    """Whether the rebuild was interrupted after confirmation but before the destroy."""
     return consent.plan is not None and any(
         not each.applied and (each.last("consent") or {}).get("plan") == consent.plan
         for each in Journal.all(here.name)
@@ -81,7 +81,7 @@ def _resumed(here: Site, consent: Consent, agrees: Callable[[Agreement], bool]) 
 
 
 def _correct(record: Journal, present: str, *, again: bool) -> None:
-    """Make the phases of the destroy agree with the cluster that answers."""
+    """Update the journal's destroy phases to match the reachable cluster."""
     for phase in (teardown.PHASE, "residue"):
         if present == "by hand" and not record.done(phase):
             record.write("done", phase=phase, seconds=0.0)
@@ -90,11 +90,11 @@ def _correct(record: Journal, present: str, *, again: bool) -> None:
 
 
 def _present(here: Site, cut: Journal, consent: Consent) -> Literal["old", "by hand", ""]:
-    """Which cluster answers before the procedure has begun. Raises Refusal for a foreign one."""
+    """Identify the cluster that is reachable before the procedure starts. Raises Refusal for an unrelated cluster."""
     old = agreement.of(cut).content["identity"]
     if here.inventory.cluster.identity not in {old, (cut.last("built") or {"identity": old})["identity"]}:
         raise Refusal(
-            f"the rebuild that was cut is that of the cluster {old}",
+            f"the interrupted rebuild belongs to the cluster {old}",
             "set cluster.identity back to it until the rebuild is complete",
         )
     answers = live.identity(here.inventory)
@@ -106,17 +106,17 @@ def _present(here: Site, cut: Journal, consent: Consent) -> Literal["old", "by h
     if consent.procedure == "skip" and live.api(here.inventory).server == journal.server(here.name):
         return "by hand"
     raise Refusal(
-        f"the kubeconfig leads to the cluster {answers}, and the rebuild that was cut is that of {old}",
-        "correct the kubeconfig; if you have built that one in its place, add --procedure=skip",
+        f"the kubeconfig leads to the cluster {answers}, but the interrupted rebuild belongs to {old}",
+        "correct the kubeconfig; if you built this cluster as the replacement, add --procedure=skip",
     )
 
 
 def _renewed(
     here: Site, cut: Journal, consent: Consent, agrees: Callable[[Agreement], bool], *, destroys: bool
 ) -> str:
-    """Return the hash of a new agreement. destroys: the old cluster itself answers, so it was not destroyed."""
+    """Return the hash of a new agreement. destroys: the old cluster is still reachable and must be destroyed."""
     if destroys:
-        # A cluster that is partly destroyed has less.
+        # Keep the original expectations, because a partly destroyed cluster has fewer nodes and resources.
         before, found = agreement.of(cut).content, _checked(here)
         content = {**found, "nodes": before["nodes"], "delivered": before["delivered"]}
     else:
@@ -124,7 +124,7 @@ def _renewed(
     proposed = agreement.saved(cut, content)
     if not agrees(proposed):
         raise Refusal(
-            f"this is left of the rebuild of {here.name}:\n{proposed}",
+            f"remaining steps in the rebuild of {here.name}:\n{proposed}",
             f"to agree, run:\n    {onward.command(here, consent.inventory, proposed.digest, '--resume')}",
         )
     return proposed.digest

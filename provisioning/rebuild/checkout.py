@@ -1,4 +1,4 @@
-"""The owner's checkout: it must be what the cluster will be built from, and Flux' provider pushes commits to it."""
+"""The user's Git checkout. It must match the upstream branch, to which Flux's Terraform provider also pushes."""
 
 from __future__ import annotations
 

@@ -196,7 +196,10 @@ class ClusterGuard:
         return entry[key] if entry else []
 
     def _has_bootstrapped(self) -> bool:
-        """The phase begins before the guard runs, so only a log shows that the procedure was started."""
+        """Whether the procedure was started.
+
+        Only its log shows this, because the phase begins before the guard runs.
+        """
         journal = self.journal
         return journal is not None and (
             journal.done("procedure") or any(journal.folder.glob("procedure-*.log"))

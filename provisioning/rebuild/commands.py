@@ -1,4 +1,4 @@
-"""Run one of the owner's two commands, so that the journal knows of it whenever this process is killed."""
+"""Runs a destroy or build command so that the journal records it even if this process is killed."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.watch import Ended, Limits
 
-# It begins only after a line from the pipe $1, outlives an interrupt and this process, and writes the status to $0.
+# This wrapper waits for a line on the pipe $1, survives interrupts and this process, and writes the exit status to
+# $0.
 _GATED = (
     'read -r _ < "$1" || exit; shift; trap : INT; "$@"; status=$?; umask 77; '
     'echo $status > "$0.new"; mv "$0.new" "$0"; exit $status'
@@ -29,7 +30,7 @@ def run(
     limits: Limits,
     begins: Callable[[], None] = lambda: None,
 ) -> Ended:
-    """Run it with its output in the log. begins: is called just before. Raises WrongCluster, or as `watch.run`."""
+    """Run a command with output to the log. begins: called just before. Raises WrongCluster, or as `watch.run`."""
     file = log.with_suffix(".status")
     reading, writing = os.pipe()
 
@@ -61,14 +62,14 @@ def run(
 
 
 def status(log: Path) -> int | None:
-    """That of the command with this log; None if it never ended."""
+    """Return the exit status of the command with this log; None if it never finished."""
     file = log.with_suffix(".status")
     written = file.read_text().strip() if file.exists() else ""
     return int(written) if written.isdecimal() else None
 
 
 def fingerprint(site: Site, salt: str) -> str:
-    """Of all that decides what the two commands do, and what is checked before and after them."""
+    """Hash all settings that determine the two commands and the checks around them."""
     rebuild = site.rebuild
     said = (
         *(salt, str(site.checkout.root), rebuild.destroy, rebuild.procedure, rebuild.environment),

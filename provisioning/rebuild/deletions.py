@@ -1,6 +1,6 @@
-"""What the deletion of a resource of Terraform destroys: by its attributes first, then by its type.
+"""Determines the data lost by deleting a Terraform resource, from its attributes and then its type.
 
-No result has a value of the plan, apart from a kind of Kubernetes that is listed here.
+Results never contain values from the plan, except for the Kubernetes kinds listed here.
 """
 
 from __future__ import annotations
@@ -16,7 +16,10 @@ NAMESPACE, DEFINITION = "namespace", "definition of a kind"
 
 @dataclass(frozen=True, slots=True)
 class Effect:
-    """what: the valuable that is lost, "" for none. judged: False if that is not known. why: which attribute tells."""
+    """The effect of a deletion.
+
+    what: the kind of valuable resource lost, or "". why: the explanation. judged: False if the effect is unknown.
+    """
 
     what: str = ""
     why: str = ""
@@ -24,8 +27,8 @@ class Effect:
 
 
 _KINDS = {
-    "Namespace": Effect(NAMESPACE, "all its claims go with it"),
-    "CustomResourceDefinition": Effect(DEFINITION, "all objects of the kind go with it"),
+    "Namespace": Effect(NAMESPACE, "all its PVCs are deleted with it"),
+    "CustomResourceDefinition": Effect(DEFINITION, "all objects of the kind are deleted with it"),
     "PersistentVolumeClaim": Effect(valuables.DISK),
     "PersistentVolume": Effect(valuables.DISK),
 }
@@ -38,7 +41,7 @@ StatefulSet StorageClass
 _THEIR_VERSIONS = re.compile(
     r"(?:(?:apps|autoscaling|batch|policy|[a-z.]+\.k8s\.io|cert-manager\.io|metallb\.io)/)?\w*"
 )
-"""Another group's Secret or Service may stand for a resource of a cloud."""
+"""API versions of the stateless kinds. A Secret or Service in another group may represent a cloud resource."""
 _KIND_BY_TYPE = {kind.lower(): kind for kind in (*_KINDS, *_STATELESS_KINDS)}
 _WITH_A_MANIFEST = frozenset({"kubernetes_manifest", "kubectl_manifest"})
 _SETTINGS = re.compile(
@@ -48,7 +51,7 @@ _SETTINGS = re.compile(
     r"|^(?:local_file|local_sensitive_file|null_resource|terraform_data|time_sleep|talos_machine_bootstrap|"
     r"talos_image_factory_schematic|proxmox_(?:virtual_environment_)?download_file)$"
 )
-"""Types that hold nothing but what the configuration says."""
+"""Resource types that hold no state beyond their configuration."""
 _ACTS_AT_THE_END = re.compile(
     r"(?:^|_)(?:on_(?:destroy|delete|deletion)|force_(?:destroy|delete)|purge|wipe)(?:_|$)"
 )
@@ -61,7 +64,7 @@ def effect(resource_type: str, before: JsonObject) -> Effect:
     if _block(before, "on_destroy").get("reset") is True:
         return Effect(valuables.MACHINE, "on_destroy.reset wipes the node")
     if before.get("skip_destroy") is True or before.get("deletion_policy") == "ABANDON":
-        return Effect(why="it is only forgotten")
+        return Effect(why="it is only removed from the state")
     if name in _WITH_A_MANIFEST:
         manifest = table(before.get("manifest")) or before
         return (
@@ -76,34 +79,34 @@ def _of_type(name: str, before: JsonObject) -> Effect:
     if what := valuables.what(name, before):
         return Effect(what)
     if name == "helm_release":
-        return Effect(why="Helm deletes the claims of its chart, which a plan does not show", judged=False)
+        return Effect(why="Helm deletes the PVCs of its chart, which a plan does not show", judged=False)
     if not (_SETTINGS.search(name) or valuables.is_replaceable(name)):
-        return Effect(why="what its type holds is not known", judged=False)
+        return Effect(why="this resource type may hold data", judged=False)
     acting = (key for key, value in sorted(before.items()) if value is True and _ACTS_AT_THE_END.search(key))
     return next(
-        (Effect(why=f"what its {key} removes is not known", judged=False) for key in acting), Effect()
+        (Effect(why=f"the effect of its {key} is unknown", judged=False) for key in acting), Effect()
     )
 
 
 def _of_object(kind: str, attributes: JsonObject) -> Effect:
-    """A manifest spells the fields as Kubernetes does, a typed resource with underscores."""
+    """Return the effect of deleting a Kubernetes object. Manifests use camelCase, typed resources snake_case."""
     spec = _block(attributes, "spec")
     if "Retain" in (spec.get("persistentVolumeReclaimPolicy"), spec.get("persistent_volume_reclaim_policy")):
         return Effect(why="its disk is retained")
     if _deletes_claims(spec, "deleted"):
-        return Effect(valuables.DISK, "its retention policy deletes its claims")
+        return Effect(valuables.DISK, "its retention policy deletes its PVCs")
     if kind == "StatefulSet" and not spec:
-        return Effect(why="whether it keeps its claims is not known", judged=False)
+        return Effect(why="its PVC retention policy is unknown", judged=False)
     version = str(attributes.get("apiVersion") or attributes.get("api_version") or "")
     if kind in _STATELESS_KINDS and _THEIR_VERSIONS.fullmatch(version):
         return Effect()
     if kind == "Cluster" and version.startswith("postgresql."):
         return Effect(valuables.DATABASE)
-    return _KINDS.get(kind) or Effect(why="what its controller deletes with it is not known", judged=False)
+    return _KINDS.get(kind) or Effect(why="its controller may delete other resources with it", judged=False)
 
 
 def scales_claims_away(change: JsonObject) -> bool:
-    """Whether an update gives fewer replicas to a StatefulSet that deletes the claims of the others."""
+    """Whether an update scales down a StatefulSet that deletes the PVCs of removed replicas."""
     sides = (table(change, side) for side in ("before", "after"))
     before, after = (_block(table(side, "manifest") or side, "spec") for side in sides)
     old, new = (str(spec.get("replicas")) for spec in (before, after))
@@ -118,5 +121,5 @@ def _deletes_claims(spec: JsonObject, when: str) -> bool:
 
 
 def _block(attributes: JsonObject, name: str) -> JsonObject:
-    """Providers write a block as an object, or as a list of one."""
+    """Return a nested block, which providers write as an object or a single-element list."""
     return table(attributes.get(name)) or table(next(iter(tables(attributes.get(name))), None))

@@ -1,6 +1,6 @@
-"""What a rebuild by two commands needs after the destroy: states, Git servers and backup stores.
+"""Finds the dependencies of a two-command rebuild: Terraform states, Git servers and backup storage.
 
-Each must be known to lie outside of the cluster. The owner's word settles a doubt, and nothing else.
+Each must be outside the cluster. `rebuild.outside` resolves uncertain cases but cannot override an in-cluster one.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ _TELLING = (
 
 @dataclass(frozen=True, slots=True)
 class Dependency:
-    """what: begins a sentence. name: that by which `rebuild.outside` knows it."""
+    """A dependency of the rebuild. what: the subject for messages. name: its name in `rebuild.outside`."""
 
     what: str
     name: str
@@ -43,11 +43,11 @@ class Dependency:
 
 
 def of(site: Site, snapshot: Snapshot, states: Sequence[Backend]) -> list[Dependency]:
-    """Return all of them. Raises Problem, or CannotObserve."""
+    """Return all dependencies with their locations. Raises Problem or CannotObserve."""
     telling = {*own_addresses.KINDS, *_TELLING, "PersistentVolumeClaim", *(kind for _, kind in tools.kinds())}
     if unread := sorted(kind for kind in snapshot.unread if kind.partition(".")[0] in telling):
         raise Problem(
-            f"the cluster does not list {', '.join(unread)}, so it is not known what lives in it",
+            f"the cluster does not list {', '.join(unread)}, so its contents are unknown",
             "repair its API, or use a kubeconfig that may list everything",
         )
     known = Map(snapshot, site.inventory, live.api(site.inventory).server)
@@ -61,21 +61,21 @@ def of(site: Site, snapshot: Snapshot, states: Sequence[Backend]) -> list[Depend
 
 
 def problems(site: Site, found: Sequence[Dependency]) -> Iterator[Problem]:
-    """Why the cluster must not be destroyed."""
+    """Yield a Problem for each dependency that may be destroyed with the cluster."""
     for each in found:
         said = clean(f"{each.what} {each.place.why}")
         if each.place.side == "inside":
-            yield Problem(f"{said}: the destroy would take it along", "move it out of the cluster")
+            yield Problem(f"{said}: the destroy would delete it", "move it out of the cluster")
         elif each.place.side == "doubt" and each.name not in (site.rebuild.outside or ()):
             yield Problem(
-                f"{said}: it may go with the cluster",
+                f"{said}: it may be destroyed with the cluster",
                 f"if you know that it survives, add {json.dumps(each.name)} to rebuild.outside",
             )
 
 
 def told(found: Sequence[Dependency]) -> list[str]:
-    """A line for each, if none is a problem."""
-    word = {"doubt": "; NOT CHECKED: you say that it survives"}
+    """Return one line per dependency for the plan, assuming that none is a problem."""
+    word = {"doubt": "; NOT CHECKED: listed in rebuild.outside"}
     return [clean(f"{each.what} {each.place.why}{word.get(each.place.side, '')}") for each in found]
 
 
@@ -84,7 +84,7 @@ def _of_state(site: Site, known: Map, backend: Backend) -> Iterator[Dependency]:
     if backend.type == "local":
         yield Dependency(what, backend.folder, Place("outside", "is on this machine"))
     elif backend.type == "kubernetes":
-        # The labels are those of the backend's client.
+        # The Terraform kubernetes backend sets these labels.
         selector = f"tfstate=true,tfstateSecretSuffix={backend.settings.get('secret_suffix')}"
         if live.api(site.inventory).list(
             "the states", "/api/v1/secrets", metadata=True, labelSelector=selector
@@ -118,7 +118,7 @@ def _git_servers(site: Site, known: Map) -> Iterator[Dependency]:
 
 
 def _at(what: str, name: str, address: str, known: Map, namespace: str) -> Iterator[Dependency]:
-    # Of a value that it has removed, a snapshot keeps the hosts that it has recognised.
+    # A snapshot keeps the recognized hostnames of a redacted value.
     hosts = [host for host, _ in addresses(address)] if is_redacted(address) else backends.hosts_in(address)
     for host in hosts or [""]:
         yield Dependency(what, host or name, known.place(host, namespace))
@@ -141,5 +141,5 @@ def _of_backup(known: Map, backup: Backup) -> Iterator[Dependency]:
     elif store.is_elsewhere:
         yield Dependency(what, name, Place("outside", "is at a cloud provider"))
     else:
-        why = f"has an address that no object shows (the annotation {stores.DECLARATION} would)"
+        why = f"has an unknown address (declare it with the annotation {stores.DECLARATION})"
         yield Dependency(what, name, Place("doubt", why))

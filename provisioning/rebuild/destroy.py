@@ -1,4 +1,4 @@
-"""Destroy one layer by plans that delete nothing but what the owner agreed to."""
+"""Destroys a Terraform layer with plans that contain only confirmed deletions."""
 
 from __future__ import annotations
 
@@ -33,10 +33,10 @@ class Destroy:
     build: str
 
     def layer(self, layer: Layer) -> str:
-        """Apply the saved plan; after a cut, a forgotten resource or a refresh, a new one. Raises Problem."""
+        """Apply the saved plan, or a new one after an interruption, `state rm` or refresh. Raises Problem."""
         if not self.journal.applied:
             self._rehearse(layer)
-        # Each round without an end has forgotten at least one resource.
+        # Each unsuccessful iteration removes at least one resource from the state.
         for _ in range(len(self.agreement.deletions(layer)) + 1):
             file = self._plan(layer)
             with sealed(file) as plan:
@@ -44,7 +44,7 @@ class Destroy:
                     raise Outdated(f"{file} is not the plan that was agreed to", "")
                 deletes = self._judged(layer, plan)
                 log = self.journal.folder / f"{layer.name}-{time.time_ns()}.jsonl"
-                # Only a layer that forgets needs to know it, and an API that is gone takes its time to fail.
+                # Only layers with `forgets` need this check, which is slow if the API server is down.
                 answers = bool(layer.spec.forgets) and live.answers(self.site.inventory)
                 with self.site.guard_tool(self.journal) as tool:
                     self.journal.write(f"{APPLIES}{layer.name}", answers=answers)
@@ -72,14 +72,14 @@ class Destroy:
         self.journal.write("process", group=group)
 
     def _rehearse(self, first: Layer) -> None:
-        """Make the plans with a refresh of the later layers now: if one fails, the cluster is still whole."""
+        """Plan later layers that need a refresh now, so that a failure leaves the cluster intact."""
         for layer in self.site.doomed:
             if layer != first and layer.refreshes:
                 with sealed(self._plan(layer)) as plan:
                     self._judged(layer, plan)
 
     def _plan(self, layer: Layer) -> Path:
-        # A destroy that was cut may have removed the data sources from the state.
+        # An interrupted destroy may have removed the data sources from the state.
         had: bool = self.agreement.content["layers"][layer.name].get("refresh", False)
         refresh = layer.refreshes or (had and layer.spec.refresh is None)
         if self._untouched(layer) and not refresh:
@@ -90,41 +90,44 @@ class Destroy:
         return file
 
     def _judged(self, layer: Layer, plan: Sealed) -> tuple[Deletion, ...]:
-        """Return what a plan deletes. Raises Problem for more than was agreed to, or for a machine less."""
+        """Return a plan's deletions. Raises Problem for an unconfirmed deletion or a machine missing from the plan."""
         deletes = gate.judge(self.site.tool.show(layer, plan), self.site.rules(layer))
         allowed, machines = self.agreement.deletions(layer), self.site.rebuild.machines
         if more := sorted(set(deletes) - allowed):
             raise Refused(layer.name, [f"{each.address} was not agreed to" for each in more])
-        # After a cut, the state may still have machines that were deleted.
+        # After an interruption, the state may still have machines that were deleted.
         if machines and not self.journal.last(f"{APPLIES}{layer.name}") and self._untouched(layer):
             left = sorted(each.address for each in allowed - set(deletes))
             if lost := [each for each in left if gate.matches(each, (machines.resources,))]:
                 raise Problem(
                     f"the refresh of {layer.name} does not find {', '.join(lost)}, which would stay",
-                    "repair the way to the hypervisor; if the machine is gone, set the layer's `refresh = false`",
+                    "fix the connection to the hypervisor; if the machine is gone, set the layer's `refresh = false`",
                 )
         return deletes
 
     def _report(self, layer: Layer, said: Stream, forgotten: Sequence[str]) -> None:
         for event in streams.phases(said, self.build, layer.name):
-            # A failure that the inventory expects does not make the run red.
-            expected = replace(event, outcome=Outcome.READY, detail="its command failed; it is forgotten")
+            # A failure that the inventory expects does not fail the run.
+            expected = replace(event, outcome=Outcome.READY, detail="its command failed; it is removed from the state")
             self.listener.finished(expected if event.unit in forgotten else event)
 
     def _may_forget(self, layer: Layer) -> bool:
-        """A clean-up also fails if it cannot ask the cluster what to remove. Then only the hypervisor can tell."""
+        """Whether a failed cleanup can be ignored.
+
+        If the API was down, only the hypervisor can reveal leftover volumes.
+        """
         begun = (each for each in self.journal.entries if each["what"] == f"{APPLIES}{layer.name}")
         return any(each.get("answers", True) for each in begun) or "volumes" in self.site.rebuild.residue
 
     def _forget(self, layer: Layer, failed: Sequence[str], stream: Stream, log: Path) -> None:
-        """Remove resources from the state whose only task, a command, has failed. Raises Problem if there is none."""
+        """Remove command-only resources whose command failed from the state. Raises Problem if there are none."""
         if not failed:
             said = "; ".join(streams.errors(stream)) or "the tool gave no reason"
             raise Problem(f"{layer.name} was not destroyed: {said}", f"read {log}, and repair the cause")
         if not self._may_forget(layer):
             raise Problem(
                 f"{', '.join(failed)} failed while the cluster's API did not answer, so it may have left volumes",
-                "make the API answer, or let rebuild.residue.volumes look for them",
+                "restore access to the API, or set rebuild.residue.volumes to find them",
             )
         for address in failed:
             self.journal.write("forgets", layer=layer.name, address=address)

@@ -83,7 +83,7 @@ def _layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer, ...]:
     if not doomed or doomed == set(folders):
         raise Problem(
             f"these layers have a state:{listed}",
-            "name each that a rebuild destroys by --ephemeral=FOLDER; at least one must survive",
+            "pass --ephemeral=FOLDER for each layer that a rebuild destroys; at least one must survive",
         )
     names = [slug(Path(each).name) for each in folders]
     return tuple(
@@ -120,7 +120,7 @@ def _guessed(root: Path) -> Rebuild:
 
 
 def _head(rebuild: Rebuild) -> Iterator[str]:
-    yield "# A draft. Read it: a rebuild may delete all that it names."
+    yield "# A draft. Review it: a rebuild may delete everything that it lists."
     yield "[rebuild]"
     yield from _keys(root=str(rebuild.root), binary=rebuild.binary)
     if not rebuild.procedure:

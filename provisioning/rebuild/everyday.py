@@ -1,4 +1,4 @@
-"""The gate for an everyday plan: whether it replaces or deletes a machine, a disk or a key.
+"""Checks whether a regular Terraform plan replaces or deletes a machine, a disk or a key.
 
 Only addresses, types and the names of attributes leave this module: a plan has the values of secrets.
 """
@@ -19,7 +19,7 @@ from clusterspec.provisioning.rebuild import deletions, gate, updates, valuables
 
 _LARGEST_BYTES = 256 * 2**20
 _ZIP = b"PK\x03\x04"
-_SHOW = "give what `tofu show -json PLAN` or `terraform show -json PLAN` prints"
+_SHOW = "pass the output of `tofu show -json PLAN` or `terraform show -json PLAN`"
 _HARMLESS_ACTIONS = frozenset({"no-op", "read", "open", "create", "update", "forget"})
 _REASONS = {
     "replace_because_tainted": "it is tainted",
@@ -39,7 +39,7 @@ _INDEX = re.compile(r'\[(?:\d+|"(?:[^"\\]|\\.)*")\]')
 
 @dataclass(frozen=True, slots=True, order=True)
 class Loss:
-    """A resource that does not outlive the plan.
+    """A resource that the plan destroys in whole or in part.
 
     what: such as "machine", "disk", "key", "namespace" or "protected resource"; "" for anything else.
     action: such as "is replaced", "is deleted" or "loses a disk". why: "" if the plan does not say.
@@ -55,7 +55,10 @@ class Loss:
 
 @dataclass(frozen=True, slots=True)
 class Judged:
-    """changes: how many resources change. doubts: why the plan may do more than it shows."""
+    """The result of checking a plan.
+
+    changes: the number of changed resources. doubts: why it may do more than shown.
+    """
 
     changes: int
     losses: tuple[Loss, ...]
@@ -131,7 +134,7 @@ def _provisioned(module: JsonObject, prefix: str) -> Iterator[str]:
 
 
 def _named(address: str, protected: Sequence[str], machines: Sequence[str]) -> str:
-    """What the inventory calls a resource."""
+    """Return the category that the inventory assigns to a resource address, or ""."""
     if gate.matches(address, machines):
         return valuables.MACHINE
     return _PROTECTED if gate.matches(address, protected) else ""
@@ -141,7 +144,7 @@ def _deleted(resource: JsonObject, action: str, named: str, runs_commands: bool)
     effect = deletions.effect(str(resource["type"]), table(resource, "change", "before"))
     what = named if named == valuables.MACHINE else effect.what or named
     if runs_commands and not what:
-        effect = deletions.Effect(why="what its provisioners do is not known", judged=False)
+        effect = deletions.Effect(why="the effect of its provisioners is unknown", judged=False)
     remark = effect.why if effect.what == what else ""
     why = "; ".join(filter(None, (_why(resource), remark)))
     return Loss(resource["address"], what, action, why, effect.judged or bool(what))
@@ -155,7 +158,7 @@ def _updated(resource: JsonObject, named: str) -> Iterator[Loss]:
         else valuables.what(str(resource["type"]), table(change, "before"))
     )
     if deletions.scales_claims_away(change):
-        why = "its retention policy deletes the claims of the replicas that go"
+        why = "its retention policy deletes the PVCs of removed replicas"
         yield Loss(resource["address"], valuables.DISK, "shrinks", why)
     for harm in updates.harms(change) if what or named else ():
         yield Loss(resource["address"], what or named, harm.action, harm.why, harm.judged)
@@ -163,7 +166,7 @@ def _updated(resource: JsonObject, named: str) -> Iterator[Loss]:
 
 def _why(resource: JsonObject) -> str:
     paths: Any = table(resource, "change").get("replace_paths")
-    # Further steps of a path may be the keys of a map, which are values.
+    # Later path elements may be map keys, which could be secret.
     first_steps = (
         str(cast("list[Any]", path)[0])
         for path in (cast("list[Any]", paths) if isinstance(paths, list) else ())

@@ -1,4 +1,4 @@
-"""What a saved destroy plan may do. Everything that is not known to be allowed is refused.
+"""Validates a saved destroy plan. Anything that is not explicitly allowed is rejected.
 
 The plan is the JSON of `tofu show -json` or `terraform show -json`, format 1.x:
 https://developer.hashicorp.com/terraform/internals/json-format. OpenTofu's has no `complete`.
@@ -47,9 +47,9 @@ class Deletion:
 
 @dataclass(frozen=True, slots=True)
 class Rules:
-    """What the plans of one layer may delete.
+    """The deletions allowed in one layer.
 
-    protected: globs that win over the layer's own. kept: the objects that persistent layers hold.
+    protected: globs that override the layer's `deletes`. kept: the objects managed by persistent layers.
     """
 
     layer: RebuildLayer
@@ -87,7 +87,7 @@ def judge(plan: object, rules: Rules) -> tuple[Deletion, ...]:
 
 def _unusable(plan: Mapping[str, Any]) -> Iterator[str]:
     if plan.get("format_version") not in FORMATS:
-        yield f"its format is {plan.get('format_version')!r}, and known are {', '.join(FORMATS)}"
+        yield f"its format is {plan.get('format_version')!r}; supported formats are {', '.join(FORMATS)}"
     if plan.get("errored") is not False:
         yield "it was made with errors"
     if plan.get("complete", True) is not True:
@@ -149,7 +149,7 @@ def missing_machines(plans: Iterable[Mapping[str, Any]], machines: Machines) -> 
 
 
 def uncovered(plan: Mapping[str, Any]) -> Iterator[str]:
-    """What the gate cannot see into: provisioners run commands, and external data sources run programs."""
+    """Yield the parts of a plan that cannot be validated: provisioners and external data sources."""
     module = plan.get("configuration", {}).get("root_module", {})
     yield from sorted(_commands(module, ""))
 

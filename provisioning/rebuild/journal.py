@@ -1,4 +1,4 @@
-"""What a rebuild has done, on disk before the next thing begins, so that another process can continue it."""
+"""The rebuild journal. Each step is on disk before the next begins, so that another process can resume."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from clusterspec.state.formats import Format
 Entry = Mapping[str, Any]
 _PRIVATE_FOLDER = 0o700
 FORMAT = Format("journal of a rebuild")
-"""Its version is in its first entry."""
+"""The format version is stored in the first entry."""
 COMPLETE = "complete"
 UNDONE = "undone"
-"""The entry by which a phase that was done has to be done again."""
+"""The entry that marks a completed phase for repetition."""
 APPLIES = "applies "
-"""Begins the entry before a destroy plan is applied, and the layer's name follows; or before the destroy command."""
+"""Prefix of the entry written before a layer's destroy plan or the destroy command runs."""
 
 
 def home(cluster: str) -> Path:
@@ -34,7 +34,7 @@ def home(cluster: str) -> Path:
 
 
 def private_home(cluster: str) -> Path:
-    """Create that folder, which only its owner can read."""
+    """Create the cluster's journal folder, readable only by its owner."""
     home(cluster).mkdir(parents=True, exist_ok=True)
     home(cluster).chmod(_PRIVATE_FOLDER)
     return home(cluster)
@@ -70,7 +70,7 @@ class Journal:
         complete = (folder / "journal.jsonl").read_text(encoding="utf-8").rpartition("\n")[0]
         entries: list[Entry] = []
         for line in complete.splitlines():
-            with contextlib.suppress(json.JSONDecodeError):  # the same, and a later process has written on
+            with contextlib.suppress(json.JSONDecodeError):  # a truncated line that a later process appended to
                 entries.append(cast("Entry", json.loads(line)))
         with refusing_unreadable():
             FORMAT.current(entries[0] if entries else {}, folder / "journal.jsonl")
@@ -85,7 +85,7 @@ class Journal:
     def working(self) -> int:
         """The process group of a command that still runs, even if its rebuild was killed; else 0."""
         entry = self.last("process") or {"group": 0}
-        # What a command that has ended leaves in its group is a server; after a boot, the number is another's.
+        # Processes left by a finished command are daemons. After a reboot, the group ID belongs to another process.
         ended = "status" in entry and (self.folder / entry["status"]).exists()
         if ended or entry.get("boot", watch.boot()) != watch.boot():
             return 0
@@ -107,7 +107,7 @@ class Journal:
         return next((each for each in reversed(self.entries) if each["what"] == what), None)
 
     def done(self, phase: str) -> bool:
-        """Whether a phase has ended well."""
+        """Whether a phase has completed successfully."""
         said = [each["what"] for each in self.entries if each.get("phase") == phase]
         return [what for what in said if what in {"done", UNDONE}][-1:] == ["done"]
 
@@ -132,7 +132,7 @@ class Journal:
 
     @property
     def seconds(self) -> Mapping[str, float]:
-        """The duration of each phase that ended well, over all attempts."""
+        """The duration of each successful phase, across all attempts."""
         return {each["phase"]: each["seconds"] for each in self.entries if each["what"] == "done"}
 
 
@@ -143,7 +143,7 @@ def unfinished(cluster: str) -> Journal | None:
 
 
 def absent(cluster: str) -> Journal | None:
-    """The rebuild that has destroyed the cluster, as long as the new one is not there with all its nodes."""
+    """Return the rebuild that destroyed the cluster, if the new cluster's nodes are not all ready yet."""
     cut = unfinished(cluster)
     return None if cut is None or cut.done("converge") else cut
 

@@ -1,4 +1,4 @@
-"""What a rebuild asks of the running cluster: whether it is the right one, what it risks, and whether it is back."""
+"""Queries the running cluster during a rebuild: its identity, the data at risk, and its readiness."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _DIAL_SECONDS = 2.0
 _WEEK = timedelta(days=7)
 _LIFETIME = timedelta(days=90)
 _DUPLICATES = 5
-"""Let's Encrypt issues so many certificates for the same names in a week: https://letsencrypt.org/docs/rate-limits/."""
+"""Let's Encrypt weekly limit for certificates with the same names: https://letsencrypt.org/docs/rate-limits/."""
 _DEFAULT = Timeouts(within=900.0, every=2.0, hold=5.0)
 
 
@@ -55,7 +55,7 @@ def server(inventory: Inventory, identity: str) -> str:
 
 
 def same_or_gone(inventory: Inventory) -> None:
-    """Raise WrongCluster if another cluster answers than the one that is being destroyed."""
+    """Raise WrongCluster if the reachable cluster is not the one being destroyed."""
     try:
         ExistingProvider(inventory).check()
     except WrongCluster:
@@ -65,17 +65,17 @@ def same_or_gone(inventory: Inventory) -> None:
 
 
 def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -> Iterator[Problem]:
-    """Why the data or the certificates of the cluster might not survive. rebuilt: the times of earlier rebuilds.
+    """Yield risks to the cluster's data and certificates. rebuilt: the times of earlier rebuilds.
 
     Raises:
-        CannotObserve: the cluster cannot say.
+        CannotObserve: the cluster cannot be queried.
 
     """
     api = _api(inventory)
     yield from _old_backups(api, inventory, rebuild)
     if inventory.acme is None or inventory.acme.environment == "staging":
         return
-    # Every rebuild requests each certificate again; this cluster itself counts by the revisions of its certificates.
+    # Every rebuild requests each certificate again. For the current cluster, count the Certificate revisions.
     space = api.get("the age of the cluster", "/api/v1/namespaces/kube-system") or {}
     begun = datetime.fromisoformat(part(space, "metadata")["creationTimestamp"])
     now = datetime.now(UTC)
@@ -85,14 +85,14 @@ def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -
         issued = earlier + (each.revision if begun > now - _WEEK else int(recent))
         if each.issuer == f"ClusterIssuer/{inventory.acme.issuer}" and issued >= _DUPLICATES:
             yield Problem(
-                f"{each.namespace}/{each.name} was issued {issued} times in a week: the ACME authority will refuse it",
+                f"{each.namespace}/{each.name} was issued {issued} times in a week: the ACME server will refuse it",
                 'wait, or set acme.environment = "staging" and the issuer in your repository',
             )
             return
 
 
 def _old_backups(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iterator[Problem]:
-    """An owner may have no backups. One who has them relies on them."""
+    """Yield problems with etcd and Vault backups. They are optional, but must be recent if configured."""
     for store in _STORES:
         namespace, name = inventory.backups.job(store)
         job = backups.cron_job(api, namespace, name)
@@ -103,7 +103,7 @@ def _old_backups(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iterator[P
                     f"correct backups.{store}, or leave it out if {store} has no backup",
                 )
         elif job.last is None or (datetime.now(UTC) - job.last).total_seconds() > rebuild.backup_age:
-            when = f"is of {job.last:%Y-%m-%d %H:%M}" if job.last else "does not exist"
+            when = f"is from {job.last:%Y-%m-%d %H:%M}" if job.last else "does not exist"
             yield Problem(
                 f"the newest snapshot of {store} by {namespace}/{name} {when}",
                 f"take one: `kubectl --namespace={namespace} create job --from=cronjob/{name} before-the-rebuild`",
@@ -111,7 +111,7 @@ def _old_backups(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iterator[P
 
 
 def losses(inventory: Inventory) -> dict[str, list[str]]:
-    """The data of the cluster: `volumes` by their claims, and the stores that are `without_backup`. Raises Problem."""
+    """Return the data at risk: PVC names in `volumes`, and the stores `without_backup`. Raises Problem."""
     stores = [store for store in _STORES if store == "etcd" or store in inventory.services]
     try:
         api = _api(inventory)
@@ -122,13 +122,13 @@ def losses(inventory: Inventory) -> dict[str, list[str]]:
             ],
         }
     except CannotObserve as error:
-        raise Problem(str(error), "repair the cluster first: what it would lose cannot be listed") from error
+        raise Problem(str(error), "repair the cluster first: the data at risk cannot be listed") from error
 
 
 def volume_backups(inventory: Inventory) -> list[str]:
-    """A line for each claim and database, with what backs it up: the rows of `clusterspec backups`."""
+    """Describe the backups of each PVC and database, as in `clusterspec backups`."""
     try:
-        # Only its log shows that a backup has left out files.
+        # Only a backup's log shows whether it skipped files.
         snapshot = health.take(_api(inventory), secrets="none")
     except CannotObserve:
         return ["not known, as the cluster did not list its objects; try `clusterspec backups`"]
@@ -136,7 +136,7 @@ def volume_backups(inventory: Inventory) -> list[str]:
 
 
 def backups_in(snapshot: Snapshot, inventory: Inventory) -> list[str]:
-    """As `volume_backups`, of a snapshot."""
+    """Describe backups like `volume_backups`, from an existing snapshot."""
     return [clean("; ".join(_of_row(row))) for row in list_backup_rows(snapshot, inventory)]
 
 
@@ -166,19 +166,19 @@ def _of_row(row: table.Row) -> Iterator[str]:
 def _of_copy(copy: table.Copy) -> str:
     last = "not known" if copy.last_success is None else copy.last_success or "none"
     place = (
-        "which goes with the cluster" if copy.is_in_cluster else copy.where or "in a place that is not known"
+        "which is destroyed with the cluster" if copy.is_in_cluster else copy.where or "in an unknown location"
     )
     details = (last, copy.part and f"only {copy.part}", copy.beside and f"on {copy.beside}", place)
     return f"the last copy by {copy.tool}: {', '.join(filter(None, details))}"
 
 
 def old_drill(rebuild: Rebuild) -> Problem | None:
-    """Why the last restore drill does not count; None if it does, or if the inventory names none."""
+    """Return a Problem if the inventory names a restore test record that is too old."""
     drill = rebuild.restore_drill
     if drill is None or time.time() - drill.stat().st_mtime <= rebuild.drill_age:
         return None
     return Problem(
-        f"the last restore drill ({drill}) is too old", "restore a backup somewhere, and try again"
+        f"the last restore test ({drill}) is too old", "restore a backup somewhere, and try again"
     )
 
 
@@ -197,7 +197,7 @@ def _answers(workstation: Vantage, address: str) -> bool:
 
 
 def state(inventory: Inventory) -> str:
-    """Return how far the cluster is now: a procedure may fail after it has made one."""
+    """Describe the cluster's current state. A procedure may fail after creating the cluster."""
     try:
         ready = sum(node.ready for node in kubernetes.nodes(_api(inventory)))
     except CannotObserve:
@@ -210,7 +210,7 @@ def state(inventory: Inventory) -> str:
 def converged(inventory: Inventory, *, at_least: int | None = None) -> str:
     """Wait until every node is Ready; return the identity of the new cluster.
 
-    at_least: the cluster may have nodes that the inventory does not name, and so many of all must be Ready.
+    at_least: allow nodes that are not in the inventory, and require this many Ready nodes in total.
 
     Raises:
         Problem: with the nodes that are not Ready.
@@ -239,10 +239,10 @@ def converged(inventory: Inventory, *, at_least: int | None = None) -> str:
 
 
 def settled(inventory: Inventory, seconds: float, progress: Progress = SILENT) -> str:
-    """Wait until all that Flux applies is Ready, and every workload available; return how much that is.
+    """Wait until all Flux resources are Ready and all workloads are available; return a summary.
 
     Raises:
-        Problem: with the objects that are not.
+        Problem: with the objects that are not ready.
 
     """
     gitops = inventory.gitops
@@ -251,13 +251,13 @@ def settled(inventory: Inventory, seconds: float, progress: Progress = SILENT) -
         found = eventually(
             lambda: settling.observe(_api(inventory), root, helm=helm),
             lambda found: not found.pending,
-            expected="all that Flux applies is Ready" if gitops else "every workload is available",
+            expected="all Flux resources are Ready" if gitops else "every workload is available",
             timeouts=Timeouts(within=seconds, every=_DEFAULT.every),
             progress=progress,
         )
     except NeverHappened as error:
         raise Problem(
-            f"after {seconds:g} s the cluster has not settled: {error.history[-1].value}", "repair that"
+            f"after {seconds:g} s the cluster has not settled: {error.history[-1].value}", "fix these resources"
         ) from error
     return str(found)
 
@@ -272,7 +272,7 @@ def answers(inventory: Inventory) -> bool:
 
 
 def _ours(api: Api, inventory: Inventory) -> None:
-    """Raise WrongCluster for a cluster at another server whose nodes have only the names of the inventory's."""
+    """Raise WrongCluster if the API server URL changed and the node addresses do not match the inventory."""
     before = journal.server(inventory.cluster.name)
     if before in {"", api.server}:
         return
@@ -285,7 +285,7 @@ def _ours(api: Api, inventory: Inventory) -> None:
 
 
 def _api(inventory: Inventory) -> Api:
-    """The API by the present kubeconfig, which a rebuild replaces; a context with the former server is preferred."""
+    """Connect with the current kubeconfig, which a rebuild replaces, preferring a context with the previous server."""
     try:
         found = credentials.access(inventory, server=journal.server(inventory.cluster.name))
     except Problem as error:
@@ -294,12 +294,12 @@ def _api(inventory: Inventory) -> Api:
 
 
 def api(inventory: Inventory) -> Api:
-    """The API by the present kubeconfig. Raises CannotObserve."""
+    """Connect to the API with the current kubeconfig. Raises CannotObserve."""
     return _api(inventory)
 
 
 def identity(inventory: Inventory) -> str | None:
-    """That of the cluster that answers; None if none does."""
+    """Return the identity of the reachable cluster; None if there is none."""
     try:
         return kubernetes.identity(_api(inventory))
     except CannotObserve:

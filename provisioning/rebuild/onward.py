@@ -1,4 +1,4 @@
-"""After a failure: the state of the cluster, and the one command that goes on."""
+"""Explains a failed rebuild: the state of the cluster and the command to continue with."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from clusterspec.provisioning.rebuild.watch import Ended
 
 
 class Outdated(Problem):
-    """What was agreed to no longer fits; it takes a new plan."""
+    """The confirmed plan no longer applies, so a new plan is needed."""
 
 
 def command(site: Site, file: Path | None, plan: str | None, *options: str) -> str:
@@ -30,15 +30,15 @@ def command(site: Site, file: Path | None, plan: str | None, *options: str) -> s
 
 
 def explained(problem: Problem | CannotObserve, site: Site, journal: Journal, file: Path | None) -> Problem:
-    """Return the problem with the state of the cluster, and the command that goes on."""
+    """Add the cluster's state and the command to continue with to a problem."""
     says, cure = (
-        (problem.says, problem.change) if isinstance(problem, Problem) else (str(problem), "repair that")
+        (problem.says, problem.change) if isinstance(problem, Problem) else (str(problem), "fix this error")
     )
     try:
         state, onward = _state(site, journal), _onward(problem, site, journal, file)
     except Problem as unreadable:
         state = f"not known, since {unreadable.says}"
-        onward = f"go on by:\n    {command(site, file, _agreed(journal), *['--resume'] * journal.applied)}"
+        onward = f"continue with:\n    {command(site, file, _agreed(journal), *['--resume'] * journal.applied)}"
     return Problem(f"{says}\n  state: {state}", "; then ".join(filter(None, (cure, onward))))
 
 
@@ -55,7 +55,7 @@ def _state(site: Site, journal: Journal) -> str:
     if not journal.applied:
         stage = "nothing was destroyed"
     elif journal.begun("procedure"):
-        stage = "the new cluster is there" if journal.done("converge") else "the old cluster is destroyed"
+        stage = "the new cluster is running" if journal.done("converge") else "the old cluster is destroyed"
     else:
         whole = all(layer.state().empty for layer in site.doomed)
         stage = f"the cluster is {'destroyed' if whole else 'partly destroyed'}"
@@ -66,7 +66,7 @@ def _stage_of_commands(journal: Journal) -> str:
     if not journal.applied:
         return "nothing was destroyed"
     if journal.done("converge"):
-        return "the new cluster is there"
+        return "the new cluster is running"
     return (
         "the old cluster is destroyed" if journal.done("residue") else "the cluster may be partly destroyed"
     )
@@ -74,19 +74,19 @@ def _stage_of_commands(journal: Journal) -> str:
 
 def _onward(problem: Exception, site: Site, journal: Journal, file: Path | None) -> str:
     plan = _agreed(journal)
-    if not journal.applied and journal.begun("procedure"):  # a second bootstrap: no rebuild is left to go on
+    if not journal.applied and journal.begun("procedure"):  # a second bootstrap: no rebuild is left to resume
         judge = shlex.join(("clusterspec", "run", f"--inventory={file or 'FILE'}"))
-        return f"update cluster.identity, and judge the cluster:\n    {judge}"
+        return f"update cluster.identity, and test the cluster:\n    {judge}"
     resume = ["--resume"] * journal.applied
     if plan is None or isinstance(problem, Outdated | Refused):
         return f"read a new plan, which destroys nothing:\n    {command(site, file, None, *resume)}"
     attempt = None if journal.done("procedure") else procedure.last(site, journal)
     if attempt and attempt.built:
-        how = "go on without running the procedure again"
+        how = "continue without running the procedure again"
     elif attempt and not journal.working:
         how, resume = "run the procedure again, on what it has built", [*resume, "--procedure=repeat"]
     else:
-        how = "go on"
+        how = "continue"
     return f"{how}:\n    {command(site, file, plan, *resume)}"
 
 

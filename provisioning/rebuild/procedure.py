@@ -1,4 +1,4 @@
-"""The owner's procedure: one run of it, and what that has built, even if the rebuild was killed meanwhile."""
+"""Runs the user's bootstrap procedure and determines what it built, even if the rebuild was killed meanwhile."""
 
 from __future__ import annotations
 
@@ -17,14 +17,15 @@ from clusterspec.provisioning.rebuild.watch import Ended, Limits
 # A shell that outlives an interrupt and this process, and writes the status to the file $0.
 _NOTING = ("sh", "-c", 'trap : INT; "$@"; status=$?; umask 77; echo $status > "$0"; exit $status')
 _TIMEOUT = 124
-"""The status of timeout(1) after its time."""
+"""The exit status of timeout(1) when the time limit expires."""
 
 
 @dataclass(frozen=True, slots=True)
 class Attempt:
-    """One run. code: its status; None if it never ended. unbuilt: the ephemeral layers without resources.
+    """One run of the procedure.
 
-    reported: the owner was told of its end. opaque: it has no layers, so only its status tells what it has built.
+    code: the exit status; None if it never finished. unbuilt: the ephemeral layers without resources.
+    reported: the user has seen the result. opaque: there are no layers, so only the exit status shows success.
     """
 
     log: Path
@@ -36,23 +37,23 @@ class Attempt:
 
     @property
     def errors(self) -> list[str]:
-        """Those of its applies."""
+        """The errors of all `apply` commands."""
         return [error for each in self.streams for error in streams.errors(each)]
 
     @property
     def built(self) -> bool:
-        """Whether it has applied every layer to its end, whatever happened afterwards."""
+        """Whether every layer was fully applied, regardless of later failures."""
         if self.opaque:
             return self.code == 0
         return not self.unbuilt and not self.errors and all(map(streams.complete, self.streams))
 
     @property
     def end(self) -> str:
-        """How it ended."""
+        """A description of how the procedure ended."""
         return "the procedure was cut" if self.code is None else f"the procedure ended with {self.code}"
 
     def problem(self) -> Problem:
-        """Why it has failed."""
+        """Return the Problem that explains the failure."""
         if self.opaque:
             return Problem(self.end, f"read {self.log}, and repair the cause")
         if self.errors:
@@ -61,15 +62,15 @@ class Attempt:
             why = f" and did not build {', '.join(self.unbuilt)}"
         else:
             why = " after it had applied every layer" if self.built else " during an apply"
-        late = f"; {_TIMEOUT} is the status of a wait by `timeout` that ran out" * (self.code == _TIMEOUT)
+        late = f"; status {_TIMEOUT} means that a `timeout` command expired" * (self.code == _TIMEOUT)
         cure = (
-            "correct it for the next time" if self.built else "repair the cause, and import what no state has"
+            "correct it for the next time" if self.built else "repair the cause, and import resources that are missing from the state"
         )
         return Problem(f"{self.end}{why}{late}", f"read {self.log}, {cure}")
 
 
 def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, Ended]:
-    """Run it. Raises as `watch.run`."""
+    """Run the procedure. Raises as `watch.run`."""
     found, log = Streams(journal.folder), journal.folder / f"procedure-{time.time_ns()}.log"
     if site.by_commands:
         ended = commands.run(site, journal, site.rebuild.procedure, log, limits)
@@ -98,7 +99,7 @@ def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, Ended]:
 
 
 def note(journal: Journal, attempt: Attempt) -> None:
-    """Record that the owner is told of its end."""
+    """Record that the attempt's result was reported to the user."""
     journal.write("ended", code=attempt.code, errors=attempt.errors, log=attempt.log.name)
 
 

@@ -26,13 +26,13 @@ class Built:
 
 
 class RebuildProvider(ExistingProvider):
-    """Attaches as to any existing cluster. Destroys it only by the consent in the options."""
+    """Attaches like `ExistingProvider`, and destroys the cluster only if the options confirm it."""
 
     def __init__(self, inventory: Inventory, options: Options) -> None:
         super().__init__(inventory, options)
         self._options = options
         self._consent = options.rebuild or Consent(None)
-        self._made: list[Built] = []
+        self._built_units: list[Built] = []
 
     @property
     def inventory(self) -> Inventory:
@@ -42,11 +42,11 @@ class RebuildProvider(ExistingProvider):
 
     @property
     def capabilities(self) -> frozenset[str]:
-        """Those of an existing cluster, and that it can be rebuilt."""
+        """The capabilities of an existing cluster, plus rebuilding."""
         repeatable = self._described.rebuild is not None and self._described.rebuild.repeatable
         return super().capabilities | {"rebuild", *(["second-bootstrap"] if repeatable else [])}
 
-    def _found(self) -> Kubeconfig:
+    def _find_context(self) -> Kubeconfig:
         return credentials.access(self.inventory, server=journal.server(self._described.cluster.name))
 
     def generation(self) -> str:
@@ -54,7 +54,7 @@ class RebuildProvider(ExistingProvider):
         return "" if journal.absent(self._described.cluster.name) else self.inventory.cluster.identity or ""
 
     def check(self) -> None:
-        """Check that a rebuild may begin. Raises Problem; without consent to the plans, with these."""
+        """Check that a rebuild may begin. Raises Problem, which lists the plans if they are not confirmed."""
         options = self._options
         with start.rebuild(self._described, self._consent, options.listener, obstacles=options.obstacles):
             pass
@@ -71,20 +71,20 @@ class RebuildProvider(ExistingProvider):
         begin = start.rebuild if cut else start.again
         with begin(self._described, replace(self._consent, resume=True), self._options.listener) as work:
             if cut and cut.begun("procedure") and not self._consent.resume:
-                raise work.explained(Problem("the procedure has run, and is not repeated unasked", ""))
+                raise work.explained(Problem("the procedure has already run and is only repeated on request", ""))
             work.build, work.thorough = self._options.build, True
             phases = [phase.name for phase in work.construction]
-            self._made = [Built(name, phases[:number]) for number, name in enumerate(phases)]
+            self._built_units = [Built(name, phases[:number]) for number, name in enumerate(phases)]
             try:
                 # A destroy that failed is not completed here: the owner has to see why.
                 work.go(work.construction, after=work.destruction if cut else ())
             finally:
-                self._made += [Built(address) for address in sorted(work.planned)]
+                self._built_units += [Built(address) for address in sorted(work.planned)]
         return self.attach()
 
     def units(self) -> Sequence[Built]:
-        """What the last build of this provider had to do."""
-        return self._made
+        """Return the phases and resources of this provider's last build."""
+        return self._built_units
 
     def persistent_layers(self) -> dict[str, str]:
         """The fingerprint of the state of each persistent layer."""
@@ -97,5 +97,5 @@ class RebuildProvider(ExistingProvider):
         return {layer.name: layer.state().digest[:16] for layer in kept}
 
     def residue(self) -> Residue:
-        """What is left of the ephemeral layers."""
+        """Return the resources that remain of the ephemeral layers."""
         return Residue(run.residue(Site.of(self.inventory)))

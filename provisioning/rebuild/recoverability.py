@@ -1,4 +1,4 @@
-"""The part of a plan that says whether the data can be restored, and how that has become worse since."""
+"""Assesses whether the cluster's data can be restored, and detects regressions since the plan was made."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The phases of a rebuild. Each is recorded, and a rebuild that was cut continues at the first one that is not over."""
+"""The phases of a rebuild. Each is journaled, so an interrupted rebuild resumes at the first unfinished phase."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _SLOWER = 1.5
 
 @dataclass(frozen=True, slots=True)
 class Phase:
-    """One phase. work: does it and returns a short summary. over: observes whether nothing is left to do."""
+    """A rebuild phase. work: runs the phase and returns a summary. over: checks whether it is already complete."""
 
     name: str
     layer: str
@@ -47,10 +47,11 @@ class Phase:
 
 @dataclass(slots=True)
 class Run:
-    """One rebuild, by what the owner agreed to.
+    """The execution of a confirmed rebuild.
 
-    grace: seconds for an interrupted tool to save its state. asked: as `Consent.procedure`. file: of the inventory.
-    thorough: after a failure that leaves the cluster in place, do the other phases, and raise at the end.
+    grace: seconds for an interrupted tool to save its state. asked: see `Consent.procedure`. file: the inventory
+    file.
+    thorough: after a failure that leaves the cluster running, run the remaining phases and raise at the end.
     """
 
     site: Site
@@ -67,7 +68,7 @@ class Run:
 
     @property
     def destruction(self) -> tuple[Phase, ...]:
-        """The phases after which only the persistent layers are left."""
+        """The phases that destroy everything except the persistent layers."""
         layers = [
             Phase(f"destroy {layer.name}", layer.name, partial(self._destroy, layer), self._empty(layer))
             for layer in self.site.doomed
@@ -78,7 +79,7 @@ class Run:
 
     @property
     def construction(self) -> tuple[Phase, ...]:
-        """The phases after which the cluster is there again."""
+        """The phases that recreate and verify the cluster."""
         return (
             Phase("procedure", LAYER, self._procedure),
             Phase("converge", LAYER, self._converge),
@@ -88,11 +89,11 @@ class Run:
         )
 
     def go(self, phases: Sequence[Phase], *, after: Sequence[Phase] = ()) -> None:
-        """Do the phases that are not over. after: phases that must be.
+        """Run the unfinished phases. after: phases that must already be complete.
 
         Raises:
-            Problem: one failed; or a persistent layer has changed, which stops everything. It has the state of the
-                cluster, and the command that goes on.
+            Problem: a phase failed, or a persistent layer changed. The message includes the cluster's state and
+                the command to continue with.
 
         """
         try:
@@ -101,7 +102,7 @@ class Run:
             raise self.explained(problem) from problem
 
     def explained(self, problem: Problem | CannotObserve) -> Problem:
-        """Return a problem with the state of the cluster, and the command that goes on."""
+        """Add the cluster's state and the command to continue with to a problem."""
         return onward.explained(problem, self.site, self.journal, self.file)
 
     def _go(self, phases: Sequence[Phase], after: Sequence[Phase]) -> None:
@@ -146,7 +147,7 @@ class Run:
         self.journal.write("begins", phase=phase.name)
         outcome, detail = Outcome.FAILED, "interrupted"
         try:
-            detail = "it was over" if phase.over() else phase.work()
+            detail = "already complete" if phase.over() else phase.work()
             self.site.intact(self.agreement.content["kept"])
             outcome = Outcome.READY
         except (Problem, CannotObserve) as problem:
@@ -205,7 +206,7 @@ class Run:
         return [*subjects, *warnings]
 
     def _procedure(self) -> str:
-        """Run it, unless it has run: a second apply may harm the nodes that the first one has made."""
+        """Run the procedure unless it has already run: a second apply may damage the nodes from the first."""
         before, asked, self.asked = procedure.last(self.site, self.journal), self.asked, None
         if asked == "skip":
             self._follow_upstream()
@@ -252,7 +253,7 @@ class Run:
         return f'set identity = "{identity}" in [cluster]'
 
     def _services(self) -> str:
-        """A procedure may end as soon as Flux is installed."""
+        """Wait for the workloads, because the procedure may exit as soon as Flux is installed."""
 
         def waiting(expected: str, observed: object, elapsed: float, within: float) -> None:
             self.listener.waiting(Wait(LAYER, "services", expected, observed, elapsed, within))
@@ -262,7 +263,7 @@ class Run:
         return live.settled(self.site.inventory, self.site.rebuild.deadline, waiting)
 
     def _again(self) -> str:
-        """A layer that was just built needs no change."""
+        """Check that a second plan of the rebuilt layers has no changes."""
         wrong: list[str] = []
         changes = False
         for layer in reversed(self.site.doomed):
@@ -275,9 +276,9 @@ class Run:
         if wrong:
             raise Problem(
                 f"a second run would change {', '.join(wrong)}",
-                "correct the layers; what every plan changes belongs into `volatile`",
+                "correct the layers, and add resources that change in every plan to `volatile`",
             )
-        return "only what is volatile would change" if changes else "no layer would change"
+        return "only volatile resources would change" if changes else "no layer would change"
 
     def _judge(self) -> str:
         planted = self.journal.last("sentinels") or {"planted": {}}
@@ -285,7 +286,7 @@ class Run:
             self.site.rebuild, planted["planted"], self.site.guard(self.journal).protect
         ):
             raise Problem(
-                f"these sentinels did not survive: {', '.join(lost)}", "restore the backup, and correct it"
+                f"these sentinels did not survive: {', '.join(lost)}", "restore the data, and fix its backup"
             )
         slower = [
             f"{name} took {seconds:.0f} s, usually {usual:.0f} s"
@@ -296,7 +297,7 @@ class Run:
 
 
 def residue(site: Site, journal: Journal | None = None) -> tuple[str, ...]:
-    """What a destroy has left of the ephemeral layers."""
+    """Describe the resources of the ephemeral layers that remain after a destroy."""
     return (
         *(teardown.answering(site) if site.by_commands else ()),
         *(f"the kubelet of {node} still answers" for node in _answering(site)),
@@ -309,7 +310,7 @@ def _answering(site: Site) -> list[str]:
     try:
         return live.still_there(site.inventory)
     except CannotObserve:
-        # The way to the nodes may be gone with them. Then only the hypervisor can tell.
+        # The route to the nodes may have been destroyed too. Then only the hypervisor check can find them.
         if "machines" not in site.rebuild.residue:
             raise
         return []

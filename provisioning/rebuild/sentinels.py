@@ -1,6 +1,6 @@
-"""Data that must survive a rebuild, planted and read by the owner's commands; and what is left after a destroy.
+"""Runs the user's commands that write and read sentinels (data that must survive a rebuild) and find leftovers.
 
-variables: the environment of these commands; None: that of this process. A function provides it for each command.
+variables: the commands' environment, a function that provides it per command, or None to inherit it.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ def _read(sentinel: Sentinel, rebuild: Rebuild, variables: Variables) -> str:
 
 
 def residue(rebuild: Rebuild, variables: Variables = None) -> list[str]:
-    """What the owner's commands still find after the destroy, or could not look for."""
+    """Return the leftovers that the user's commands find after the destroy, and any command failures."""
     found: list[str] = []
     for name, command in rebuild.residue.items():
         done = _run(command, rebuild, variables)

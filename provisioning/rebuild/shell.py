@@ -1,4 +1,4 @@
-"""The environment in which the owner works, and whether the procedure can begin in it."""
+"""Loads the user's shell environment and checks that the procedure can start in it."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ USUAL = {
     ".mise.toml": ("mise", "exec", "--"),
     "devbox.json": ("devbox", "run", "--"),
 }
-"""What runs a command in a checkout's own environment, by the file that describes that."""
+"""Command prefixes that enter a checkout's environment, by the file that defines the environment."""
 _SECONDS = 1800
-"""Nix may have to fetch every program first."""
+"""A long timeout, because Nix may have to download every program first."""
 _MARK = b"\0variables\0"
-# What enters the environment may print a greeting first.
+# The marker skips any banner that the environment wrapper prints.
 _PRINT = ("sh", "-c", r"printf '\0variables\0'; exec env -0")
 
 
@@ -53,7 +53,7 @@ def variables(rebuild: Rebuild) -> dict[str, str]:
         why = f"did not end within {_SECONDS} s"
     except OSError as error:
         why = f"cannot start: {error.strerror}"
-    # What it printed may contain secrets.
+    # Omit the output, which may contain secrets.
     words = rebuild.spoken(rebuild.environment)
     raise Problem(f"`{words}` {why}", f"run `{words} true` in {rebuild.root}, or correct rebuild.environment")
 
@@ -74,7 +74,7 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
         how = f"was interrupted: {ended.stopped}" if ended.stopped else f"ended with {ended.code}"
         raise Problem(
             f"the check `{rebuild.spoken(rebuild.check)}` {how}",
-            f"read {log}; {_not_entered(rebuild, environment) or 'the procedure would stop likewise'}",
+            f"read {log}; {_not_entered(rebuild, environment) or 'the procedure would fail in the same way'}",
         )
 
 
@@ -93,7 +93,7 @@ def _unstartable(name: str, root: Path, environment: Mapping[str, str]) -> str:
 
 
 def remarks(rebuild: Rebuild, environment: Mapping[str, str]) -> list[str]:
-    """What the owner should know about the procedure, after `check` has passed."""
+    """Return notes about the procedure for the plan, after `check` has passed."""
     where = (
         f"by `{rebuild.spoken(rebuild.environment)}`"
         if rebuild.environment

@@ -1,4 +1,4 @@
-"""What a rebuild acts on, and every reason not to begin one."""
+"""The resources that a rebuild operates on, and its preflight checks."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.tool import Tool, environment
 
 _FREE = 2**30
-"""Bytes that must be free: a tool that cannot save its state forgets what it made."""
+"""Minimum free bytes. If Terraform cannot save its state, it loses track of the resources that it created."""
 _ERRORED = "errored.tfstate"
 
 
 @dataclass(frozen=True, slots=True)
 class Site:
-    """The inventory, its `[rebuild]`, and what that names on this machine."""
+    """The inventory's `[rebuild]` settings, resolved to local layers, tools and the checkout."""
 
     inventory: Inventory
     rebuild: Rebuild
@@ -39,12 +39,12 @@ class Site:
 
     @classmethod
     def of(cls, inventory: Inventory) -> Site:
-        """Find everything. Raises Problem; nothing is contacted."""
+        """Resolve the inventory's rebuild settings without contacting any server. Raises Problem."""
         rebuild = inventory.rebuild
         if rebuild is None:
-            raise Problem("the inventory has no [rebuild]", "write it: docs/rebuild.md")
+            raise Problem("the inventory has no [rebuild]", "add the section; see docs/rebuild.md")
         variables = shell.variables(rebuild)
-        if rebuild.destroy:  # it is never run, and need not exist
+        if rebuild.destroy:  # Terraform is never run, and need not exist
             tool = Tool(Path(rebuild.binary), environment(variables), streams=False)
         else:
             tool = Tool.find(rebuild.binary, variables)
@@ -68,7 +68,7 @@ class Site:
 
     @property
     def by_commands(self) -> bool:
-        """Whether a command destroys it. It then has no layers."""
+        """Whether this is a two-command rebuild, which has no layers."""
         return bool(self.rebuild.destroy)
 
     def guard(self, record: Journal | None = None) -> ClusterGuard:
@@ -82,7 +82,7 @@ class Site:
             yield replace(self.tool, environment=variables)
 
     def rules(self, layer: Layer) -> Rules:
-        """What a plan of this layer may delete."""
+        """Return the rules for this layer's destroy plan."""
         return Rules(layer.spec, self.rebuild.protected, states.held(self.layers), self.rebuild.machines)
 
     def resting(self) -> None:
@@ -103,7 +103,7 @@ class Site:
         """Return the fingerprints of the persistent layers.
 
         Raises:
-            Problem: one is empty, so that the procedure would make it anew; or it differs from `before`.
+            Problem: a layer is empty, so the procedure would recreate it, or a layer differs from `before`.
 
         """
         found: dict[str, dict[str, object]] = {}
@@ -112,7 +112,7 @@ class Site:
             if state.empty:
                 raise Problem(
                     f"the state of the persistent layer {layer.name} has no resources",
-                    f"restore {layer.state_file} from a backup: the procedure would make the layer anew",
+                    f"restore {layer.state_file} from a backup: the procedure would recreate the layer",
                 )
             if before is not None and (changes := state.changes(before[layer.name])):
                 raise Problem(
@@ -151,7 +151,7 @@ def _reasons(site: Site) -> Iterator[Problem]:
     for place in (site.rebuild.root, log.parent):
         if shutil.disk_usage(place).free < _FREE:
             yield Problem(
-                f"less than 1 GiB is free at {place}", "free some: states and plans are written there"
+                f"less than 1 GiB is free at {place}", "free up disk space: states and plans are written there"
             )
 
 

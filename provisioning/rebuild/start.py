@@ -1,4 +1,4 @@
-"""The only way to a rebuild: by the cluster's typed name, and by the hash of the plans that were read."""
+"""The only entry point to a rebuild. It requires the cluster's name and the hash of the reviewed plan."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def rebuild(
     """Yield a rebuild that may begin, or continue. agrees: asks the user, on a terminal.
 
     Raises:
-        Problem: it may not. Without `consent.plan`, the plans are made and listed, and nothing else is done.
+        Problem: the rebuild is not allowed. Without `consent.plan`, the plans are made and listed, and nothing else is done.
 
     """
     here = _named(inventory, consent)
@@ -88,7 +88,7 @@ def _refuse_another_way(here: Site) -> None:
 
 
 def _named(inventory: Inventory, consent: Consent) -> Site:
-    """Return what the inventory describes, if the user typed its name."""
+    """Return the rebuild's Site if the user confirmed the cluster's name."""
     name = inventory.cluster.name
     if consent.name != name:
         given = f"names {consent.name}" if consent.name else "is missing"
@@ -128,7 +128,7 @@ def _resumed(here: Site, consent: Consent, agrees: Agrees) -> Run:
         proposed = agreement.renew(here, cut)
         if not agrees(proposed):
             raise Refusal(
-                f"this is left to destroy of {here.name}:\n{proposed}",
+                f"resources left to destroy in {here.name}:\n{proposed}",
                 f"to agree, run:\n    {onward.command(here, consent.inventory, proposed.digest, '--resume')}",
             )
         digest = proposed.digest

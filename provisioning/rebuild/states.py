@@ -1,4 +1,4 @@
-"""The folders and the states of the layers, as their files are. Nothing here runs a command or writes.
+"""Reads the layers' Terraform state files, without running commands or writing anything.
 
 Only local states are read: https://opentofu.org/docs/language/settings/backends/local/.
 """
@@ -23,7 +23,7 @@ _VERSION = 4
 
 
 class Thing(NamedTuple):
-    """An object outside, as a state knows it: the type of its resource and its id."""
+    """An infrastructure object in a state, identified by resource type and ID."""
 
     type: str
     id: str
@@ -33,8 +33,8 @@ class Thing(NamedTuple):
 class State:
     """One state file. digest: SHA-256 of its bytes. prints: fingerprints of its outputs and resources, by name.
 
-    addresses: of the managed resources, without the index. things: their objects.
-    size: their number, with each instance. reads: whether it has a data source.
+    addresses: the managed resource addresses, without indexes. things: the managed objects.
+    size: the number of managed resource instances. reads: whether the state has a data source.
     """
 
     lineage: str
@@ -48,11 +48,11 @@ class State:
 
     @property
     def empty(self) -> bool:
-        """Whether it has no managed resource."""
+        """Whether the state has no managed resources."""
         return not self.addresses
 
     def changes(self, before: Mapping[str, Any]) -> list[str]:
-        """What differs from `recorded()` of an earlier state, by name; never a value."""
+        """Return the names, never the values, of the parts that differ from an earlier state's fingerprints."""
         now = self.recorded()
         found = [f"its {key}" for key in ("lineage", "serial") if now[key] != before[key]]
         names = sorted(self.prints.keys() | before["prints"].keys())
@@ -83,7 +83,7 @@ class Layer:
 
     @property
     def name(self) -> str:
-        """Its name in the inventory."""
+        """The layer's name in the inventory."""
         return self.spec.name
 
     def state(self) -> State:
@@ -96,7 +96,7 @@ class Layer:
         return self.state().reads if self.spec.refresh is None else self.spec.refresh
 
     def busy(self) -> bool:
-        """Whether a process holds the lock of the state. The file beside it with the lock's owner may be a remnant."""
+        """Whether a process holds the state lock. The lock info file is ignored because it may be stale."""
         try:
             with self.state_file.open("r+b") as file:
                 fcntl.lockf(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -120,7 +120,7 @@ def read(path: Path) -> State:
     try:
         return _state(json.loads(data), hashlib.sha256(data).hexdigest())
     except (AttributeError, KeyError, TypeError, ValueError) as error:
-        # Not the error itself, which may quote a secret.
+        # Omit the original error, which may quote a secret.
         raise Problem(
             f"{path} is not a plain state of version {_VERSION}",
             "repair it; encrypted states are not supported",
@@ -157,7 +157,7 @@ def _state(document: Mapping[str, Any], digest: str) -> State:
 
 
 def _print(value: str) -> str:
-    """Four bytes: enough to notice a change, and too few to find a value by trying."""
+    """Return a four-byte hash: enough to detect a change, too short to recover a value by brute force."""
     return hashlib.blake2s(value.encode(), digest_size=4, person=b"state").hexdigest()
 
 
@@ -221,7 +221,7 @@ def _same_file(one: Path, other: Path) -> bool:
 
 
 def held(layers: Iterable[Layer]) -> frozenset[Thing]:
-    """The objects that the persistent ones of these layers hold."""
+    """Return the objects managed by the persistent layers."""
     return frozenset(
         thing for layer in layers if layer.spec.lifecycle == "persistent" for thing in layer.state().things
     )

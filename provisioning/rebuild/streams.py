@@ -41,12 +41,12 @@ class Streams:
         return self.folder / "stream.jsonl"
 
     def forget(self) -> None:
-        """Do not count a stream that a procedure before this one has left; its file stays."""
+        """Ignore streams left by an earlier run of the procedure, but keep their files."""
         self.tick()
         self.taken.clear()
 
     def tick(self) -> int:
-        """Take a new stream; return the size of all of them."""
+        """Collect a new stream file, if any, and return the total size of all streams."""
         if self.into.exists():
             number = sum(1 for _ in self.folder.glob("stream-*.jsonl"))
             self.taken.append(self.into.rename(self.folder / f"stream-{number}.jsonl"))
@@ -54,7 +54,7 @@ class Streams:
 
 
 def messages(log: Path) -> Stream:
-    """The messages of a stream; other lines, and one that was cut, are left out."""
+    """Parse a stream's JSON messages, skipping other lines and truncated ones."""
     found: list[Mapping[str, Any]] = []
     with log.open(encoding="utf-8", errors="replace") as lines:
         for line in lines:
@@ -103,7 +103,7 @@ def errors(stream: Stream) -> list[str]:
 
 
 def failed_commands(stream: Stream) -> frozenset[str]:
-    """The addresses of the resources that only run commands, and one of these failed."""
+    """Return the addresses of command-only resources whose provisioner failed."""
     found = (message["hook"]["resource"] for message in stream if message["type"] == "provision_errored")
     return frozenset(each["addr"] for each in found if each["resource_type"] in _RUNS_ONLY_COMMANDS)
 

@@ -1,4 +1,4 @@
-"""Destroy a cluster by the owner's command. One consent runs it once, and only while the agreed cluster answers."""
+"""Runs the user's destroy command: once per confirmation, and only while the confirmed cluster is reachable."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str
         if ended.stopped:
             journal.write("interrupted", log=log.name, why=ended.stopped)
     if why := failure(journal):
-        raise Outdated(f"{why}; this consent does not run it again", "read that, and repair the cause")
+        raise Outdated(f"{why}; running it again requires a new confirmation", "read the log, and repair the cause")
     return "it ended with 0"
 
 
@@ -53,7 +53,7 @@ def may_run(journal: Journal, agreed: Agreement) -> bool:
 
 
 def failure(journal: Journal) -> str:
-    """How the last run of the command has failed, with its log; "" if it has ended with 0."""
+    """Describe the destroy command's last failure, with its log; return "" if it succeeded."""
     log = journal.folder / (journal.last(BEGUN) or {"log": "none"})["log"]
     interrupt, code = journal.last("interrupted"), commands.status(log)
     # A script may end with 0 after an interrupt.
@@ -65,26 +65,26 @@ def failure(journal: Journal) -> str:
 
 
 def await_silence(site: Site) -> None:
-    """A command may end while its machines still shut down. What answers after the wait is residue."""
+    """Wait until the old cluster stops responding, because machines may shut down after the command exits."""
     with suppress(NeverHappened, CannotObserve):
         eventually(
             lambda: [*answering(site), *live.still_there(site.inventory)],
             lambda left: not left,
-            expected="the old cluster is silent",
+            expected="the old cluster stops responding",
             timeouts=site.inventory.patience["node_ready"],
             abort_unseen=str,
         )
 
 
 def answering(site: Site) -> list[str]:
-    """What shows that the API server is still there."""
+    """Return evidence that the API server is still running."""
     if identity := live.identity(site.inventory):
         return [f"the API of the cluster {identity} still answers"]
     server = former_server(site.name)
     with suppress(CannotObserve):
         if live.api(site.inventory).server == server:
             return []
-    # The command has removed the kubeconfig, which says nothing of the cluster. No credential is sent.
+    # The kubeconfig is gone, but the cluster may still exist. Probe the old URL without credentials.
     answer = http.get(vantages.open_all(site.inventory)["workstation"], f"{server}/version", verify=False)
     is_there = isinstance(answer, http.Response) and answer.status in _OF_AN_API
     return ["the old cluster's API server still answers"] * is_there

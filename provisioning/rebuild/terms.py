@@ -1,4 +1,4 @@
-"""What the owner agrees to when there is no plan to read: one cluster, two commands, and the data that is lost."""
+"""The terms that a user confirms for a two-command rebuild: the cluster, the commands, and the data to be lost."""
 
 from __future__ import annotations
 
@@ -29,10 +29,11 @@ from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
 
 Terms = Mapping[str, Any]
-"""The content of an agreement. destroys: it allows the destroy command. commands, states: fingerprints, with the salt.
+"""The content of an agreement.
 
-uids: of the claims. saved: the data with a backup that does not go with the cluster. nodes: their number.
-delivered: what Flux or Argo CD has applied.
+destroys: the destroy command is allowed. commands, states: salted fingerprints. uids: the PVC UIDs.
+saved: the data with a backup outside the cluster. nodes: the node count.
+delivered: the resources that Flux or Argo CD has applied.
 """
 
 
@@ -44,7 +45,7 @@ def now(site: Site, identity: str, salt: str = "") -> Terms:
         snapshot = recoverability.take_snapshot(site.inventory)
         needed = dependencies.of(site, snapshot, states)
     except CannotObserve as error:
-        raise Problem(str(error), "repair the cluster first: what lives in it is not known") from error
+        raise Problem(str(error), "repair the cluster first: its contents cannot be listed") from error
     if reasons := [*dependencies.problems(site, needed)]:
         raise Refusal(reasons[0].says, "\n".join([reasons[0].change, *map(str, reasons[1:])]))
     claims = snapshot.of("PersistentVolumeClaim")
@@ -75,7 +76,7 @@ def now(site: Site, identity: str, salt: str = "") -> Terms:
 
 
 def without_destroy(site: Site, journal: Journal) -> Terms:
-    """Return the terms on which a rebuild goes on whose cluster is no longer there to be destroyed."""
+    """Return the terms for resuming a rebuild whose old cluster no longer exists."""
     before = {key: value for key, value in agreement.of(journal).content.items() if key not in HEADINGS}
     said = ["the command is NOT RUN AGAIN"]
     if not journal.begun("procedure") and (why := teardown.failure(journal)):
@@ -101,7 +102,7 @@ def still_true(agreed: Agreement, present: Terms) -> None:
 
 
 def _of_commands(site: Site, salt: str) -> dict[str, Any]:
-    """The salt hides the arguments, and gives each plan a hash of its own."""
+    """Return the entries about the commands. The salt hides their arguments and makes each plan's hash unique."""
     return {
         "salt": salt,
         "commands": commands.fingerprint(site, salt),

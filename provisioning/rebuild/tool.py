@@ -1,4 +1,4 @@
-"""OpenTofu or Terraform: plans in a private folder, and plans that are applied exactly as they were judged."""
+"""Runs OpenTofu or Terraform. Plans are stored privately and applied exactly as they were validated."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.watch import Ended, Limits
 
 MISLEADING = ("TF_CLI_ARGS", "TF_WORKSPACE", "TF_DATA_DIR", "TF_FORCE_LOCAL_BACKEND", "TF_REATTACH_PROVIDERS")
-"""Variables, or their beginnings, by which a command acts on other things than its arguments say."""
+"""Prefixes of environment variables that redirect Terraform to other arguments, workspaces or states."""
 _UNWANTED = ("TF_LOG", "GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE")
 _PLAN_SECONDS = 1800
 _CHANGES = 2
@@ -54,7 +54,7 @@ def environment(given: Mapping[str, str]) -> dict[str, str]:
 
 @dataclass(frozen=True, slots=True)
 class Tool:
-    """One program, by its absolute path, with its environment."""
+    """The Terraform or OpenTofu executable, by absolute path, and its environment."""
 
     program: Path
     environment: Mapping[str, str]
@@ -159,13 +159,13 @@ def _ephemeral(layer: Layer) -> None:
 
 
 def _failed(program: str, verb: str, folder: Path) -> Problem:
-    # What it printed may contain secrets.
+    # Omit the output, which may contain secrets.
     return Problem(f"`{program} {verb}` failed in {folder}", "run it there to see why, and repair the layer")
 
 
 @dataclass(frozen=True, slots=True)
 class Sealed:
-    """A copy of a plan in memory that cannot be changed: what is applied is what was judged."""
+    """An immutable in-memory copy of a plan, which ensures that the validated plan is the one applied."""
 
     descriptor: int
     digest: str
@@ -199,7 +199,7 @@ def _in_memory(data: bytes) -> int:
 
 
 def _nameless(data: bytes, folder: Path) -> int:
-    """A copy beside the plan that has no name and is open only for reading. The tool cannot read a plan from a pipe."""
+    """Open a read-only, unlinked copy of a plan. Terraform cannot read a plan from a pipe."""
     with tempfile.NamedTemporaryFile(dir=folder) as file:
         descriptor = os.open(file.name, os.O_RDONLY)
         file.write(data)

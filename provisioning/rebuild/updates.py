@@ -1,4 +1,4 @@
-"""What an update in place takes from a machine or a disk. Only the names of attributes leave this module."""
+"""Detects data loss from in-place updates of machines and disks. Results contain only attribute names."""
 
 from __future__ import annotations
 
@@ -23,7 +23,10 @@ _SYSTEMS = ("image", "image_id", "image_name", "operating_system", "os", "os_id"
 
 @dataclass(frozen=True, slots=True)
 class Harm:
-    """action: such as "loses a disk". judged: False if the plan does not show whether it happens."""
+    """A destructive effect of an update.
+
+    action: such as "loses a disk". judged: False if the plan leaves it uncertain.
+    """
 
     action: str
     why: str
@@ -31,7 +34,7 @@ class Harm:
 
 
 def harms(change: JsonObject) -> Iterator[Harm]:
-    """Yield what the change of a valuable resource destroys, or may."""
+    """Yield the certain and possible losses from updating a valuable resource."""
     before, after, unknown = (table(change.get(key)) for key in ("before", "after", "after_unknown"))
     yield from _within(before, after, unknown, "")
     for name in _SYSTEMS:
@@ -70,7 +73,7 @@ def _of_disks(before: object, after: object, unknown: object, path: str) -> Iter
 
 
 def _compared(old: list[JsonObject], new: list[JsonObject], path: str) -> Iterator[Harm]:
-    """Disks are matched by their place, where all have one; else by their order."""
+    """Compare disks, matching them by slot if all have one, and otherwise by order."""
     place = next((name for name in _PLACES if all(each.get(name) is not None for each in (*old, *new))), "")
     later = {str(each.get(place, number)): each for number, each in enumerate(new)}
     for number, disk in enumerate(old):
@@ -100,7 +103,7 @@ def _shrunk(before: JsonObject, after: JsonObject) -> str:
 
 
 def _sizes(attributes: JsonObject) -> dict[str, float]:
-    """In gigabytes, as a number without a unit mostly is."""
+    """Return the size attributes in gigabytes, the usual unit of a plain number."""
     found = {name: _SIZE.fullmatch(str(attributes.get(name))) for name in _SIZES}
     return {
         name: float(size[1]) * 1024.0 ** ("KMGT".index(size[2].upper() or "G") - 2)

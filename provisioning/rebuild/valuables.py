@@ -1,7 +1,7 @@
-"""Which resources of Terraform are machines, disks, databases and keys, whatever their provider.
+"""Classifies Terraform resources of any provider as machines, disks, databases or keys.
 
-A type is named PROVIDER_QUALIFIERS_NOUN, so its last noun says what it is: `hcloud_server` is a machine, and
-`hcloud_server_network` is none. Where the name says nothing, the attributes do.
+Types are named PROVIDER_QUALIFIERS_NOUN, so the last word decides: `hcloud_server` is a machine, but
+`hcloud_server_network` is not. If the name is inconclusive, the attributes decide.
 """
 
 from __future__ import annotations
@@ -30,13 +30,13 @@ _ENDINGS = {
         DISK: "file_system storage_account storage_box volume_claim",
         DATABASE: "dynamodb_table",
         KEY: "age_secret_key key_ring key_vault random_bytes vault_mount",
-        # Made anew from the configuration without a loss: public halves, entries and installation media.
+        # These can be recreated from the configuration without loss: public keys, records and installation media.
         "": "cloudinit_disk cloud_init_disk deploy_key gpg_key pre_auth_key public_key ssh_key tailnet_key "
         "dns_server tailscale_device_key consul_node netbox_device netbox_virtual_machine",
     }.items()
     for ending in endings.split()
 }
-"""Endings of several words, which go before the noun."""
+"""Multi-word suffixes, which take precedence over the last word."""
 _VERSION = re.compile(r"(?:_v?\d+|_beta\d*)+$|(?<=_vm)\d+$")
 _PROCESSORS = frozenset({"cores", "cpu", "cpus", "num_cpus", "vcpu", "vcpus"})
 _MEMORY = frozenset({"memory", "memory_mb", "memory_size", "ram"})
@@ -66,7 +66,7 @@ def without_version(resource_type: str) -> str:
 
 
 def is_replaceable(name: str) -> bool:
-    """Whether a type is named like a valuable, and is known to be none."""
+    """Whether a type's name suggests a valuable resource although it can be recreated without loss."""
     return any(f"_{name}".endswith(f"_{ending}") for ending, found in _ENDINGS.items() if not found)
 
 

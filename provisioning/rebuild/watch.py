@@ -1,6 +1,6 @@
-"""Run a long command of the owner: it gets at most one interrupt, is never killed, and survives this process.
+"""Supervises a long user command, which is interrupted at most once, is never killed, and outlives this process.
 
-A tool that is killed while it applies a plan leaves objects that its state does not know.
+Killing Terraform during an apply leaves objects that are missing from its state.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ PRIVATE = 0o600
 
 @dataclass(frozen=True, slots=True)
 class Limits:
-    """In seconds. grace: the time in which an interrupted command can save its state; never less than 15 minutes."""
+    """Time limits in seconds. grace: the time for an interrupted command to save its state; at least 15 minutes."""
 
     deadline: float
     silence: float
@@ -67,7 +67,7 @@ def run(
 
     started: receives the number of its process group. tick: called about 20 times a second; a changed result is a sign
     of life, as new output is. files: descriptors that the command inherits. Ctrl-C and SIGTERM interrupt the command
-    once, and the others have no effect until it has ended.
+    once, and further signals have no effect until it has ended.
 
     Raises:
         Problem: it cannot start.
@@ -155,7 +155,7 @@ def private(path: Path) -> Generator[int]:
 
 
 def boot() -> str:
-    """What tells this boot of the machine from the others; "" if nothing does."""
+    """Return the machine's boot ID; "" if it is unavailable."""
     try:
         return (_PROC / "sys/kernel/random/boot_id").read_text().strip()
     except OSError:
@@ -163,9 +163,9 @@ def boot() -> str:
 
 
 def alive(group: int) -> bool:
-    """Whether a process of this group runs. One that has ended and was not waited for does not (proc(5), `stat`)."""
+    """Whether a process group has a running process. Zombies do not count (proc(5), `stat`)."""
     if not _PROC.joinpath("self").exists():
-        # macOS refuses the signal to a group that has only such processes.
+        # macOS rejects signals to a group that contains only zombies.
         try:
             os.killpg(group, 0)
         except (ProcessLookupError, PermissionError):

@@ -1,4 +1,4 @@
-"""Whether a host goes with the cluster, by the cluster's objects, the inventory and this machine's resolver."""
+"""Determines whether a host is part of the cluster, using cluster objects, the inventory and local DNS."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _SECONDS = 10.0
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """Where something is. why: completes a sentence about it."""
+    """A location relative to the cluster. why: a predicate for messages, such as "is on this machine"."""
 
     side: Literal["inside", "doubt", "outside"]
     why: str
@@ -38,7 +38,7 @@ class Map:
     server: str
 
     def place(self, host: str, namespace: str = "") -> Place:
-        """namespace: of the pod that uses the name; "" for this machine."""
+        """Locate a host. namespace: the namespace of the pod that resolves the name; "" for this machine."""
         if not host:
             return Place("doubt", "has an address that cannot be read")
         service = service_named(self.snapshot, host, namespace)
@@ -77,7 +77,7 @@ class Map:
         return cache(_resolved)
 
     def this_machine(self) -> Place:
-        """It has the journal, the checkout and local states."""
+        """Locate this machine, which holds the journal, the checkout and local states."""
         for address, owner in self._own.items():
             if (found := _address(address)) and not found.is_loopback and _is_local(found):
                 return Place("doubt", f"has the address of {owner}")
@@ -85,7 +85,7 @@ class Map:
 
     @cached_property
     def _own(self) -> dict[str, str]:
-        """What each address leads to. The objects go before the inventory."""
+        """The cluster component behind each address. Cluster objects take precedence over the inventory."""
         vips = self.inventory.vips
         return {
             **{str(vip): "a virtual IP" for vip in (vips.api, vips.ingress, vips.dns) if vip},
@@ -133,7 +133,7 @@ def _address(text: str) -> IPv4Address | IPv6Address | None:
 
 
 def _is_local(address: IPv4Address | IPv6Address) -> bool:
-    """Only an address of this machine can be bound. No packet is sent."""
+    """Whether an address belongs to this machine, tested by binding to it. No packet is sent."""
     family = socket.AF_INET if isinstance(address, IPv4Address) else socket.AF_INET6
     try:
         with socket.socket(family, socket.SOCK_DGRAM) as unused:

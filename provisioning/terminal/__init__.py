@@ -1,1 +1,1 @@
-"""What a person sees of a long command: its stage, what it waits for, and the time left."""
+"""Progress output for long commands: the current stage, pending waits and the remaining time."""

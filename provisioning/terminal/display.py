@@ -25,7 +25,7 @@ _FORECAST = 2.0
 """Seconds between two forecasts: each simulates the rest of the run."""
 _FORECAST_IN_A_LOG = 15.0
 _STALE = 7.0
-"""A wait reports at least every five seconds; after so many without a report it is over."""
+"""Seconds without a report after which a wait counts as finished. Waits report at least every five seconds."""
 _LONGEST = 200
 
 
@@ -33,7 +33,7 @@ _LONGEST = 200
 class _Work:
     since: float
     begun: bool
-    """Whether its end will be reported; otherwise it is only known from its waits."""
+    """Whether the task's end will be reported; otherwise the task is only known from its wait reports."""
     detail: str = ""
     reported: float = 0.0
 
@@ -48,7 +48,7 @@ def is_watched(stream: TextIO) -> bool:
 
 
 def plain(text: str) -> str:
-    """The text with every character escaped that a terminal would obey, except for the ends of lines."""
+    """Escape all terminal control characters except newlines."""
     return "".join(each if each.isprintable() or each == "\n" else ascii(each)[1:-1] for each in text)
 
 
@@ -56,7 +56,7 @@ class Display:
     """Shows progress while its ``with`` block runs; safe for several threads, and silent if its reader is gone.
 
     stream: None prints nothing. live: redraw, if the stream is a terminal. details: the file that gets every line.
-    redact: applied to each text before it is cut, shown or stored. poll: called before each redraw, in a thread.
+    redact: applied to each text before it is truncated, shown or stored. poll: called before each redraw, in a thread.
     """
 
     def __init__(
@@ -100,7 +100,7 @@ class Display:
 
     @property
     def is_live(self) -> bool:
-        """Whether it redraws a terminal."""
+        """Whether the display redraws a terminal."""
         return self._screen is not None
 
     def stop_drawing(self) -> None:
@@ -111,7 +111,7 @@ class Display:
                 screen.close()
 
     def say(self, line: str, style: str = "") -> None:
-        """Print a line that stays. style: as rich names it."""
+        """Print a permanent line. style: a rich style name."""
         line = plain(self._redact(line))
         with self.lock:
             self._store(line)
@@ -128,31 +128,31 @@ class Display:
             self._store(plain(self._redact(line)))
 
     def stage(self, stage: Stage) -> None:
-        """Continue with a stage, and say so."""
+        """Start a stage and announce it."""
         with self.lock:
             self.outlook.begin(stage)
             self._left_at, self._printed_at = -math.inf, self._clock()
             self.say(str(self.status()), "bold")
 
     def begins(self, what: str) -> None:
-        """Show this as in progress until it ``ends``."""
+        """Show a task as in progress until ``ends`` is called."""
         with self.lock:
             self._work[what] = _Work(self._clock(), begun=True)
 
     def waits(self, what: str, detail: str, elapsed: float = 0.0) -> None:
-        """Show what this waits for now, and has waited for during so many seconds."""
+        """Show the condition that a task has been waiting on for ``elapsed`` seconds."""
         detail = self._in_one_line(detail)
         with self.lock:
             work = self._work.setdefault(what, _Work(self._clock() - elapsed, begun=False))
             work.detail, work.reported = detail, self._clock()
 
     def ends(self, what: str) -> None:
-        """No longer show this."""
+        """Remove a task from the display."""
         with self.lock:
             self._work.pop(what, None)
 
     def status(self) -> Status:
-        """The state now."""
+        """Return the current progress."""
         with self.lock:
             now, outlook = self._clock(), self.outlook
             elapsed = now - self._begun
@@ -206,7 +206,7 @@ class Display:
 
 
 def _summed_up(status: Status) -> str:
-    """The state in one line, with the oldest work; rather with work that says what it waits for."""
+    """Summarize the status in one line, with the oldest task; tasks with a wait detail are preferred."""
     line = f"  … {minutes(status.elapsed)} {status}"
     if row := min(status.rows, key=lambda each: not each.detail, default=None):
         line += f"; {row.what} ({minutes(row.seconds)}){f': {row.detail}' if row.detail else ''}"

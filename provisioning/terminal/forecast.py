@@ -1,7 +1,7 @@
-"""The time left of a command that passes through stages.
+"""Estimates the remaining time of a multi-stage command.
 
-A stage knows how long it is expected to take, and how much of that is still ahead. The time that its finished part
-really took gives the slowness of this machine now, which is applied to everything that is ahead.
+Each stage has an expected duration. The ratio of actual to expected time for finished work (the slowness) scales the
+estimate for all remaining work.
 """
 
 from __future__ import annotations
@@ -12,16 +12,16 @@ from dataclasses import dataclass, field
 from typing import Protocol
 
 _TRUST = 20.0
-"""The earlier slowness counts as much as so many seconds of observed computing."""
+"""The weight of the previous slowness estimate, in seconds of observed computation."""
 _FASTEST, _SLOWEST = 0.1, 20.0
 
 
 class Stage(Protocol):
-    """A part of a command. Its seconds are expected ones, at a slowness of 1."""
+    """A part of a command. Durations are expected seconds at a slowness of 1."""
 
     @property
     def name(self) -> str:
-        """What happens in it: "building the lab"."""
+        """The stage's description, such as "building the lab"."""
         ...
 
     @property
@@ -31,12 +31,12 @@ class Stage(Protocol):
 
     @property
     def expected(self) -> float:
-        """Seconds of all of it."""
+        """The expected total duration in seconds."""
         ...
 
     @property
     def count(self) -> str:
-        """How far it is: "3 of 74 units ready"; or nothing."""
+        """The progress text, such as "3 of 74 units ready"; may be empty."""
         ...
 
     def rest(self, elapsed: float, stretch: float) -> float:
@@ -45,7 +45,7 @@ class Stage(Protocol):
 
 
 def stretched(idle: float, slowness: float) -> float:
-    """By which factor work takes longer on a slower machine, if the share ``idle`` of it is waiting."""
+    """Return the slowdown factor for work of which the fraction ``idle`` is spent waiting."""
     return idle + (1 - idle) * slowness
 
 
@@ -59,13 +59,13 @@ class Span:
     count: str = ""
 
     def rest(self, elapsed: float, stretch: float) -> float:
-        """Its duration less the time that has passed."""
+        """Return the expected duration minus the elapsed time."""
         return max(self.expected - elapsed / stretch, 0.0)
 
 
 @dataclass(slots=True, eq=False)
 class Units:
-    """A build of units. ends: the second at which each was ready in an earlier build, and so its dependencies."""
+    """A stage that builds units. ends: the time at which each unit became ready in an earlier build."""
 
     name: str
     expected: float
@@ -82,11 +82,11 @@ class Units:
         return f"{len(self._ready)} of {self.total} units ready" if self.total else ""
 
     def ready(self, unit: str) -> None:
-        """A unit is ready."""
+        """Record that a unit is ready."""
         self._ready.add(unit)
 
     def rest(self, elapsed: float, stretch: float) -> float:
-        """The build is where the earlier one was with as many units ready, in whatever order they came."""
+        """Estimate the remaining time from when the earlier build had the same number of units ready."""
         marks = [0.0, *sorted(self.ends.values()), self.expected]
         number = len(self._ready & self.ends.keys())
         if number != self._counted:
@@ -116,7 +116,7 @@ class Outlook:
         return self._clock() - self._begun
 
     def begin(self, stage: Stage) -> None:
-        """Continue with this stage. If it was foreseen, those before it are over or left out."""
+        """Start a stage, and drop any planned stages before it."""
         if stage in self.ahead:
             del self.ahead[: self.ahead.index(stage) + 1]
         self.stage, self._begun, self._before = stage, self._clock(), self.slowness
@@ -136,7 +136,7 @@ class Outlook:
 
 
 def in_words(left: float) -> str:
-    """The time left, no more exact than it is."""
+    """Format the remaining time, rounded to reflect the estimate's precision."""
     if left >= 150:  # noqa: PLR2004 - below it, rounding to minutes is an error of more than a fifth
         return f"about {round(left / 60)} min left"
     if left < 60:  # noqa: PLR2004 - a minute

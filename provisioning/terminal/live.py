@@ -40,7 +40,7 @@ class Screen:
         )
 
     def draw(self, status: Status) -> None:
-        """Replace what was drawn."""
+        """Redraw the status area."""
         self._measure()
         if not self._live.is_started:
             self._live.start()
@@ -74,7 +74,7 @@ def picture(status: Status, width: int, height: int) -> RenderableType:
         _bar(status, width),
     ]
     room = max(min(_ROWS, height - 4), 0)
-    # What waits says more than what only runs.
+    # Prefer waiting tasks, which have more informative rows.
     shown = sorted(status.rows, key=lambda row: not row.detail)[:room]
     for row in (each for each in status.rows if each in shown):
         what = Text(row.what)

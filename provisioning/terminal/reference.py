@@ -21,13 +21,13 @@ FILE = Path(__file__).with_name("reference.json")
 
 @dataclass(frozen=True, slots=True)
 class Machine:
-    """The speed of a machine. probe: processor seconds of a fixed piece of work."""
+    """A machine's speed. probe: the CPU seconds for a fixed benchmark."""
 
     processors: int
     probe: float
 
     def slowness(self, other: Machine) -> float:
-        """How much longer this machine computes than the other. Not all work spreads over more processors."""
+        """Return this machine's slowdown relative to another. Work does not scale linearly with the CPU count."""
         return self.probe / other.probe * math.sqrt(other.processors / self.processors)
 
 
@@ -45,9 +45,10 @@ class Artifact:
 
 @dataclass(frozen=True, slots=True)
 class Reference:
-    """Seconds on ``machine``.
+    """Durations in seconds, measured on ``machine``.
 
-    units: from the start of the build until each is ready. commands: of what follows the artifacts, by make target.
+    units: the time from the start of the build until each unit is ready.
+    commands: the duration of each make target, excluding artifact builds.
     """
 
     machine: Machine
@@ -69,7 +70,7 @@ def load(file: Path = FILE) -> Reference:
 
 @functools.cache
 def this_machine() -> Machine:
-    """Measure this machine, in about 50 ms. By zlib, since builds of Python itself differ in speed by half."""
+    """Benchmark this machine in about 50 ms. Uses zlib because Python builds differ in speed by up to 50%."""
     text = hashlib.shake_128(b"").hexdigest(50_000).encode()
 
     def once() -> float:
@@ -78,7 +79,7 @@ def this_machine() -> Machine:
         return time.thread_time() - begun
 
     usable = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
-    # A coarse clock of processor time may show none at all.
+    # A coarse CPU clock may measure zero.
     return Machine(usable or 1, round(min(once() for _ in range(5)), 5) or load().machine.probe)
 
 

@@ -1,4 +1,4 @@
-"""What a display shows of a command at one moment."""
+"""A snapshot of a command's progress."""
 
 from __future__ import annotations
 
@@ -30,5 +30,5 @@ class Status:
 
 
 def minutes(seconds: float) -> str:
-    """``12:05``."""
+    """Format seconds as minutes and seconds, such as ``12:05``."""
     return "{}:{:02d}".format(*divmod(int(seconds), 60))

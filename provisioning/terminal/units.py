@@ -1,4 +1,4 @@
-"""A build of units on a display."""
+"""Shows the progress of a build's units."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ BUILDING = "building the lab"
 
 
 def stage(total: int, seconds: float | None = None) -> Units:
-    """The build of a lab of so many units from nothing, in so many seconds if not in those of the reference."""
+    """Return the stage for a fresh lab build of ``total`` units. seconds: overrides the reference duration."""
     known = reference.load()
     seconds = known.build if seconds is None else seconds
     return Units(
@@ -23,13 +23,13 @@ def stage(total: int, seconds: float | None = None) -> Units:
 
 
 def line(event: PhaseEvent) -> str:
-    """The outcome of a unit."""
+    """Format a unit's outcome as one line."""
     detail = f": {event.detail.strip().splitlines()[0]}" if event.detail.strip() else ""
     return f"  {f'{event.layer}/{event.unit}':<50} {event.outcome:<9} {event.seconds:6.1f} s{detail}"
 
 
 def awaited(expected: str, observed: object, within: float) -> str:
-    """What a wait is for."""
+    """Describe a wait: the expected condition, the time limit and the last observation."""
     limit = f" (at most {within:.0f} s)" if math.isfinite(within) else ""
     return f"{expected}{limit}; now: {describe(observed)}"
 
