@@ -20,7 +20,7 @@ def main(arguments: list[str] | None = None) -> int:
         parser, "--inventory", default=DEFAULT, help="inventory of the lab (default: inventories/lab.toml)"
     )
     commands = parser.add_subparsers(required=True, metavar="COMMAND")
-    for each in (
+    for handler in (
         lab.down,
         lab.kubeconfig,
         lab.labs,
@@ -31,11 +31,11 @@ def main(arguments: list[str] | None = None) -> int:
         lab.status,
         lab.up,
     ):
-        commands.add_parser(each.__name__, help=each.__doc__).set_defaults(handler=each)
+        commands.add_parser(handler.__name__, help=handler.__doc__).set_defaults(handler=handler)
     lab.add_layers(commands.choices["layers"])
     lab.add_shell(commands.choices["shell"])
-    given = parser.parse_args(arguments)
-    return formerly(given.handler, given)
+    args = parser.parse_args(arguments)
+    return formerly(args.handler, args)
 
 
 if __name__ == "__main__":

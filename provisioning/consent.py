@@ -71,11 +71,14 @@ def require_consent(
             f'if {target.identity} is its identity, set identity = "{target.identity}" in [cluster]',
         )
     try:
-        found = identify(target)
+        actual_identity = identify(target)
     except CannotObserve as error:
         raise Problem(f"the identity of {name} cannot be read: {error}", "repair its API first") from error
-    if found != pinned or found != target.identity:
+    if actual_identity != pinned or actual_identity != target.identity:
         raise Refusal(
-            f"{name_of(target.kubeconfig)} now leads to the cluster {found}, but consent was given for {pinned}",
+            (
+                f"{name_of(target.kubeconfig)} now leads to the cluster {actual_identity}, but consent was "
+                f"given for {pinned}"
+            ),
             "correct the kubeconfig; after a rebuild, update cluster.identity",
         )

@@ -45,7 +45,7 @@ POLITE = 10.0
 STARTS = Timeouts(within=60.0, every=1.0)
 """How long a start is retried while a server that it needs does not answer."""
 
-_LINES = 16
+_MAX_CAUSE_LINES = 16
 """The maximum number of lines of a cause in an error."""
 
 _THREAD = "unit "
@@ -113,8 +113,8 @@ class ProvisioningFailed(Problem):
 
     def __str__(self) -> str:
         lines = self.cause.splitlines() or [""]
-        if len(lines) > _LINES:
-            lines = [*lines[:_LINES], f"... and {len(lines) - _LINES} more lines"]
+        if len(lines) > _MAX_CAUSE_LINES:
+            lines = [*lines[:_MAX_CAUSE_LINES], f"... and {len(lines) - _MAX_CAUSE_LINES} more lines"]
         text = [f"{self.says}:", *(f"  {line[:200]}" for line in lines)]
         if self.log is not None:
             text.append(f"log: {self.log}")
@@ -125,7 +125,7 @@ class ProvisioningFailed(Problem):
         return "\n".join(text)
 
 
-class _Died(Exception):
+class _ProcessDied(Exception):
     """A supervised process died."""
 
 
@@ -133,7 +133,7 @@ class _Abandoned(Exception):
     """Another unit failed, or the user interrupted, while this unit was waiting."""
 
 
-class _Unsupplied(_Abandoned):
+class _ArtifactFailed(_Abandoned):
     """An artifact cannot be built; ``__cause__`` says why."""
 
 
@@ -168,11 +168,11 @@ def _check_timeouts(units: Iterable[Unit[Any]], table: Mapping[str, Timeouts]) -
     problems: list[str] = []
     for unit in units:
         if unit.gate is not None and unit.gate.timeouts not in table:
-            near = difflib.get_close_matches(unit.gate.timeouts, table, n=1)
-            meant = f" (did you mean '{near[0]}'?)" if near else ""
+            suggestions = difflib.get_close_matches(unit.gate.timeouts, table, n=1)
+            hint = f" (did you mean '{suggestions[0]}'?)" if suggestions else ""
             problems.append(
                 f"unit '{unit.name}' needs the timeouts '{unit.gate.timeouts}', "
-                f"which is missing in [timeouts] of the inventory{meant}"
+                f"which is missing in [timeouts] of the inventory{hint}"
             )
     if problems:
         raise PlanError(problems)
@@ -225,25 +225,25 @@ class _Build:
                 ready = sorted([*ready, *(self.units[name] for name in names.get_ready())], key=order)
                 while ready and len(self.running) < parallel:
                     self._launch(ready.pop(0))
-                self._rest(names.done)
+                self._collect_result(names.done)
         except BaseException:
-            self._come_to_rest(POLITE)
+            self._stop_and_join(POLITE)
             raise
-        self._come_to_rest()
+        self._stop_and_join()
         if self.failures:
             first = self.failures[0][1]
-            if isinstance(first, _Unsupplied) and first.__cause__:
+            if isinstance(first, _ArtifactFailed) and first.__cause__:
                 raise first.__cause__
-            raise self._failure() from first
+            raise self._build_error() from first
 
     def _launch(self, unit: Unit[Any]) -> None:
         self.running.add(unit.name)
         self.waiting_to_start.discard(unit.name)
         # A daemon, so that a start that hangs does not keep the process alive.
         self.done_events[unit.name] = threading.Event()
-        threading.Thread(target=self._live, args=(unit,), name=_THREAD + unit.name, daemon=True).start()
+        threading.Thread(target=self._run_unit, args=(unit,), name=_THREAD + unit.name, daemon=True).start()
 
-    def _come_to_rest(self, within: float | None = None) -> None:
+    def _stop_and_join(self, within: float | None = None) -> None:
         """Stop all waits, and join the unit threads for at most ``within`` seconds.
 
         This waits on events instead of the result queue, because an interrupt can lose a result that was just
@@ -251,12 +251,12 @@ class _Build:
         """
         self.stopping.set()
         until = None if within is None else self.clock.now() + within
-        for over in self.done_events.values():
-            over.wait(None if until is None else max(0.0, until - self.clock.now()))
+        for done_event in self.done_events.values():
+            done_event.wait(None if until is None else max(0.0, until - self.clock.now()))
         while not self.ended.empty():
-            self._rest(lambda _name: None)
+            self._collect_result(lambda _name: None)
 
-    def _rest(self, done: Callable[[str], None]) -> None:
+    def _collect_result(self, done: Callable[[str], None]) -> None:
         """Wait until one unit has ended."""
         unit, failure = self.ended.get()
         self.running.discard(unit.name)
@@ -265,11 +265,11 @@ class _Build:
         elif unit.optional and isinstance(failure, Exception) and not isinstance(failure, _Abandoned):
             self.failed_optional.add(unit.name)
             done(unit.name)
-        elif isinstance(failure, _Unsupplied) or not isinstance(failure, _Abandoned):
+        elif isinstance(failure, _ArtifactFailed) or not isinstance(failure, _Abandoned):
             self.failures.append((unit, failure))
             self.stopping.set()
 
-    def _live(self, unit: Unit[Any]) -> None:
+    def _run_unit(self, unit: Unit[Any]) -> None:
         """Run one unit, in a thread of its own, and always report its end."""
         started, begin, layer = time.time(), self.clock.now(), str(unit.layer)
         failure: BaseException | None = None
@@ -278,11 +278,11 @@ class _Build:
             waited = self._await_artifacts(unit)
             started, begin = time.time(), self.clock.now()
             detail = "; ".join(filter(None, (self._start(unit), waited)))
-            self._pass(unit, unit.gate)
+            self._wait_for_gate(unit, unit.gate)
         except _Abandoned as abandoned:
             failure, outcome = abandoned, Outcome.ABANDONED
         except BaseException as error:  # noqa: BLE001 - raised again in the thread that called converge
-            failure, outcome, detail = error, Outcome.FAILED, _text(error)
+            failure, outcome, detail = error, Outcome.FAILED, _format_error(error)
         event = PhaseEvent(self.build, layer, unit.name, started, self.clock.now() - begin, outcome, detail)
         try:
             with self.reporting:
@@ -303,7 +303,7 @@ class _Build:
             with self.reporting:
                 self.listener.waiting(Wait(str(unit.layer), unit.name, expected, seen, elapsed, math.inf))
 
-        while missing := self._missing(unit):
+        while missing := self._list_missing_artifacts(unit):
             if self.stopping.is_set():
                 raise _Abandoned
             if reported is None or self.clock.now() - reported >= REPEAT:
@@ -314,34 +314,34 @@ class _Build:
         report(())
         return f"started after {self.clock.now() - begin:.0f} s of waiting for {', '.join(unit.artifacts)}"
 
-    def _missing(self, unit: Unit[Any]) -> Sequence[str]:
+    def _list_missing_artifacts(self, unit: Unit[Any]) -> Sequence[str]:
         try:
             return self.lacking(unit.artifacts)
         except Exception as error:
-            raise _Unsupplied from error
+            raise _ArtifactFailed from error
 
     def _start(self, unit: Unit[Any]) -> str:
         """Run the unit's start; retry while a server that it needs does not answer."""
-        if lost := self.failed_optional.intersection(unit.needs):
-            raise Problem(f"it needs {', '.join(sorted(lost))}", "correct that first")
+        if failed_needs := self.failed_optional.intersection(unit.needs):
+            raise Problem(f"it needs {', '.join(sorted(failed_needs))}", "correct that first")
         return eventually(
-            lambda: self._asked(unit, lambda: unit.start(self.context) or ""),
+            lambda: self._call_unless_stopping(unit, lambda: unit.start(self.context) or ""),
             lambda _: True,
             expected=f"the servers that {unit.name} needs answer",
             timeouts=STARTS,
             clock=self.clock,
         )
 
-    def _asked(self, unit: Unit[Any], ask: Callable[[], T]) -> T:
+    def _call_unless_stopping(self, unit: Unit[Any], action: Callable[[], T]) -> T:
         """Return the result of ``start``. A failed connection becomes CannotObserve, so that it is retried."""
         if self.stopping.is_set():
             raise _Abandoned
         try:
-            return ask()
+            return action()
         except ConnectionError as error:
             raise CannotObserve(f"the server that {unit.name} needs", "this machine", str(error)) from error
 
-    def _pass(self, unit: Unit[Any], gate: Gate[Any] | None) -> None:
+    def _wait_for_gate(self, unit: Unit[Any], gate: Gate[Any] | None) -> None:
         if gate is None:
             return
 
@@ -357,10 +357,10 @@ class _Build:
         if timeouts.hold and unit.start is nothing:
             # Skip the hold time if the unit changes nothing and its gate is already satisfied.
             with contextlib.suppress(CannotObserve):
-                if gate.until(self._asked(unit, observe)):
+                if gate.until(self._call_unless_stopping(unit, observe)):
                     return
         eventually(
-            lambda: self._asked(unit, observe),
+            lambda: self._call_unless_stopping(unit, observe),
             gate.until,
             expected=gate.expected,
             timeouts=timeouts,
@@ -377,14 +377,14 @@ class _Build:
             self.last_process_check = self.clock.now()
             dead = self.context.alive()
         if dead:
-            raise _Died("\n".join(dead))
+            raise _ProcessDied("\n".join(dead))
 
-    def _failure(self) -> ProvisioningFailed:
+    def _build_error(self) -> ProvisioningFailed:
         unit, error = self.failures[0]
         report = error.story if isinstance(error, NeverHappened | NeverObserved) else None
         return ProvisioningFailed(
             unit,
-            _text(error),
+            _format_error(error),
             last=report.history[-1].value if report else None,
             overload=report.overload if report else None,
             log=self.context.log(unit.name),
@@ -393,9 +393,9 @@ class _Build:
         )
 
 
-def _text(error: BaseException) -> str:
+def _format_error(error: BaseException) -> str:
     """The error as text: our own errors by their message, others with their type."""
-    if isinstance(error, _Died):
+    if isinstance(error, _ProcessDied):
         return f"died while the unit was starting: {error}"
     if isinstance(error, NeverHappened | CannotObserve | Problem):
         return str(error)

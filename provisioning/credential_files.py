@@ -23,14 +23,14 @@ def file(inventory: Inventory, api: Api, name: str, stack: ExitStack) -> Path:
         CannotObserve: it cannot be read.
 
     """
-    kept = inventory.credentials[name].file
+    configured_file = inventory.credentials[name].file
     try:
         secret = credentials.secret(inventory, name, partial(credentials.read_secret, api))
     except Problem as problem:
-        what = f"anything that needs the credential {name}"
-        raise CannotObserve(what, api.vantage.name, str(problem)) from problem
-    if kept:
-        return kept
-    made = memory.File(name, printed.content(secret.reveal()))
-    stack.callback(made.close)
-    return made.path
+        subject = f"anything that needs the credential {name}"
+        raise CannotObserve(subject, api.vantage.name, str(problem)) from problem
+    if configured_file:
+        return configured_file
+    memory_file = memory.File(name, printed.content(secret.reveal()))
+    stack.callback(memory_file.close)
+    return memory_file.path

@@ -35,8 +35,8 @@ def secret(inventory: Inventory, name: str, read_secret: ReadSecret) -> Secret:
             empty.
 
     """
-    credential = _named(inventory, name)
-    value = _value(credential, name, read_secret)
+    credential = _get_credential(inventory, name)
+    value = _read_value(credential, name, read_secret)
     if not value:
         raise Problem(
             f"the credential '{name}' is empty", f"add the value where credentials.{name} points to"
@@ -46,8 +46,10 @@ def secret(inventory: Inventory, name: str, read_secret: ReadSecret) -> Secret:
 
 def read_secret(api: Api, namespace: str, name: str) -> dict[str, str]:
     """Return the decoded keys of a Kubernetes Secret, none if it does not exist. Raises CannotObserve as `Api.get`."""
-    found = api.get(f"the Secret {namespace}/{name}", f"/api/v1/namespaces/{namespace}/secrets/{name}") or {}
-    return {key: b64decode(value).decode() for key, value in part(found, "data").items()}
+    manifest = (
+        api.get(f"the Secret {namespace}/{name}", f"/api/v1/namespaces/{namespace}/secrets/{name}") or {}
+    )
+    return {key: b64decode(value).decode() for key, value in part(manifest, "data").items()}
 
 
 def access(inventory: Inventory, *, server: str = "") -> Kubeconfig:
@@ -58,18 +60,18 @@ def access(inventory: Inventory, *, server: str = "") -> Kubeconfig:
             used by default, does not match `cluster.name`.
 
     """
-    found = find(_kubeconfigs(inventory), inventory.cluster.context, server=server)
+    context = find(_find_kubeconfig_files(inventory), inventory.cluster.context, server=server)
     name = inventory.cluster.name
-    if not (inventory.names_cluster or name in {UNNAMED, found.cluster_name, found.context}):
+    if not (inventory.names_cluster or name in {UNNAMED, context.cluster_name, context.context}):
         raise Refusal(
-            f"the inventory describes the cluster {name}, but the current context is {found.context}",
+            f"the inventory describes the cluster {name}, but the current context is {context.context}",
             "set cluster.context in the inventory",
         )
     try:
-        labs.Guard(found).admit(vantages.opened("workstation", inventory.vantages["workstation"]))
+        labs.Guard(context).admit(vantages.opened("workstation", inventory.vantages["workstation"]))
     except labs.OutsideTheLab as outside:
         raise Refusal(outside.because, outside.change) from None
-    return found
+    return context
 
 
 def refuse_outside_its_lab(inventory: Inventory) -> None:
@@ -91,11 +93,11 @@ def kubeconfig(inventory: Inventory) -> Path:
         Problem: the file does not exist, or is not a kubeconfig.
 
     """
-    found = _kubeconfigs(inventory)
-    if found[1:] or inventory.cluster.context or inventory.cluster.kubeconfig is None:
+    paths = _find_kubeconfig_files(inventory)
+    if paths[1:] or inventory.cluster.context or inventory.cluster.kubeconfig is None:
         return access(inventory).path
-    learn(found[0])
-    return found[0]
+    learn(paths[0])
+    return paths[0]
 
 
 def directed(inventory: Inventory, file: Path | str | None = None, context: str | None = None) -> Inventory:
@@ -113,12 +115,12 @@ def _with_name(inventory: Inventory) -> Inventory:
     """Take the cluster name from the kubeconfig if the inventory has none."""
     if inventory.cluster.name == UNNAMED:
         with suppress(Problem):  # whoever needs the cluster reports it
-            name = find(_kubeconfigs(inventory), inventory.cluster.context).cluster_name
+            name = find(_find_kubeconfig_files(inventory), inventory.cluster.context).cluster_name
             return replace(inventory, cluster=replace(inventory.cluster, name=name))
     return inventory
 
 
-def _kubeconfigs(inventory: Inventory) -> tuple[Path, ...]:
+def _find_kubeconfig_files(inventory: Inventory) -> tuple[Path, ...]:
     name = inventory.cluster.kubeconfig
     if name is None:
         if inventory.cluster.context or inventory.cluster.provider != "lab":
@@ -126,13 +128,13 @@ def _kubeconfigs(inventory: Inventory) -> tuple[Path, ...]:
         raise Problem(
             "the inventory names no kubeconfig", "set cluster.kubeconfig to a name from [credentials]"
         )
-    credential = _named(inventory, name)
+    credential = _get_credential(inventory, name)
     if credential.environment == VARIABLE and inventory.cluster.context:
         return files()
     if credential.environment is not None:
-        return files(_variable(credential.environment, name), f"${credential.environment}")
+        return files(_read_variable(credential.environment, name), f"${credential.environment}")
     if credential.command is not None:
-        return (memory.kept(name, _printed(credential.command, name).encode()),)
+        return (memory.kept(name, _run_credential_command(credential.command, name).encode()),)
     if credential.file is None:
         raise Problem(
             "the kubeconfig is stored in the cluster that it opens",
@@ -141,21 +143,21 @@ def _kubeconfigs(inventory: Inventory) -> tuple[Path, ...]:
     return files(credential.file, f"credentials.{name}")
 
 
-def _named(inventory: Inventory, name: str) -> Credential:
+def _get_credential(inventory: Inventory, name: str) -> Credential:
     if name in inventory.credentials:
         return inventory.credentials[name]
     known = ", ".join(inventory.credentials) or "none"
     raise Problem(f"the inventory has no credential '{name}'", f"add it to [credentials] (present: {known})")
 
 
-def _variable(variable: str, name: str) -> str:
+def _read_variable(variable: str, name: str) -> str:
     value = os.environ.get(variable, "")
     if not value:
         raise Problem(f"the credential '{name}' is in ${variable}, which is not set", f"set {variable}")
     return value
 
 
-def _printed(command: Sequence[str], name: str) -> str:
+def _run_credential_command(command: Sequence[str], name: str) -> str:
     try:
         return printed.text(name, command)
     except CannotObserve as error:
@@ -165,11 +167,11 @@ def _printed(command: Sequence[str], name: str) -> str:
         ) from None
 
 
-def _value(credential: Credential, name: str, read_secret: ReadSecret) -> str:
+def _read_value(credential: Credential, name: str, read_secret: ReadSecret) -> str:
     if credential.command is not None:
-        return _printed(credential.command, name)
+        return _run_credential_command(credential.command, name)
     if credential.environment is not None:
-        return _variable(credential.environment, name)
+        return _read_variable(credential.environment, name)
     if credential.kubernetes_secret is not None:
         reference = credential.kubernetes_secret
         keys = read_secret(reference.namespace, reference.name)

@@ -50,13 +50,13 @@ class ExistingProvider:
 
         """
         workstation = vantages.open_all(self.inventory)["workstation"]
-        self._identified(self._find_context(), workstation)
+        self._verify_cluster(self._find_context(), workstation)
 
     def attach(self) -> Target:
         """Return the target, after ``check`` unless the options have its identity."""
         access, verified = self._access()
-        places = vantages.with_a_client(self.inventory)
-        cluster_id = verified or self._identified(access, places["workstation"])
+        vantage_points = vantages.with_a_client(self.inventory)
+        cluster_id = verified or self._verify_cluster(access, vantage_points["workstation"])
         deadlines.set_compensation(enabled=is_local_lab(cluster_id))
         return Target(
             name=self.inventory.cluster.name,
@@ -64,7 +64,7 @@ class ExistingProvider:
             inventory=Strict.of(self.inventory),
             kubeconfig=access.path,
             identity=cluster_id,
-            vantages=places,
+            vantages=vantage_points,
             capabilities=self.capabilities,
             power=CommandPower.of(self.inventory) if self.inventory.capabilities.power else None,
         )
@@ -94,38 +94,38 @@ class ExistingProvider:
             f'deselect the scenarios that {verb} a cluster, or use an inventory with provider = "lab"',
         )
 
-    def _identified(self, access: Kubeconfig, workstation: Vantage) -> str:
+    def _verify_cluster(self, access: Kubeconfig, workstation: Vantage) -> str:
         """Return the cluster's identity after comparing it and the Kubernetes version with the inventory."""
         cluster = self.inventory.cluster
-        planned = cluster.kubernetes_version
+        expected_version = cluster.kubernetes_version
         try:
             api = Api(access.path, workstation)
-            found = _identity(api, needed=bool(self._verified or cluster.identity))
-            version = _version(api)
+            actual_identity = _read_identity(api, needed=bool(self._verified or cluster.identity))
+            version = _read_version(api)
         except CannotObserve as error:
             raise Problem(
                 str(error),
                 f"correct {access}, or make the API reachable from {workstation.name}",
             ) from error
-        if self._verified and found != self._verified:
+        if self._verified and actual_identity != self._verified:
             raise WrongCluster(
-                f"{access} leads to the cluster {found}, but this run began with {self._verified}",
+                f"{access} leads to the cluster {actual_identity}, but this run began with {self._verified}",
                 "set cluster.context, and start the run again",
             )
-        if cluster.identity is not None and found != cluster.identity:
+        if cluster.identity is not None and actual_identity != cluster.identity:
             raise WrongCluster(
-                f"{access} leads to the cluster {found}, but the inventory pins {cluster.identity}",
+                f"{access} leads to the cluster {actual_identity}, but the inventory pins {cluster.identity}",
                 "use the right kubeconfig and context; after a rebuild, update cluster.identity",
             )
-        if planned is not None and version != planned:
+        if expected_version is not None and version != expected_version:
             raise WrongCluster(
-                f"{cluster.name} runs Kubernetes {version}, but the inventory says {planned}",
+                f"{cluster.name} runs Kubernetes {version}, but the inventory says {expected_version}",
                 "use the right kubeconfig; after an upgrade, update cluster.kubernetes_version",
             )
-        return found
+        return actual_identity
 
 
-def _identity(api: Api, *, needed: bool) -> str:
+def _read_identity(api: Api, *, needed: bool) -> str:
     """Read the cluster identity. If access is forbidden and it is not needed, return "", which prevents disruptions."""
     try:
         return identity(api)
@@ -135,6 +135,6 @@ def _identity(api: Api, *, needed: bool) -> str:
         return ""
 
 
-def _version(api: Api) -> str:
+def _read_version(api: Api) -> str:
     reply = api.get("the API server's version", "/version") or {}
     return str(reply.get("gitVersion", "unknown"))

@@ -38,15 +38,19 @@ def remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: bool = F
     """
     if inventory.gitops is None:
         raise LeftOut("[gitops]")
-    url = inventory.gitops.url or _url(api, inventory.gitops.namespace, inventory.gitops.source)
-    own = PUSH if pushes and PUSH in inventory.credentials else ""
+    url = inventory.gitops.url or _find_repository_url(
+        api, inventory.gitops.namespace, inventory.gitops.source
+    )
+    push_credential = PUSH if pushes and PUSH in inventory.credentials else ""
     if TOKEN in inventory.credentials or (KEY not in inventory.credentials and url.startswith("http")):
         token, hosts = (
             credential_files.file(inventory, api, name, stack) if name in inventory.credentials else None
-            for name in (own or TOKEN, KNOWN_HOSTS)
+            for name in (push_credential or TOKEN, KNOWN_HOSTS)
         )
         return Remote(url, token=token, known_hosts=hosts)
-    key, hosts = (credential_files.file(inventory, api, name, stack) for name in (own or KEY, KNOWN_HOSTS))
+    key, hosts = (
+        credential_files.file(inventory, api, name, stack) for name in (push_credential or KEY, KNOWN_HOSTS)
+    )
     return Remote(url, key=key, known_hosts=hosts)
 
 
@@ -60,20 +64,20 @@ def push(vantage: Vantage, remote: Remote, branch: str, files: Mapping[str, str]
             file = Path(folder) / path
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_text(text, encoding="utf-8")
-        for words in (("init", "--quiet"), ("add", "--all"), _COMMIT):
-            _git(vantage, remote, "-C", folder, *words)
+        for args in (("init", "--quiet"), ("add", "--all"), _COMMIT):
+            _run_git(vantage, remote, "-C", folder, *args)
         target = f"+HEAD:refs/heads/{branch}"
         _push(vantage, remote, folder, target)
-        return _git(vantage, remote, "-C", folder, "rev-parse", "HEAD")
+        return _run_git(vantage, remote, "-C", folder, "rev-parse", "HEAD")
 
 
 def read(vantage: Vantage, remote: Remote, branch: str, folder: str) -> dict[str, str]:
     """Return the path and the text of each file below a folder of a branch. Raises CannotObserve."""
     with _clone(vantage, remote, branch) as clone:
-        paths = _git(vantage, remote, "-C", clone, "ls-tree", "-rz", "--name-only", "HEAD", "--", folder)
+        paths = _run_git(vantage, remote, "-C", clone, "ls-tree", "-rz", "--name-only", "HEAD", "--", folder)
         # Read from Git objects, because a symlink in the working tree could point anywhere.
         return {
-            path: _git(vantage, remote, "-C", clone, "show", f"HEAD:{path}") + "\n"
+            path: _run_git(vantage, remote, "-C", clone, "show", f"HEAD:{path}") + "\n"
             for path in filter(None, paths.split("\0"))
         }
 
@@ -85,16 +89,16 @@ def edit(vantage: Vantage, remote: Remote, branch: str, path: str, change: Calla
         if not file.is_relative_to(Path(clone).resolve()) or not file.is_file():
             raise CannotObserve(f"{path} on {branch}", vantage.name, "the branch has no such file")
         file.write_bytes(change(file.read_bytes().decode(errors=_AS_IS)).encode(errors=_AS_IS))
-        _git(vantage, remote, "-C", clone, *_COMMIT, "--all")
+        _run_git(vantage, remote, "-C", clone, *_COMMIT, "--all")
         _push(vantage, remote, clone, f"HEAD:refs/heads/{branch}")
 
 
 @contextmanager
 def _clone(vantage: Vantage, remote: Remote, branch: str) -> Generator[str]:
     with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
-        words = ("clone", "--quiet", "--depth=1", f"--branch={branch}", remote.url, folder)
-        if (done := git.run(vantage, remote, *words, timeout=60.0)).returncode:
-            raise CannotObserve(f"the branch {branch} of {remote.url}", vantage.name, git.said(done))
+        args = ("clone", "--quiet", "--depth=1", f"--branch={branch}", remote.url, folder)
+        if (process := git.run(vantage, remote, *args, timeout=60.0)).returncode:
+            raise CannotObserve(f"the branch {branch} of {remote.url}", vantage.name, git.said(process))
         yield folder
 
 
@@ -103,25 +107,25 @@ def remove(vantage: Vantage, remote: Remote, branch: str) -> None:
     if git.branches(vantage, remote, branch):
         # git can only push from inside a repository, and the container image has none.
         with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
-            _git(vantage, remote, "-C", folder, "init", "--quiet")
+            _run_git(vantage, remote, "-C", folder, "init", "--quiet")
             _push(vantage, remote, folder, f":refs/heads/{branch}")
 
 
-def _url(api: Api, namespace: str, name: str) -> str:
-    if found := flux.repository(api, namespace, name):
-        return found.url
-    what, why = "the platform's Git repository", f"there is no GitRepository {namespace}/{name}"
-    raise CannotObserve(what, api.vantage.name, why)
+def _find_repository_url(api: Api, namespace: str, name: str) -> str:
+    if repository := flux.repository(api, namespace, name):
+        return repository.url
+    subject, reason = "the platform's Git repository", f"there is no GitRepository {namespace}/{name}"
+    raise CannotObserve(subject, api.vantage.name, reason)
 
 
 def _push(vantage: Vantage, remote: Remote, folder: str, target: str) -> None:
-    done = git.run(vantage, remote, "-C", folder, "push", "--quiet", remote.url, target, timeout=60.0)
-    if done.returncode:
-        raise CannotObserve(f"a branch of {remote.url}", vantage.name, git.said(done))
+    process = git.run(vantage, remote, "-C", folder, "push", "--quiet", remote.url, target, timeout=60.0)
+    if process.returncode:
+        raise CannotObserve(f"a branch of {remote.url}", vantage.name, git.said(process))
 
 
-def _git(vantage: Vantage, remote: Remote, *arguments: str) -> str:
-    done = vantage.run(remote.command(*arguments), timeout=60.0)
-    if done.returncode:
-        raise CannotObserve(f"a branch of {remote.url}", vantage.name, git.said(done))
-    return done.stdout.strip()
+def _run_git(vantage: Vantage, remote: Remote, *arguments: str) -> str:
+    process = vantage.run(remote.command(*arguments), timeout=60.0)
+    if process.returncode:
+        raise CannotObserve(f"a branch of {remote.url}", vantage.name, git.said(process))
+    return process.stdout.strip()

@@ -84,26 +84,28 @@ def plan(units: Iterable[Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
     units = tuple(units)
     by_name = {unit.name: unit for unit in units}
     problems = [
-        f"{number} units are called '{name}'" for name, number in _counted(units).items() if number > 1
+        f"{number} units are called '{name}'" for name, number in _count_names(units).items() if number > 1
     ]
     for unit in units:
         for need in unit.needs:
             if need not in by_name:
-                problems.append(f"{_called(unit)} needs '{need}', which does not exist")
+                problems.append(f"{_describe_unit(unit)} needs '{need}', which does not exist")
             elif unit.layer < by_name[need].layer:
-                problems.append(f"{_called(unit)} needs '{need}' of the later layer {by_name[need].layer}")
+                problems.append(
+                    f"{_describe_unit(unit)} needs '{need}' of the later layer {by_name[need].layer}"
+                )
             elif by_name[need].optional and not unit.optional:
-                problems.append(f"{_called(unit)} needs '{need}', which is optional")
+                problems.append(f"{_describe_unit(unit)} needs '{need}', which is optional")
     if problems:
         raise PlanError(problems)
-    return _batches(by_name)
+    return _build_batches(by_name)
 
 
-def _counted(units: Sequence[Unit[Any]]) -> Mapping[str, int]:
+def _count_names(units: Sequence[Unit[Any]]) -> Mapping[str, int]:
     return Counter(unit.name for unit in units)
 
 
-def _called(unit: Unit[Any]) -> str:
+def _describe_unit(unit: Unit[Any]) -> str:
     return f"unit '{unit.name}' (layer {unit.layer})"
 
 
@@ -117,7 +119,7 @@ def order(unit: Unit[Any]) -> tuple[str, str]:
     return unit.layer.value, unit.name
 
 
-def _batches(by_name: Mapping[str, Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
+def _build_batches(by_name: Mapping[str, Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
     names = sorter(by_name.values())
     try:
         names.prepare()
@@ -144,15 +146,15 @@ def picture(units: Iterable[Unit[Any]]) -> str:
     width = max(len(unit.name) for _, unit in numbered)
     lines: list[str] = []
     for layer in Layer:
-        inside = [(number, unit) for number, unit in numbered if unit.layer is layer]
-        if inside:
+        layer_units = [(number, unit) for number, unit in numbered if unit.layer is layer]
+        if layer_units:
             lines += ["", str(layer)]
-            for number, unit in inside:
-                lines += _drawn(number, unit, width)
+            for number, unit in layer_units:
+                lines += _format_unit(number, unit, width)
     return "\n".join(lines[1:])
 
 
-def _drawn(number: int, unit: Unit[Any], width: int) -> Iterable[str]:
+def _format_unit(number: int, unit: Unit[Any], width: int) -> Iterable[str]:
     place = "" if unit.on == ANYWHERE else f"  on {unit.on}"
     needs = f"  <- {', '.join(sorted(unit.needs))}" if unit.needs else ""
     yield f"  {number:>2}  {unit.name:<{width}}{place}{needs}".rstrip()

@@ -41,10 +41,12 @@ def find(
 
     """
     with _as_problem():
-        found = Contexts(files(file) if isinstance(file, Path | str | None) else file)
-        _announce(found.users.values(), found.clusters.values())
-        same = found.leading_to(server) if server and not context else []
-        return found.chosen(same[-1] if same and found.current not in same else context)
+        contexts = Contexts(files(file) if isinstance(file, Path | str | None) else file)
+        _register_secrets(contexts.users.values(), contexts.clusters.values())
+        matching_names = contexts.leading_to(server) if server and not context else []
+        return contexts.chosen(
+            matching_names[-1] if matching_names and contexts.current not in matching_names else context
+        )
 
 
 def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tuple[Path, ...]:
@@ -58,28 +60,28 @@ def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tupl
     """
     if not given and os.environ.get(VARIABLE):
         given, source = os.environ[VARIABLE], f"${VARIABLE}"
-    whole = str(given or _DEFAULT)
-    paths = [whole] if os.path.lexists(_expanded(whole)) else whole.split(os.pathsep)
-    named = [_expanded(each) for each in paths if each]
-    if found := tuple(dict.fromkeys(filter(_is_there, named))):
-        return found
+    path_list = str(given or _DEFAULT)
+    paths = [path_list] if os.path.lexists(_expand_path(path_list)) else path_list.split(os.pathsep)
+    candidates = [_expand_path(path) for path in paths if path]
+    if existing_files := tuple(dict.fromkeys(filter(_is_file_or_pipe, candidates))):
+        return existing_files
     if not given:
         raise Problem(
-            f"there is no kubeconfig: ${VARIABLE} is not set, and {named[0]} does not exist",
+            f"there is no kubeconfig: ${VARIABLE} is not set, and {candidates[0]} does not exist",
             f"set ${VARIABLE} to the path of your kubeconfig",
         )
     raise Problem(
-        f"{source} names the kubeconfig {os.pathsep.join(map(str, named))}, which is not a file",
+        f"{source} names the kubeconfig {os.pathsep.join(map(str, candidates))}, which is not a file",
         "set it to the path of an existing file",
     )
 
 
-def _is_there(path: Path) -> bool:
+def _is_file_or_pipe(path: Path) -> bool:
     """Whether the path is a file or a pipe, as with `--kubeconfig <(…)`."""
     return os.access(path, os.F_OK) and not path.is_dir()
 
 
-def _expanded(path: str) -> Path:
+def _expand_path(path: str) -> Path:
     return Path(os.path.expanduser(path)).absolute()  # noqa: PTH111 - it leaves the ~ of an unknown user
 
 
@@ -92,9 +94,9 @@ def of(path: Path) -> Kubeconfig:
 def adopted(path: Path) -> Kubeconfig:
     """Return the context behind the `Kubeconfig.path` of another process. Raises Problem if that has ended."""
     with _as_problem():
-        found = kubeconfig.adopted(path)
-    _announce([found.user], [found.cluster])
-    return found
+        context = kubeconfig.adopted(path)
+    _register_secrets([context.user], [context.cluster])
+    return context
 
 
 def learn(path: Path) -> None:
@@ -106,11 +108,11 @@ def learn(path: Path) -> None:
     """
     with _as_problem():
         if kubeconfig.is_copy(path):
-            one = kubeconfig.of(path)
-            _announce([one.user], [one.cluster])
+            context = kubeconfig.of(path)
+            _register_secrets([context.user], [context.cluster])
         else:
-            found = Contexts((path,))
-            _announce(found.users.values(), found.clusters.values())
+            contexts = Contexts((path,))
+            _register_secrets(contexts.users.values(), contexts.clusters.values())
 
 
 def cluster_name(path: Path) -> str:
@@ -126,11 +128,11 @@ def _as_problem() -> Generator[None]:
         raise Problem(error.says, error.change) from None
 
 
-def _announce(users: Iterable[JsonObject], clusters: Iterable[JsonObject]) -> None:
+def _register_secrets(users: Iterable[JsonObject], clusters: Iterable[JsonObject]) -> None:
     # A malformed entry is reported when it is used; that of another context must not stop the run.
     for user in users:
         with contextlib.suppress(AttributeError, KeyError, OSError, TypeError, ValueError):
-            for name, value in _secrets(user):
+            for name, value in _find_secrets(user):
                 if value.strip():
                     sent.announce(f"the kubeconfig's {name}", value.strip())
     for cluster in clusters:
@@ -139,7 +141,7 @@ def _announce(users: Iterable[JsonObject], clusters: Iterable[JsonObject]) -> No
                 sent.announce("the password of the kubeconfig's proxy", unquote(password))
 
 
-def _secrets(user: JsonObject) -> Iterator[tuple[str, str]]:
+def _find_secrets(user: JsonObject) -> Iterator[tuple[str, str]]:
     for name, value in (*user.items(), *part(user, "auth-provider", "config").items()):
         if name in _FILES and Path(value).is_file():
             yield name, Path(value).read_text(encoding="utf-8", errors="replace")
@@ -147,8 +149,8 @@ def _secrets(user: JsonObject) -> Iterator[tuple[str, str]]:
             yield name, str(value)
             if name.endswith("-data"):
                 yield name, b64decode(value).decode(errors="replace")
-    for each in parts(user, "exec", "env"):
-        if _VARIABLE.search(each["name"]):
-            yield each["name"], str(each["value"])
+    for variable in parts(user, "exec", "env"):
+        if _VARIABLE.search(variable["name"]):
+            yield variable["name"], str(variable["value"])
     for option in _OPTION.finditer(" ".join(map(str, parts(user, "exec", "args")))):
         yield "option", option[1]

@@ -9,7 +9,7 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, LocalVantage
 
-_SECONDS = 60.0
+_TIMEOUT_SECONDS = 60.0
 _HERE = LocalVantage("the machine that runs the suite")
 
 
@@ -31,20 +31,20 @@ class CommandPower:
 
     def off(self, node: str) -> None:
         """Switch a node off."""
-        self._must("off", self._run(self.commands.off, node))
+        self._require_success("off", self._run(self.commands.off, node))
 
     def on(self, node: str) -> None:
         """Switch a node on."""
-        self._must("on", self._run(self.commands.on, node))
+        self._require_success("on", self._run(self.commands.on, node))
 
     def is_on(self, node: str) -> bool:
         """Return whether the node is on. The command prints it, because an exit status could also mean an error."""
-        done = self._run(self.commands.status, node)
-        self._must("status", done)
-        word = done.stdout.strip()
+        process = self._run(self.commands.status, node)
+        self._require_success("status", process)
+        word = process.stdout.strip()
         if word not in ("on", "off"):
             raise Problem(
-                f"{done}, and printed neither on nor off",
+                f"{process}, and printed neither on nor off",
                 "make power.status in the inventory print one of them",
             )
         return word == "on"
@@ -57,10 +57,12 @@ class CommandPower:
         if node not in self.nodes:
             raise Problem(f"the inventory has no node '{node}'", f"use one of {', '.join(self.nodes)}")
         try:
-            return _HERE.run([word.replace("{node}", node) for word in command], timeout=_SECONDS)
+            return _HERE.run([word.replace("{node}", node) for word in command], timeout=_TIMEOUT_SECONDS)
         except CannotObserve as error:
             raise Problem(str(error), "correct the commands in [power] of the inventory") from error
 
-    def _must(self, verb: str, done: Completed) -> None:
-        if done.returncode != 0:
-            raise Problem(str(done), f"correct power.{verb} in the inventory, or the system that it controls")
+    def _require_success(self, verb: str, process: Completed) -> None:
+        if process.returncode != 0:
+            raise Problem(
+                str(process), f"correct power.{verb} in the inventory, or the system that it controls"
+            )

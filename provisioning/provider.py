@@ -95,12 +95,12 @@ def provider_for(inventory: Inventory, options: Options) -> Provider:
         Problem: the inventory only says how another platform of the lab is built.
 
     """
-    if other := variants.standalone(inventory.cluster.variants):
+    if variant := variants.standalone(inventory.cluster.variants):
         raise Problem(
-            f"the variant {other.name} has no inventory for a run: `clusterspec init` drafts one",
-            f"build it by `clusterspec lab up --variant={other.name}`, which prints the next commands",
+            f"the variant {variant.name} has no inventory for a run: `clusterspec init` drafts one",
+            f"build it by `clusterspec lab up --variant={variant.name}`, which prints the next commands",
         )
-    chosen = "terraform" if options.rebuild else inventory.cluster.provider
-    module, _, name = _PROVIDERS[chosen].partition(":")
+    provider_name = "terraform" if options.rebuild else inventory.cluster.provider
+    module, _, name = _PROVIDERS[provider_name].partition(":")
     provider: Provider = getattr(importlib.import_module(module), name)(inventory, options)
     return provider

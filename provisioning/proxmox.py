@@ -23,8 +23,8 @@ from clusterspec.provisioning.secret import Secret
 _HERE = LocalVantage("this machine")
 _TOKEN = re.compile(r"[\w.@+-]+@[\w.-]+![\w.-]+=[\w-]+", re.ASCII)
 _SUCCEEDED = re.compile(r"OK|WARNINGS: \d+")
-_RIGHTS = "give the token VM.Audit and VM.PowerMgmt on /vms/ID"
-_ADVICE = {401: "correct the token, or renew it", 403: _RIGHTS}
+_PERMISSIONS_ADVICE = "give the token VM.Audit and VM.PowerMgmt on /vms/ID"
+_ADVICE = {401: "correct the token, or renew it", 403: _PERMISSIONS_ADVICE}
 _SWITCHED = Timeouts(within=40.0)
 """Shorter than the one-minute timeout of ``[power]`` commands."""
 
@@ -54,7 +54,7 @@ class Proxmox:
 
     def is_on(self, name: str) -> bool:
         """Return whether the machine with this name runs."""
-        return self._runs(self._id(name))
+        return self._is_running(self._find_vm_id(name))
 
     def switch(self, name: str, *, on: bool) -> None:
         """Start or hard-stop a VM, and wait until it has reached that state.
@@ -63,57 +63,61 @@ class Proxmox:
             NeverHappened: the task or the machine timed out.
 
         """
-        machine, verb = self._id(name), "start" if on else "stop"
-        if self._runs(machine) == on:
+        machine, verb = self._find_vm_id(name), "start" if on else "stop"
+        if self._is_running(machine) == on:
             return
-        task = self._ask("POST", f"qemu/{machine}/status/{verb}", str)
-        ended = eventually(
-            lambda: self._ask("GET", f"tasks/{quote(task, safe='')}/status", {"status": str}),
+        task = self._request("POST", f"qemu/{machine}/status/{verb}", str)
+        task_status = eventually(
+            lambda: self._request("GET", f"tasks/{quote(task, safe='')}/status", {"status": str}),
             lambda now: now["status"] == "stopped",
             expected=f"the task to {verb} {name} ends",
             timeouts=self.timeouts,
         )
-        if not _SUCCEEDED.fullmatch(result := str(ended.get("exitstatus"))):
+        if not _SUCCEEDED.fullmatch(result := str(task_status.get("exitstatus"))):
             raise Problem(f"Proxmox could not {verb} {name}: {result}", f"read the log of the task {task}")
         # For a VM under Proxmox HA, the task only forwards the request.
         eventually(
-            lambda: self._runs(machine),
+            lambda: self._is_running(machine),
             lambda runs: runs == on,
             expected=f"{name} is {'on' if on else 'off'}",
             timeouts=self.timeouts,
         )
 
-    def _id(self, name: str) -> int:
-        listed = self._ask("GET", "qemu", [{"vmid": int | str}])
-        found = [int(one["vmid"]) for one in listed if one.get("name") == name]
-        allowed = [one for one in found if one in self.ids]
-        if not found:
-            raise Problem(f"{self.host} lists no machine {name}", f"correct the name, or {_RIGHTS}")
+    def _find_vm_id(self, name: str) -> int:
+        vms = self._request("GET", "qemu", [{"vmid": int | str}])
+        matching_ids = [int(vm["vmid"]) for vm in vms if vm.get("name") == name]
+        allowed = [vm_id for vm_id in matching_ids if vm_id in self.ids]
+        if not matching_ids:
+            raise Problem(
+                f"{self.host} lists no machine {name}", f"correct the name, or {_PERMISSIONS_ADVICE}"
+            )
         if len(allowed) != 1:
             raise Problem(
-                f"{name} is the name of {', '.join(map(str, found))}, and --ids must have exactly one of them",
+                f"{name} is the name of {', '.join(map(str, matching_ids))}, and --ids must have exactly one of them",
                 "correct --ids, or the names of the machines",
             )
         return allowed[0]
 
-    def _runs(self, machine: int) -> bool:
-        status = self._ask("GET", f"qemu/{machine}/status/current", {"status": str})["status"]
+    def _is_running(self, machine: int) -> bool:
+        status = self._request("GET", f"qemu/{machine}/status/current", {"status": str})["status"]
         if status not in {"running", "stopped"}:
             raise Problem(f"the machine {machine} is neither running nor stopped", "look at it in Proxmox")
         return status == "running"
 
-    def _ask(self, method: str, path: str, shape: Shape) -> Any:
+    def _request(self, method: str, path: str, shape: Shape) -> Any:
         url = f"{self.url.rstrip('/')}/api2/json/nodes/{quote(self.host, safe='')}/{path}"
         headers = {"Authorization": f"PVEAPIToken={self.token.reveal()}"}
-        answer = http.request(_HERE, method, url, verify=self.roots or True, headers=headers)
-        if isinstance(answer, NetworkFailure):
-            advice = "pass its CA certificate with --roots" if isinstance(answer, Untrusted) else "correct --url"
-            raise Problem(f"{method} {url}: {answer}", advice)
+        response = http.request(_HERE, method, url, verify=self.roots or True, headers=headers)
+        if isinstance(response, NetworkFailure):
+            advice = (
+                "pass its CA certificate with --roots" if isinstance(response, Untrusted) else "correct --url"
+            )
+            raise Problem(f"{method} {url}: {response}", advice)
         # No part of the body is shown: the error page of a proxy may repeat the request.
-        if answer.status != 200:  # noqa: PLR2004
-            advice = _ADVICE.get(answer.status, "check --url and --host, and the log of pveproxy")
-            raise Problem(f"{method} {url}: HTTP {answer.status}", advice)
+        if response.status != 200:  # noqa: PLR2004
+            advice = _ADVICE.get(response.status, "check --url and --host, and the log of pveproxy")
+            raise Problem(f"{method} {url}: HTTP {response.status}", advice)
         try:
-            return shaped(answer.json(), {"data": shape})["data"]
+            return shaped(response.json(), {"data": shape})["data"]
         except ValueError as error:
             raise Problem(f"{method} {url}: not a Proxmox response: {error}", "correct --url") from None

@@ -11,7 +11,7 @@ from typing import NoReturn
 
 from clusterspec.probes import sent
 
-_made: list[weakref.ref[Secret]] = []
+_instances: list[weakref.ref[Secret]] = []
 
 
 class Secret:
@@ -25,7 +25,7 @@ class Secret:
     def __init__(self, name: str, value: str) -> None:
         self.name = name
         self.__value = value
-        _made.append(weakref.ref(self, _made.remove))
+        _instances.append(weakref.ref(self, _instances.remove))
         sent.announce(name, value)
 
     @property
@@ -61,7 +61,7 @@ class Secret:
 @contextlib.contextmanager
 def heard_by(listener: sent.Listener) -> Generator[None]:
     """Call a function with every secret of this process, existing and future, and with every credential it sends."""
-    for secret in [each for reference in list(_made) if (each := reference()) is not None]:
+    for secret in [candidate for reference in list(_instances) if (candidate := reference()) is not None]:
         listener(secret.name, secret.reveal())
     sent.LISTENERS.append(listener)
     try:
@@ -72,7 +72,7 @@ def heard_by(listener: sent.Listener) -> Generator[None]:
 
 def redacted(text: str, secrets: Iterable[Secret]) -> str:
     """``text`` with every occurrence of a secret's value replaced by its repr, longest value first."""
-    for secret in sorted(secrets, key=lambda each: -len(each.reveal())):
+    for secret in sorted(secrets, key=lambda candidate: -len(candidate.reveal())):
         if secret.reveal():
             text = text.replace(secret.reveal(), repr(secret))
     return text

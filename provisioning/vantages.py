@@ -33,7 +33,7 @@ def open_all(inventory: Inventory) -> dict[str, Vantage]:
 
 def opened(name: VantageName, spec: VantageSpec) -> Vantage:
     """Return one vantage point. No connection is made yet."""
-    return _opened(spec, SPOKEN[name])
+    return _create_vantage(spec, SPOKEN[name])
 
 
 def with_a_client(inventory: Inventory) -> dict[str, Vantage]:
@@ -42,19 +42,19 @@ def with_a_client(inventory: Inventory) -> dict[str, Vantage]:
     The fallback is the workstation, or the VPS if the workstation's DNS would bypass the VPS. The fallback's name
     shows in every observation that the request did not come from the internet.
     """
-    places, vps = open_all(inventory), inventory.vantages.get("vps")
-    if _INTERNET not in places and vps is not None and vps.address is not None:
-        websites = [each.host for each in inventory.services.values() if each.host]
+    vantage_points, vps = open_all(inventory), inventory.vantages.get("vps")
+    if _INTERNET not in vantage_points and vps is not None and vps.address is not None:
+        websites = [service.host for service in inventory.services.values() if service.host]
         host = next(iter(websites), inventory.cluster.domain)
-        resolved = _resolved(places["workstation"], host) if host else None
+        resolved = _resolve_host(vantage_points["workstation"], host) if host else None
         name = "workstation" if resolved in {None, str(vps.address)} else "vps"
-        places[_INTERNET] = _opened(
+        vantage_points[_INTERNET] = _create_vantage(
             inventory.vantages[name], f"{SPOKEN[name]} instead of {SPOKEN[_INTERNET]}"
         )
-    return places
+    return vantage_points
 
 
-def _resolved(workstation: Vantage, host: str) -> str | None:
+def _resolve_host(workstation: Vantage, host: str) -> str | None:
     """Return the address to which the workstation resolves a host; None if it does not. No packet is sent to it."""
     with suppress(OSError, CannotObserve):
         if isinstance(workstation, DatagramVantage):
@@ -63,16 +63,16 @@ def _resolved(workstation: Vantage, host: str) -> str | None:
     return None
 
 
-def _opened(spec: VantageSpec, spoken: str) -> Vantage:
+def _create_vantage(spec: VantageSpec, display_name: str) -> Vantage:
     if spec.kind == "ssh":
-        return ExecVantage(spoken, _ssh(spec), joined=True)
+        return ExecVantage(display_name, _build_ssh_prefix(spec), joined=True)
     if spec.kind == "namespace":
         nameservers = tuple(str(address) for address in spec.nameservers)
-        return NamespaceVantage(spoken, spec.namespace or "", nameservers, spec.whole)
-    return LocalVantage(spoken)
+        return NamespaceVantage(display_name, spec.namespace or "", nameservers, spec.whole)
+    return LocalVantage(display_name)
 
 
-def _ssh(spec: VantageSpec) -> tuple[str, ...]:
+def _build_ssh_prefix(spec: VantageSpec) -> tuple[str, ...]:
     """The command prefix. With BatchMode a password prompt is an error instead of a hang."""
     user = f"{spec.user}@" if spec.user else ""
     identity = ("-o", "IdentitiesOnly=yes", "-i", str(spec.identity_file)) if spec.identity_file else ()
@@ -92,7 +92,7 @@ def in_pod(target: Target, namespace: str, pod: str, *, container: str | None = 
     ``pod`` is a pod's name or another target of `kubectl exec`, such as ``daemonset/NAME``.
     """
     rights.need_exec(namespace)
-    chosen = ("-c", container) if container else ()
+    container_args = ("-c", container) if container else ()
     kubectl = (
         "kubectl",
         f"--kubeconfig={target.kubeconfig}",
@@ -101,7 +101,7 @@ def in_pod(target: Target, namespace: str, pod: str, *, container: str | None = 
         "-n",
         namespace,
         pod,
-        *chosen,
+        *container_args,
         "--",
     )
     return ExecVantage(f"the pod {namespace}/{pod}", (*_from_workstation(target), *kubectl))
@@ -128,7 +128,8 @@ def on_node(target: Target, node: str, pod: str) -> ExecVantage:
     probe = target.inventory.probe
     if probe is None:
         raise Problem(
-            "the inventory has no [probe], which is needed to run commands on a node", "add [probe] to the inventory"
+            "the inventory has no [probe], which is needed to run commands on a node",
+            "add [probe] to the inventory",
         )
-    inside = in_pod(target, probe.namespace, pod)
-    return ExecVantage(f"the node {node}", inside.prefix)
+    pod_vantage = in_pod(target, probe.namespace, pod)
+    return ExecVantage(f"the node {node}", pod_vantage.prefix)

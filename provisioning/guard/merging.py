@@ -112,9 +112,15 @@ def _delete_context(documents: Sequence[dict[str, Any]], name: str, remaining: J
 
 
 def _put_context(
-    documents: Sequence[dict[str, Any]], name: str, context: Kubeconfig, own: Container[str], directory: Path
+    documents: Sequence[dict[str, Any]],
+    name: str,
+    context: Kubeconfig,
+    own_contexts: Container[str],
+    directory: Path,
 ) -> None:
-    others = [entry for other, entry in _get_entries(documents, "context").items() if other not in own]
+    others = [
+        entry for other, entry in _get_entries(documents, "context").items() if other not in own_contexts
+    ]
     references = {key: value for key, value in context.names.items() if value}
     for key, entry in (("cluster", context.cluster), ("user", _embed_files(context.user, directory))):
         if key not in references:

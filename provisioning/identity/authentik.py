@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 _PAGE = 100
 _OK = range(200, 300)
 _NOT_FOUND = 404
-_SAID = 300
+_MAX_ERROR_LENGTH = 300
 
 
 class Authentik:
@@ -44,83 +44,96 @@ class Authentik:
             "email": person.email,
             "is_active": enabled,
             "path": "users",
-            "groups": [self._group(group) for group in groups],
+            "groups": [self._get_group_id(group) for group in groups],
         }
-        made = cast("JsonObject", self._call("POST", "/core/users/", body))
-        self._call("POST", f"/core/users/{made['pk']}/set_password/", {"password": person.password.reveal()})
+        user = cast("JsonObject", self._call("POST", "/core/users/", body))
+        self._call("POST", f"/core/users/{user['pk']}/set_password/", {"password": person.password.reveal()})
 
     def remove_person(self, username: str) -> None:
         """See `Administration`."""
-        found = self._find(username)
-        if found is not None:
-            self._call("DELETE", f"/core/users/{found['pk']}/", optional=True)
+        user = self._find_user(username)
+        if user is not None:
+            self._call("DELETE", f"/core/users/{user['pk']}/", optional=True)
 
     def people(self, prefix: str) -> tuple[str, ...]:
         """See `Administration`."""
-        names = (str(each["username"]) for each in self._all("/core/users/", search=prefix))
+        names = (str(user["username"]) for user in self._paginate("/core/users/", search=prefix))
         return tuple(sorted(name for name in names if name.startswith(prefix)))
 
     def groups_of(self, username: str) -> frozenset[str]:
         """See `Administration`."""
-        return frozenset(str(each["name"]) for each in self._known(username).get("groups_obj") or ())
+        return frozenset(str(group["name"]) for group in self._require_user(username).get("groups_obj") or ())
 
     def join(self, username: str, group: str) -> None:
         """See `Administration`."""
         self._call(
-            "POST", f"/core/groups/{self._group(group)}/add_user/", {"pk": self._known(username)["pk"]}
+            "POST",
+            f"/core/groups/{self._get_group_id(group)}/add_user/",
+            {"pk": self._require_user(username)["pk"]},
         )
 
     def leave(self, username: str, group: str) -> None:
         """See `Administration`."""
         self._call(
-            "POST", f"/core/groups/{self._group(group)}/remove_user/", {"pk": self._known(username)["pk"]}
+            "POST",
+            f"/core/groups/{self._get_group_id(group)}/remove_user/",
+            {"pk": self._require_user(username)["pk"]},
         )
 
     def enable(self, username: str, enabled: bool) -> None:  # noqa: FBT001 - as `Administration` has it
         """See `Administration`."""
-        self._call("PATCH", f"/core/users/{self._known(username)['pk']}/", {"is_active": enabled})
+        self._call("PATCH", f"/core/users/{self._require_user(username)['pk']}/", {"is_active": enabled})
 
     def end_sessions(self, username: str) -> None:
         """See `Administration`."""
-        for each in list(self._all("/core/authenticated_sessions/", user__username=username)):
-            self._call("DELETE", f"/core/authenticated_sessions/{each['uuid']}/", optional=True)
+        for session in list(self._paginate("/core/authenticated_sessions/", user__username=username)):
+            self._call("DELETE", f"/core/authenticated_sessions/{session['uuid']}/", optional=True)
 
     def listed(self, path: str) -> list[JsonObject]:
         """Return all objects at a path below /api/v3, which may have a query."""
-        place, _, query = path.partition("?")
-        return shaped(list(self._all(place, **dict(parse_qsl(query)))), [dict])
+        endpoint, _, query = path.partition("?")
+        return shaped(list(self._paginate(endpoint, **dict(parse_qsl(query)))), [dict])
 
-    def _find(self, username: str) -> JsonObject | None:
-        found = self._all("/core/users/", username=username)
-        return next((each for each in found if each["username"] == username), None)
+    def _find_user(self, username: str) -> JsonObject | None:
+        users = self._paginate("/core/users/", username=username)
+        return next((user for user in users if user["username"] == username), None)
 
-    def _known(self, username: str) -> JsonObject:
-        found = self._find(username)
-        if found is None:
+    def _require_user(self, username: str) -> JsonObject:
+        user = self._find_user(username)
+        if user is None:
             raise OSError(f"authentik: there is no user '{username}'")
-        return found
+        return user
 
-    def _group(self, name: str) -> str:
-        found = next((each for each in self._all("/core/groups/", name=name) if each["name"] == name), None)
-        if found is None:
+    def _get_group_id(self, name: str) -> str:
+        group = next(
+            (
+                candidate
+                for candidate in self._paginate("/core/groups/", name=name)
+                if candidate["name"] == name
+            ),
+            None,
+        )
+        if group is None:
             raise OSError(f"authentik: there is no group '{name}'")
-        return str(found["pk"])
+        return str(group["pk"])
 
-    def _all(self, path: str, **query: str) -> Iterator[JsonObject]:
+    def _paginate(self, path: str, **query: str) -> Iterator[JsonObject]:
         """Yield a whole list, page by page; `pagination.next` is 0 on the last one."""
         page = 1
         while page:
-            asked = urlencode({"page": page, "page_size": _PAGE, **query})
-            found = self._call("GET", f"{path}?{asked}")
-            yield from found["results"]
-            page = int(found["pagination"]["next"])
+            query_string = urlencode({"page": page, "page_size": _PAGE, **query})
+            response = self._call("GET", f"{path}?{query_string}")
+            yield from response["results"]
+            page = int(response["pagination"]["next"])
 
     def _call(self, method: str, path: str, body: object = None, *, optional: bool = False) -> Any:
         reply = self._send(method, f"/api/v3{path}", None if body is None else json.dumps(body).encode())
         if reply.status == _NOT_FOUND and optional:
             return None
         if reply.status not in _OK:
-            raise OSError(f"authentik: {method} {path}: HTTP {reply.status}: {reply.text[:_SAID]}")
+            raise OSError(
+                f"authentik: {method} {path}: HTTP {reply.status}: {reply.text[:_MAX_ERROR_LENGTH]}"
+            )
         return reply.json() if reply.body else None
 
     def _send(self, method: str, path: str, body: bytes | None) -> Response:

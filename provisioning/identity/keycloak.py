@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from clusterspec.jsonobjects import JsonObject
     from clusterspec.provisioning.identity.common import Person
 
-_MANY = "1000"
+_MAX_RESULTS = "1000"
 
 
 class Keycloak(KeycloakApi):
@@ -38,32 +38,34 @@ class Keycloak(KeycloakApi):
             "enabled": enabled,
             "credentials": [{"type": "password", "value": person.password.reveal(), "temporary": False}],
         }
-        known = {
+        group_ids = {
             group: self._group_id(group) for group in groups
         }  # first: a missing group leaves no user behind
         self.call("POST", "/users", body)
-        for group in known:
+        for group in group_ids:
             self.join(person.username, group)
 
     def remove_person(self, username: str) -> None:
         """See `Administration`."""
-        found = self._find_person(username)
-        if found is not None:
-            self.call("DELETE", f"/users/{found['id']}", optional=True)
+        user = self._find_person(username)
+        if user is not None:
+            self.call("DELETE", f"/users/{user['id']}", optional=True)
 
     def people(self, prefix: str) -> tuple[str, ...]:
         """See `Administration`."""
-        found: list[JsonObject] = self.call(
-            "GET", "/users", username=prefix, max=_MANY, briefRepresentation="true"
+        users: list[JsonObject] = self.call(
+            "GET", "/users", username=prefix, max=_MAX_RESULTS, briefRepresentation="true"
         )
         return tuple(
-            sorted(str(each["username"]) for each in found if str(each["username"]).startswith(prefix))
+            sorted(str(user["username"]) for user in users if str(user["username"]).startswith(prefix))
         )
 
     def groups_of(self, username: str) -> frozenset[str]:
         """See `Administration`."""
-        found: list[JsonObject] = self.call("GET", f"/users/{self._person_id(username)}/groups", max=_MANY)
-        return frozenset(str(each["name"]) for each in found)
+        groups: list[JsonObject] = self.call(
+            "GET", f"/users/{self._person_id(username)}/groups", max=_MAX_RESULTS
+        )
+        return frozenset(str(group["name"]) for group in groups)
 
     def join(self, username: str, group: str) -> None:
         """See `Administration`."""
@@ -75,8 +77,8 @@ class Keycloak(KeycloakApi):
 
     def enable(self, username: str, enabled: bool) -> None:  # noqa: FBT001 - as `Administration` has it
         """See `Administration`."""
-        found = self._known_person(username)
-        self.call("PUT", f"/users/{found['id']}", {**found, "enabled": enabled})
+        user = self._require_person(username)
+        self.call("PUT", f"/users/{user['id']}", {**user, "enabled": enabled})
 
     def end_sessions(self, username: str) -> None:
         """See `Administration`."""
@@ -87,17 +89,17 @@ class Keycloak(KeycloakApi):
         return self._person_id(username)
 
     def _find_person(self, username: str) -> JsonObject | None:
-        found: list[JsonObject] = self.call("GET", "/users", username=username, exact="true")
-        return next((each for each in found if each["username"] == username), None)
+        users: list[JsonObject] = self.call("GET", "/users", username=username, exact="true")
+        return next((user for user in users if user["username"] == username), None)
 
-    def _known_person(self, username: str) -> JsonObject:
-        found = self._find_person(username)
-        if found is None:
+    def _require_person(self, username: str) -> JsonObject:
+        user = self._find_person(username)
+        if user is None:
             raise OSError(f"Keycloak: there is no user '{username}' in the realm {self.realm_name}")
-        return found
+        return user
 
     def _person_id(self, username: str) -> str:
-        return str(self._known_person(username)["id"])
+        return str(self._require_person(username)["id"])
 
     # the realm
 
@@ -135,21 +137,21 @@ class Keycloak(KeycloakApi):
         self.call("PUT", f"/default-groups/{self._group_id(name)}")
 
     def _find_group(self, name: str) -> JsonObject | None:
-        found: list[JsonObject] = self.call("GET", "/groups", search=name, exact="true", max=_MANY)
-        return next((each for each in found if each["name"] == name), None)
+        groups: list[JsonObject] = self.call("GET", "/groups", search=name, exact="true", max=_MAX_RESULTS)
+        return next((group for group in groups if group["name"] == name), None)
 
     def _group_id(self, name: str) -> str:
-        found = self._find_group(name)
-        if found is None:
+        group = self._find_group(name)
+        if group is None:
             raise OSError(f"Keycloak: the realm {self.realm_name} has no group '{name}'")
-        return str(found["id"])
+        return str(group["id"])
 
     # scopes and their mappers
 
     def scope(self, name: str) -> JsonObject | None:
         """Return a client scope with its "protocolMappers"; None if there is none."""
-        found: list[JsonObject] = self.call("GET", "/client-scopes")
-        return next((each for each in found if each["name"] == name), None)
+        scopes: list[JsonObject] = self.call("GET", "/client-scopes")
+        return next((scope for scope in scopes if scope["name"] == name), None)
 
     def put_scope(self, wanted: Mapping[str, Any]) -> None:
         """Create or change a client scope (by "name") and the given "protocolMappers"."""
@@ -157,27 +159,27 @@ class Keycloak(KeycloakApi):
             self.call(
                 "POST", "/client-scopes", {key: wanted[key] for key in wanted if key != "protocolMappers"}
             )
-        found = self.scope(str(wanted["name"])) or {}
-        self._put_mappers(f"/client-scopes/{found['id']}", wanted.get("protocolMappers", ()))
+        scope = self.scope(str(wanted["name"])) or {}
+        self._put_mappers(f"/client-scopes/{scope['id']}", wanted.get("protocolMappers", ()))
 
     def _scope_id(self, name: str) -> str:
-        found = self.scope(name)
-        if found is None:
+        scope = self.scope(name)
+        if scope is None:
             raise OSError(f"Keycloak: the realm {self.realm_name} has no client scope '{name}'")
-        return str(found["id"])
+        return str(scope["id"])
 
     def mappers(self, client_id: str) -> list[JsonObject]:
         """Return a client's own protocol mappers, without those of its scopes."""
-        path = f"/clients/{self._client(client_id)['id']}/protocol-mappers/models"
+        path = f"/clients/{self._require_client(client_id)['id']}/protocol-mappers/models"
         return cast("list[JsonObject]", self.call("GET", path))
 
     def _put_mappers(self, owner: str, wanted: Iterable[Mapping[str, Any]]) -> None:
         path = f"{owner}/protocol-mappers/models"
-        known: list[JsonObject] = self.call("GET", path)
-        ids = {str(each["name"]): str(each["id"]) for each in known}
-        for each in wanted:
-            mapper = {"protocol": "openid-connect", **each}
-            existing = ids.get(str(each["name"]))
+        existing_mappers: list[JsonObject] = self.call("GET", path)
+        ids = {str(definition["name"]): str(definition["id"]) for definition in existing_mappers}
+        for definition in wanted:
+            mapper = {"protocol": "openid-connect", **definition}
+            existing = ids.get(str(definition["name"]))
             if existing is None:
                 self.call("POST", path, mapper)
             else:
@@ -187,8 +189,10 @@ class Keycloak(KeycloakApi):
 
     def client(self, client_id: str) -> JsonObject | None:
         """Return a client without its secret; None if there is none."""
-        found: list[JsonObject] = self.call("GET", "/clients", clientId=client_id)
-        return next(({**each, "secret": None} if "secret" in each else each for each in found), None)
+        clients: list[JsonObject] = self.call("GET", "/clients", clientId=client_id)
+        return next(
+            ({**client, "secret": None} if "secret" in client else client for client in clients), None
+        )
 
     def put_client(self, wanted: Mapping[str, Any]) -> None:
         """Create a client (by "clientId"), or change the given settings.
@@ -198,33 +202,35 @@ class Keycloak(KeycloakApi):
         revealed: dict[str, Any] = {
             key: value.reveal() if isinstance(value, Secret) else value for key, value in wanted.items()
         }
-        found = self.client(str(wanted["clientId"]))
-        if found is None:
+        client = self.client(str(wanted["clientId"]))
+        if client is None:
             self.call("POST", "/clients", revealed)
             return
-        kept = {key: value for key, value in found.items() if key not in {"secret", "protocolMappers"}}
+        kept = {key: value for key, value in client.items() if key not in {"secret", "protocolMappers"}}
         attributes = {**part(kept, "attributes"), **part(revealed, "attributes")}
         mappers: list[Mapping[str, Any]] = revealed.pop("protocolMappers", [])
-        owner = f"/clients/{found['id']}"
+        owner = f"/clients/{client['id']}"
         self.call("PUT", owner, {**kept, **revealed, "attributes": attributes})
         self._put_mappers(owner, mappers)
-        for way in ("default", "optional"):
-            for name in revealed.get(f"{way}ClientScopes", ()):
-                self.call("PUT", f"{owner}/{way}-client-scopes/{self._scope_id(name)}")
+        for scope_type in ("default", "optional"):
+            for name in revealed.get(f"{scope_type}ClientScopes", ()):
+                self.call("PUT", f"{owner}/{scope_type}-client-scopes/{self._scope_id(name)}")
 
     def remove_client(self, client_id: str) -> None:
         """Remove a client; a missing one is no error."""
-        found = self.client(client_id)
-        if found is not None:
-            self.call("DELETE", f"/clients/{found['id']}", optional=True)
+        client = self.client(client_id)
+        if client is not None:
+            self.call("DELETE", f"/clients/{client['id']}", optional=True)
 
     def client_secret(self, client_id: str) -> Secret:
         """Return the secret of a confidential client."""
-        found: JsonObject = self.call("GET", f"/clients/{self._client(client_id)['id']}/client-secret")
-        return Secret(f"client-secret-{client_id}", str(found.get("value", "")))
+        credential: JsonObject = self.call(
+            "GET", f"/clients/{self._require_client(client_id)['id']}/client-secret"
+        )
+        return Secret(f"client-secret-{client_id}", str(credential.get("value", "")))
 
-    def _client(self, client_id: str) -> JsonObject:
-        found = self.client(client_id)
-        if found is None:
+    def _require_client(self, client_id: str) -> JsonObject:
+        client = self.client(client_id)
+        if client is None:
             raise OSError(f"Keycloak: the realm {self.realm_name} has no client '{client_id}'")
-        return found
+        return client

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
     from clusterspec.probes.web.http import Response
 
-_FRESH = 30.0
+_TOKEN_REFRESH_SECONDS = 30.0
 """Seconds until a new token is requested; a token is valid for a minute."""
 _REALM_CREATION_SECONDS = 300.0
 """Creating a realm is one long transaction. If it is abandoned, a repeated request only gets HTTP 409."""
@@ -73,24 +73,24 @@ class KeycloakApi:
         self, method: str, path: str, body: object = None, *, optional: bool = False, **query: str
     ) -> Any:
         """Send a request like `call`, but to a path from the server root."""
-        headers = {"Authorization": f"Bearer {self._bearer().reveal()}", "Accept": "application/json"}
+        headers = {"Authorization": f"Bearer {self._get_token().reveal()}", "Accept": "application/json"}
         if body is not None:
             headers["Content-Type"] = "application/json"
         encoded = None if body is None else json.dumps(body).encode()
-        where = f"{path}?{urlencode(query)}" if query else path
+        target = f"{path}?{urlencode(query)}" if query else path
         creates_realm = (method, path) == ("POST", "/admin/realms")
         server = replace(self._server, timeout=_REALM_CREATION_SECONDS) if creates_realm else self._server
-        reply = server.send(method, where, headers, encoded)
+        reply = server.send(method, target, headers, encoded)
         if reply.status == _NOT_FOUND and optional:
             return None
         if reply.status not in _OK:
             # A conflict comes from an earlier request that timed out and that Keycloak still completes: to be retried.
             kind = ConnectionError if reply.status == _CONFLICT else OSError
-            raise kind(f"Keycloak: {method} {path}: {_words(reply)}")
+            raise kind(f"Keycloak: {method} {path}: {_describe_error(reply)}")
         return reply.json() if reply.body else None
 
-    def _bearer(self) -> Secret:
-        if self._token is None or time.monotonic() - self._since > _FRESH:
+    def _get_token(self) -> Secret:
+        if self._token is None or time.monotonic() - self._since > _TOKEN_REFRESH_SECONDS:
             form = {
                 "grant_type": "password",
                 "client_id": "admin-cli",
@@ -102,13 +102,15 @@ class KeycloakApi:
             reply = self._server.send("POST", path, headers, urlencode(form).encode())
             token = (parsed(reply.body) or {}).get("access_token")
             if reply.status not in _OK or not token:
-                raise OSError(f"Keycloak rejects the login of '{self._administrator}': {_words(reply)}")
+                raise OSError(
+                    f"Keycloak rejects the login of '{self._administrator}': {_describe_error(reply)}"
+                )
             self._token, self._since = Secret("keycloak-token", str(token)), time.monotonic()
         return self._token
 
 
-def _words(reply: Response) -> str:
+def _describe_error(reply: Response) -> str:
     """Describe a response by its status and error fields, without any other content."""
-    found = parsed(reply.body) or {}
-    said = [str(found[key]) for key in ("error", "error_description", "errorMessage") if found.get(key)]
-    return f"HTTP {reply.status}" + (f" ({'; '.join(said)})" if said else "")
+    body = parsed(reply.body) or {}
+    errors = [str(body[key]) for key in ("error", "error_description", "errorMessage") if body.get(key)]
+    return f"HTTP {reply.status}" + (f" ({'; '.join(errors)})" if errors else "")

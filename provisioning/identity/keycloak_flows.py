@@ -37,7 +37,7 @@ def allowed_only(role: str) -> tuple[Step, ...]:
 
     The check of the role follows both ways to authenticate, so that an existing session does not bypass it.
     """
-    known = Step(
+    authentication = Step(
         "known to the realm",
         "REQUIRED",
         (
@@ -59,26 +59,26 @@ def allowed_only(role: str) -> tuple[Step, ...]:
             ),
         ),
     )
-    return known, outsiders
+    return authentication, outsiders
 
 
 def put_browser_flow(keycloak: Keycloak, alias: str, steps: tuple[Step, ...]) -> None:
     """Use these steps for logins; a flow of this name with other steps is replaced. Raises OSError."""
-    if alias in flows(keycloak) and list(_found(keycloak, alias)) != list(_wanted(steps)):
+    if alias in flows(keycloak) and list(_read_steps(keycloak, alias)) != list(_flatten_steps(steps)):
         # The active flow cannot be deleted.
         keycloak.call("PUT", "", {"browserFlow": BUILT_IN})
         keycloak.call("DELETE", f"/authentication/flows/{flows(keycloak)[alias]['id']}")
     if alias not in flows(keycloak):
         body = {"alias": alias, "providerId": "basic-flow", "topLevel": True, "builtIn": False}
         keycloak.call("POST", "/authentication/flows", body)
-        _make(keycloak, alias, alias, steps)
+        _create_steps(keycloak, alias, alias, steps)
     keycloak.call("PUT", "", {"browserFlow": alias})
 
 
 def flows(keycloak: Keycloak) -> dict[str, JsonObject]:
     """Return the top-level flows by alias. Raises OSError."""
-    found: list[JsonObject] = keycloak.call("GET", "/authentication/flows")
-    return {str(each["alias"]): each for each in found}
+    top_level_flows: list[JsonObject] = keycloak.call("GET", "/authentication/flows")
+    return {str(flow["alias"]): flow for flow in top_level_flows}
 
 
 def executions(keycloak: Keycloak, alias: str) -> list[JsonObject]:
@@ -87,35 +87,44 @@ def executions(keycloak: Keycloak, alias: str) -> list[JsonObject]:
     return cast("list[JsonObject]", keycloak.call("GET", path))
 
 
-def _make(keycloak: Keycloak, top: str, parent: str, steps: tuple[Step, ...]) -> None:
+def _create_steps(keycloak: Keycloak, top: str, parent: str, steps: tuple[Step, ...]) -> None:
     owner = f"/authentication/flows/{quote(parent, safe='')}/executions"
     for step in steps:
         if step.steps:
             keycloak.call("POST", f"{owner}/flow", {"alias": step.name, "type": "basic-flow"})
-            _make(keycloak, top, step.name, step.steps)
+            _create_steps(keycloak, top, step.name, step.steps)
         else:
             keycloak.call("POST", f"{owner}/execution", {"provider": step.name})
-        made = next(each for each in executions(keycloak, top) if _name(each) == step.name)
+        created_execution = next(
+            execution
+            for execution in executions(keycloak, top)
+            if _get_execution_name(execution) == step.name
+        )
         path = f"/authentication/flows/{quote(top, safe='')}/executions"
-        keycloak.call("PUT", path, {**made, "requirement": step.requirement})
+        keycloak.call("PUT", path, {**created_execution, "requirement": step.requirement})
         if step.settings:
             config = {"alias": step.name, "config": dict(step.settings)}
-            keycloak.call("POST", f"/authentication/executions/{made['id']}/config", config)
+            keycloak.call("POST", f"/authentication/executions/{created_execution['id']}/config", config)
 
 
-def _wanted(steps: tuple[Step, ...], level: int = 0) -> Iterator[tuple[Any, ...]]:
+def _flatten_steps(steps: tuple[Step, ...], level: int = 0) -> Iterator[tuple[Any, ...]]:
     for step in steps:
         yield level, step.name, step.requirement, dict(step.settings)
-        yield from _wanted(step.steps, level + 1)
+        yield from _flatten_steps(step.steps, level + 1)
 
 
-def _found(keycloak: Keycloak, alias: str) -> Iterator[tuple[Any, ...]]:
-    for each in executions(keycloak, alias):
-        config = each.get("authenticationConfig")
-        known: JsonObject = keycloak.call("GET", f"/authentication/config/{config}") if config else {}
-        yield each["level"], _name(each), each["requirement"], part(known, "config")
+def _read_steps(keycloak: Keycloak, alias: str) -> Iterator[tuple[Any, ...]]:
+    for execution in executions(keycloak, alias):
+        config = execution.get("authenticationConfig")
+        settings: JsonObject = keycloak.call("GET", f"/authentication/config/{config}") if config else {}
+        yield (
+            execution["level"],
+            _get_execution_name(execution),
+            execution["requirement"],
+            part(settings, "config"),
+        )
 
 
-def _name(execution: JsonObject) -> str:
+def _get_execution_name(execution: JsonObject) -> str:
     """Return the alias of a flow, or the authenticator of a step."""
     return str(execution["displayName"] if execution.get("authenticationFlow") else execution["providerId"])

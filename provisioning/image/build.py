@@ -39,7 +39,7 @@ class Built:
     def size(self) -> int:
         """The total compressed size of the layers in bytes."""
         manifest = json.loads((self.layout / "blobs" / self.digest.replace(":", "/")).read_bytes())
-        return sum(each["size"] for each in manifest["layers"])
+        return sum(layer["size"] for layer in manifest["layers"])
 
 
 def build(progress: Progress = silent, root: Path | None = None) -> Built:
@@ -72,40 +72,40 @@ def stacked(stack: Sequence[Layer], configuration: Sequence[str], place: Place, 
         inputs = {f"of the layer: {name}": value for name, value in layer.inputs.items()}
         inputs |= {"recipe": _RECIPE, "below": below.name.encode() if below else b""}
         name, task = f"image-{layer.name}", Task(progress, layer.name, number, len(stack))
-        make = partial(_add, layer, below, last, place.log(name), task)
+        make = partial(_add_layer, layer, below, last, place.log(name), task)
         below = obtain(name, cache.key(inputs | {"configuration": repr(last).encode()}), make, place, task)
     if below is None:
         raise ValueError("an image needs a layer")
     return Built(below / _LAYOUT)
 
 
-def _add(
+def _add_layer(
     layer: Layer, below: Path | None, configuration: Sequence[str], log: Path, task: Task, folder: Path
 ) -> None:
     """Create a layout in ``folder`` with the layers of the one below and this one."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
-    made, root, image = folder / _LAYOUT, folder / "root", f"{folder / _LAYOUT}:{TAG}"
+    layout_path, root, image = folder / _LAYOUT, folder / "root", f"{folder / _LAYOUT}:{TAG}"
 
     def umoci(*arguments: str) -> None:
         processes.run(["umoci", *arguments], log=log, tick=lambda: task.says(State.BUILDING, arguments[0]))
 
     if below is None:
-        umoci("init", "--layout", str(made))
+        umoci("init", "--layout", str(layout_path))
         umoci("new", "--image", image)
     else:
-        shutil.copytree(below / _LAYOUT, made, copy_function=_shared)
+        shutil.copytree(below / _LAYOUT, layout_path, copy_function=_link_or_copy)
     root.mkdir(mode=0o755)
     began = root.stat().st_mtime
     layer.fill(root, log, task)
-    _forget_now(root, began)
+    _reset_timestamps(root, began)
     history = (f"--history.created={layout.EPOCH}", f"--history.created_by=clusterspec: {layer.name}")
     umoci("insert", *history, "--image", image, str(root), "/")
     umoci("config", "--no-history", f"--created={layout.EPOCH}", "--image", image, *configuration)
     shutil.rmtree(root)
 
 
-def _shared(source: str, target: str) -> None:
+def _link_or_copy(source: str, target: str) -> None:
     """Link a blob, which never changes, and copy any other file."""
     if Path(source).parent.name == "sha256":
         os.link(source, target)
@@ -113,7 +113,7 @@ def _shared(source: str, target: str) -> None:
         shutil.copyfile(source, target)
 
 
-def _forget_now(root: Path, began: float) -> None:
+def _reset_timestamps(root: Path, began: float) -> None:
     """Set the times of all files that the build has written to 0. Those of Debian's packages are kept."""
     for path in (root, *root.rglob("*")):
         if path.lstat().st_mtime >= began:

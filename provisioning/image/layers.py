@@ -87,12 +87,12 @@ def debian() -> Layer:
         *(f"--dpkgopt=path-include={pattern}" for pattern in _DEBIAN_WITH),
     )
     command = system.command(tools.system(), argv)
-    done = subprocess.run(
+    process = subprocess.run(
         [*command, "--simulate", _SUITE, "/dev/null"], capture_output=True, text=True, check=False
     )
-    versions = sorted(set(_INSTALLED.findall(done.stdout + done.stderr)))
-    if done.returncode or not versions:
-        raise Problem(f"Debian's packages cannot be determined:\n{done.stderr[-1000:]}", "try it again")
+    versions = sorted(set(_INSTALLED.findall(process.stdout + process.stderr)))
+    if process.returncode or not versions:
+        raise Problem(f"Debian's packages cannot be determined:\n{process.stderr[-1000:]}", "try it again")
 
     def fill(root: Path, log: Path, task: Task) -> None:
         processes.run(
@@ -136,15 +136,17 @@ def packages(lock: str) -> Layer:
 
 def without(lock: str, left_out: Collection[str]) -> str:
     """Return a lock without these packages, and without those that only they need."""
-    found = {each[1]: each[0] for each in _REQUIREMENT.finditer(lock)}
-    if unknown := left_out - found.keys():
+    entries = {match[1]: match[0] for match in _REQUIREMENT.finditer(lock)}
+    if unknown := left_out - entries.keys():
         raise Problem(f"requirements.lock has no {', '.join(sorted(unknown))}", "correct the list")
-    gone = set(left_out)
-    while more := {
-        name for name, text in found.items() if name not in gone and gone.issuperset(_NEEDED_BY.findall(text))
+    removed = set(left_out)
+    while orphans := {
+        name
+        for name, text in entries.items()
+        if name not in removed and removed.issuperset(_NEEDED_BY.findall(text))
     }:
-        gone |= more
-    return "".join(text for name, text in found.items() if name not in gone)
+        removed |= orphans
+    return "".join(text for name, text in entries.items() if name not in removed)
 
 
 def checkout(image: definitions.Image, folder: Path) -> Layer:
@@ -153,25 +155,25 @@ def checkout(image: definitions.Image, folder: Path) -> Layer:
     Untracked files are omitted because they may be the user's inventories or credentials.
     """
 
-    def tracked(*patterns: str) -> set[str]:
+    def list_tracked(*patterns: str) -> set[str]:
         printed = processes.output(["git", "-C", str(folder), "ls-files", "-z", "--", *patterns])
         return set(filter(None, printed.split("\0")))
 
-    files = tracked(".", *(f":(exclude){each}" for each in _CHECKOUT_WITHOUT))
-    contents = {each: (folder / each).read_bytes() for each in files if (folder / each).is_file()}
+    files = list_tracked(".", *(f":(exclude){pattern}" for pattern in _CHECKOUT_WITHOUT))
+    contents = {name: (folder / name).read_bytes() for name in files if (folder / name).is_file()}
     links = {
-        each: (folder / each).readlink()
-        for each in sorted(files - contents.keys())
-        if (folder / each).is_symlink()
+        name: (folder / name).readlink()
+        for name in sorted(files - contents.keys())
+        if (folder / name).is_symlink()
     }
 
     def fill(root: Path, log: Path, task: Task) -> None:
         staging.stage(image, (), root)
         for file, content in contents.items():
-            to = root / CHECKOUT / file
-            to.parent.mkdir(parents=True, exist_ok=True)
-            to.write_bytes(content)
-            to.chmod((folder / file).stat().st_mode & 0o755)
+            destination = root / CHECKOUT / file
+            destination.parent.mkdir(parents=True, exist_ok=True)
+            destination.write_bytes(content)
+            destination.chmod((folder / file).stat().st_mode & 0o755)
         for link, target in links.items():
             (root / CHECKOUT / link).parent.mkdir(parents=True, exist_ok=True)
             (root / CHECKOUT / link).symlink_to(target)

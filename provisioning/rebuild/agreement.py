@@ -53,7 +53,7 @@ class Agreement:
 
     def deletions(self, layer: Layer) -> frozenset[Deletion]:
         """Return the confirmed deletions of a layer."""
-        return frozenset(Deletion(*each) for each in self.content["layers"][layer.name]["deletes"])
+        return frozenset(Deletion(*deletion) for deletion in self.content["layers"][layer.name]["deletes"])
 
     def __str__(self) -> str:
         lines: list[str] = []
@@ -61,11 +61,11 @@ class Agreement:
             count = len(layer["deletes"])
             lines.append(f"{name}: {count} {'resource is' if count == 1 else 'resources are'} deleted")
             lines += [f"  {address}" for address, _ in layer["deletes"]]
-            lines += [f"  not covered: {each}" for each in layer["uncovered"]]
+            lines += [f"  not covered: {entry}" for entry in layer["uncovered"]]
             lines += ["  its data sources are read again before the destroy"] * layer.get("refresh", False)
         for key, heading in HEADINGS.items():
             if listed := self.content.get(key):
-                lines += [heading, *(f"  {_STORES.get(each, each)}" for each in listed)]
+                lines += [heading, *(f"  {_STORES.get(entry, entry)}" for entry in listed)]
         if without := ", ".join(self.content["untested"]):
             lines.append(f"no sentinel tests whether these survive: {without}")
         return "\n".join(lines)
@@ -84,13 +84,13 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
 
     """
     journal, kept = Journal.new(site.name), site.intact()
-    layers, plans = _plans(site, journal)
+    layers, plans = _plan_layers(site, journal)
     if site.rebuild.machines and (spared := gate.missing_machines(plans, site.rebuild.machines)):
         raise Problem(
             f"no plan deletes the machines {', '.join(spared)}, which the inventory names",
             "correct rebuild.machines, or import the machines into their layer",
         )
-    if not any(each["deletes"] for each in layers.values()):
+    if not any(layer["deletes"] for layer in layers.values()):
         raise Problem("no ephemeral layer has resources", "run your procedure: there is nothing to destroy")
     site.intact(kept)
     content = {
@@ -109,7 +109,7 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
 
 def renew(site: Site, journal: Journal) -> Agreement:
     """Replace a rebuild's agreement with a plan for the remaining resources. Raises as `propose`."""
-    layers, _ = _plans(site, journal)
+    layers, _ = _plan_layers(site, journal)
     # The user has already confirmed the sections about the old cluster.
     before = {key: value for key, value in of(journal).content.items() if key not in HEADINGS}
     for name, layer in layers.items():
@@ -126,15 +126,22 @@ def still_true(site: Site, agreed: Agreement) -> None:
     ]
     if site.checkout.published() != agreed.content["commit"]:
         changed.append("the repository has changed")
-    now = recoverability.assess(site.inventory)
-    for key, said in {"volumes": "the volume {} is new", "without_backup": "{} has lost its backup"}.items():
-        changed += [said.format(each) for each in now[key] if each not in agreed.content.get(key, now[key])]
-    changed += recoverability.find_regressions(agreed.content, now)
+    assessment = recoverability.assess(site.inventory)
+    for key, template in {
+        "volumes": "the volume {} is new",
+        "without_backup": "{} has lost its backup",
+    }.items():
+        changed += [
+            template.format(name)
+            for name in assessment[key]
+            if name not in agreed.content.get(key, assessment[key])
+        ]
+    changed += recoverability.find_regressions(agreed.content, assessment)
     if changed:
         raise Refusal(f"{', and '.join(changed)} since the plan was made", f"leave out {PLAN_OPTION}")
 
 
-def _plans(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Mapping[str, Any]]]:
+def _plan_layers(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Mapping[str, Any]]]:
     """Return each layer's agreement entry and its plan. Planning without a refresh has no side effects."""
     layers: dict[str, Any] = {}
     plans: list[Mapping[str, Any]] = []
@@ -143,17 +150,17 @@ def _plans(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Mapping[s
         with site.guard_tool(journal if journal.applied else None) as tool:
             tool.plan_destroy(layer, file)
         with sealed(file) as plan:
-            found = site.tool.show(layer, plan)
-            deletes = gate.judge(found, site.rules(layer))
+            plan_json = site.tool.show(layer, plan)
+            deletes = gate.judge(plan_json, site.rules(layer))
             digest = plan.digest
         if layer.state() != state:
             raise Problem(f"the state of {layer.name} changed while it was planned", "try again")
-        plans.append(found)
+        plans.append(plan_json)
         layers[layer.name] = {
             "state": state.digest,
             "plan": digest,
-            "deletes": [[each.address, each.id] for each in deletes],
-            "uncovered": list(gate.uncovered(found)),
+            "deletes": [[deletion.address, deletion.id] for deletion in deletes],
+            "uncovered": list(gate.uncovered(plan_json)),
             "refresh": layer.refreshes,
         }
     return layers, plans
@@ -169,10 +176,10 @@ def saved(journal: Journal, content: Mapping[str, Any]) -> Agreement:
 def of(journal: Journal) -> Agreement:
     """Return the agreement of a rebuild that has begun."""
     data = (journal.folder / _FILE).read_bytes()
-    return Agreement(hashlib.sha256(data).hexdigest(), _content(journal.folder / _FILE, data))
+    return Agreement(hashlib.sha256(data).hexdigest(), _parse_content(journal.folder / _FILE, data))
 
 
-def _content(file: Path, data: bytes) -> Mapping[str, Any]:
+def _parse_content(file: Path, data: bytes) -> Mapping[str, Any]:
     """Parse bytes that were already read, so that the content matches the digest."""
     with refusing_unreadable():
         return FORMAT.current(json.loads(data), file)
@@ -184,7 +191,7 @@ def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
         file = journal.folder / _FILE
         data = file.read_bytes() if file.exists() else b""
         if data and hashlib.sha256(data).hexdigest() == digest:
-            content = _content(file, data)
+            content = _parse_content(file, data)
             built = (journal.last("built") or content)["identity"]
             if content["cluster"] != site.name:
                 break
@@ -209,7 +216,7 @@ def successor(inventory: Inventory) -> str | None:
     for journal in Journal.all(inventory.cluster.name):
         built, file = journal.last("built"), journal.folder / _FILE
         if built and file.exists():
-            content = _content(file, file.read_bytes())
+            content = _parse_content(file, file.read_bytes())
             identity = built["identity"] if content["identity"] == identity else identity
     return identity
 

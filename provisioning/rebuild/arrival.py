@@ -17,12 +17,12 @@ from clusterspec.provisioning.rebuild.cluster_guard import predates_destroy
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
 
-_DELIVERING = {
+_GITOPS_KINDS = {
     (f"kustomize.{flux.GROUP}", "Kustomization"),
     (f"helm.{flux.GROUP}", "HelmRelease"),
     (argocd.GROUP, "Application"),
 }
-_EVERY = 2.0
+_POLL_SECONDS = 2.0
 
 
 def ready(items: Iterable[JsonObject]) -> list[str]:
@@ -31,7 +31,7 @@ def ready(items: Iterable[JsonObject]) -> list[str]:
 
 
 def _is_ready(item: JsonObject) -> bool:
-    if (str(item.get("apiVersion")).partition("/")[0], item.get("kind")) not in _DELIVERING:
+    if (str(item.get("apiVersion")).partition("/")[0], item.get("kind")) not in _GITOPS_KINDS:
         return False
     if argocd.is_application(item):
         application = argocd.Application(item)
@@ -64,10 +64,10 @@ def delivered(site: Site, agreed: Agreement, progress: Progress) -> None:
         return
     try:
         eventually(
-            lambda: sorted(wanted.difference(_ready_now(live.api(site.inventory)))),
+            lambda: sorted(wanted.difference(_fetch_ready_resources(live.api(site.inventory)))),
             lambda missing: not missing,
             expected="all GitOps resources of the old cluster are ready",
-            timeouts=Timeouts(within=seconds, every=_EVERY),
+            timeouts=Timeouts(within=seconds, every=_POLL_SECONDS),
             progress=progress,
         )
     except NeverHappened as error:
@@ -77,10 +77,10 @@ def delivered(site: Site, agreed: Agreement, progress: Progress) -> None:
         ) from error
 
 
-def _ready_now(api: Api) -> list[str]:
+def _fetch_ready_resources(api: Api) -> list[str]:
     return ready(
         {**item, "kind": served.kind, "apiVersion": served.version}
         for served in listable(api)[0]
-        if (served.group, served.kind) in _DELIVERING
+        if (served.group, served.kind) in _GITOPS_KINDS
         for item in api.list(f"the {served.plural}", served.collection())
     )

@@ -58,13 +58,15 @@ class Backend:
 def every(rebuild: Rebuild, environment: Mapping[str, str]) -> list[Backend]:
     """Return the backends that the rebuild commands may use. Raises Refusal if one cannot be determined."""
     root = rebuild.root.resolve()
-    folders = _folders(root) if rebuild.states is None else [root / name for name in rebuild.states]
-    found: list[Backend] = []
+    folders = (
+        _find_terraform_folders(root) if rebuild.states is None else [root / name for name in rebuild.states]
+    )
+    backends: list[Backend] = []
     for folder in folders:
         name = folder.relative_to(root).as_posix()
         try:
-            if backend := _of(folder, name, environment):
-                found.append(backend)
+            if backend := _read_backend(folder, name, environment):
+                backends.append(backend)
             elif rebuild.states is not None:
                 raise Refusal(f"{name} is not a Terraform root with a state", "correct rebuild.states")
         except (OSError, ValueError, AttributeError):
@@ -72,17 +74,17 @@ def every(rebuild: Rebuild, environment: Mapping[str, str]) -> list[Backend]:
             raise Refusal(
                 f"the backend of {name} cannot be read", "run `init` there, or correct rebuild.states"
             ) from None
-    return found
+    return backends
 
 
-def _folders(root: Path) -> Iterator[Path]:
-    for folder, inner, files in os.walk(root):
-        if ".terraform" in inner or any(name.endswith(_SOURCES) for name in files):
+def _find_terraform_folders(root: Path) -> Iterator[Path]:
+    for folder, subfolders, files in os.walk(root):
+        if ".terraform" in subfolders or any(name.endswith(_SOURCES) for name in files):
             yield Path(folder)
-        inner[:] = sorted(set(inner) - _SKIPPED)
+        subfolders[:] = sorted(set(subfolders) - _SKIPPED)
 
 
-def _of(folder: Path, name: str, environment: Mapping[str, str]) -> Backend | None:
+def _read_backend(folder: Path, name: str, environment: Mapping[str, str]) -> Backend | None:
     sources = (file for file in sorted(folder.iterdir()) if file.name.endswith(_SOURCES))
     texts = (_COMMENT.sub("", file.read_text("utf-8-sig", "replace")) for file in sources)
     blocks = [block for text in texts for block in _BLOCK.finditer(text)]
@@ -99,7 +101,9 @@ def _of(folder: Path, name: str, environment: Mapping[str, str]) -> Backend | No
     if not (record or declared or any(folder.glob("terraform.tfstate*"))):
         return None
     settings = table(record, "config")
-    recorded = (each.get(key) for each in (settings, table(settings, "endpoints")) for key in _ADDRESSES)
+    recorded = (
+        section.get(key) for section in (settings, table(settings, "endpoints")) for key in _ADDRESSES
+    )
     # A command may run `init -reconfigure` first, so what the files and the variables say counts too.
     addresses = (
         *(value for value in recorded if isinstance(value, str)),
@@ -107,12 +111,15 @@ def _of(folder: Path, name: str, environment: Mapping[str, str]) -> Backend | No
         *(environment.get(variable, "") for variable in _VARIABLES.get(kind, ())),
     )
     hosts = [
-        host for each in addresses if each for host in (_of_postgres if kind == "pg" else hosts_in)(each)
+        host
+        for address in addresses
+        if address
+        for host in (_parse_postgres_hosts if kind == "pg" else hosts_in)(address)
     ]
     if kind == "pg" and not hosts:
-        hosts = _listed(environment.get("PGHOSTADDR") or environment.get("PGHOST") or "localhost")
-    chosen = folder / ".terraform/environment"
-    workspace = chosen.read_text("utf-8").strip() if chosen.exists() else "default"
+        hosts = _parse_host_list(environment.get("PGHOSTADDR") or environment.get("PGHOST") or "localhost")
+    workspace_file = folder / ".terraform/environment"
+    workspace = workspace_file.read_text("utf-8").strip() if workspace_file.exists() else "default"
     return Backend(name, kind, workspace, tuple(dict.fromkeys(hosts)), settings)
 
 
@@ -125,10 +132,10 @@ def hosts_in(address: str) -> list[str]:
     # A password with a slash would be taken for the host.
     if "@" in url.path + url.query + url.fragment:
         return [""]
-    return _listed(unquote(url.netloc.rpartition("@")[2]))
+    return _parse_host_list(unquote(url.netloc.rpartition("@")[2]))
 
 
-def _of_postgres(address: str) -> list[str]:
+def _parse_postgres_hosts(address: str) -> list[str]:
     """Return the hosts in a libpq connection string; if there are none, the environment provides the host.
 
     See https://www.postgresql.org/docs/current/libpq-connect.html.
@@ -139,12 +146,12 @@ def _of_postgres(address: str) -> list[str]:
     else:
         settings, hosts = _SETTING.findall(address), []
     named = (value.strip("'") for key, value in settings if key in {"host", "hostaddr"})
-    return [*hosts, *(host for value in named for host in _listed(value))]
+    return [*hosts, *(host for value in named for host in _parse_host_list(value))]
 
 
-def _listed(hosts: str) -> list[str]:
+def _parse_host_list(hosts: str) -> list[str]:
     bare = (
-        each[1:].partition("]")[0] if each.startswith("[") else each.partition(":")[0]
-        for each in hosts.lower().split(",")
+        host[1:].partition("]")[0] if host.startswith("[") else host.partition(":")[0]
+        for host in hosts.lower().split(",")
     )
-    return [each.rstrip(".") if _HOST.fullmatch(each) else "" for each in bare]
+    return [host.rstrip(".") if _HOST.fullmatch(host) else "" for host in bare]

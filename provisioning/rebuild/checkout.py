@@ -12,7 +12,7 @@ from clusterspec.health.snapshots import free_text
 from clusterspec.inventory.problem import Problem
 from clusterspec.text import clean
 
-_SECONDS = 120
+_TIMEOUT_SECONDS = 120
 # https://github.com/fluxcd/terraform-provider-flux: creating and destroying `flux_bootstrap_git` commits its manifests.
 _FLUX_COMMIT = re.compile(r"Uninstall Flux|Update Flux.*|Add Flux (v\S+ component|sync) manifests")
 _FLUX_FILE = re.compile(r"(.*/)?flux-system/[^/]+\.yaml")
@@ -34,13 +34,13 @@ class Checkout:
                 "commit or remove them: the cluster is built from Git, and a rebuild must not depend on them",
             )
         self._fetch()
-        here, there = self._git("rev-parse", "HEAD"), self._git("rev-parse", _UPSTREAM)
-        if here != there:
+        local_commit, upstream_commit = self._git("rev-parse", "HEAD"), self._git("rev-parse", _UPSTREAM)
+        if local_commit != upstream_commit:
             raise Problem(
-                f"{self.root} is at {here[:9]}, and its upstream branch at {there[:9]}",
+                f"{self.root} is at {local_commit[:9]}, and its upstream branch at {upstream_commit[:9]}",
                 "push, or pull: Flux builds the cluster from what is pushed",
             )
-        return here
+        return local_commit
 
     def remote(self) -> str:
         """The address of the upstream branch's repository, perhaps with a login. Raises Problem."""
@@ -74,20 +74,20 @@ class Checkout:
 
     def _git(self, *arguments: str) -> str:
         try:
-            done = subprocess.run(
+            process = subprocess.run(
                 ("git", "-c", "core.fsmonitor=false", "-C", str(self.root), *arguments),
                 env={**self.environment, "GIT_TERMINAL_PROMPT": "0"},
                 stdin=subprocess.DEVNULL,
                 capture_output=True,
                 errors="replace",
-                timeout=_SECONDS,
+                timeout=_TIMEOUT_SECONDS,
                 check=False,
             )
         except (OSError, subprocess.TimeoutExpired) as error:
             raise Problem(f"`git {arguments[0]}` did not work in {self.root}", "try it there") from error
-        if done.returncode != 0:
+        if process.returncode != 0:
             raise Problem(
                 f"`git {arguments[0]}` failed in {self.root}",
                 "run it there to see why; the checkout needs an upstream branch",
             )
-        return done.stdout.strip()
+        return process.stdout.strip()

@@ -76,8 +76,8 @@ class ClusterGuard:
 
     def check_new_cluster(self) -> None:
         """Raise WrongCluster if the inventory's kubeconfig leads to a cluster that this rebuild cannot have built."""
-        if own := self._read_own_context():
-            self._require("the inventory", own, self._create_identities(), built_by_hand=True)
+        if inventory_context := self._read_own_context():
+            self._require("the inventory", inventory_context, self._create_identities(), built_by_hand=True)
 
     def record_contexts(self, journal: Journal) -> None:
         """Record which contexts belong to the cluster, while it can still be queried. Raises WrongCluster."""
@@ -117,11 +117,11 @@ class ClusterGuard:
     def _check_contexts(
         self, command: Command, identities: Identities, *, built_by_hand: bool
     ) -> list[Kubeconfig]:
-        files, own = command.resolve_paths(), self._read_own_context()
+        files, inventory_context = command.resolve_paths(), self._read_own_context()
         # The current context counts even with a private copy: Terraform and sudo ignore $KUBECONFIG.
         selections = [
             ("current-context", contexts.read_context(files)),
-            ("the inventory", own),
+            ("the inventory", inventory_context),
             *command.find_overrides(files),
         ]
         for setting, context in selections:
@@ -132,12 +132,14 @@ class ClusterGuard:
             is_unrecorded = self.journal and context.context not in self._get_recorded("names")
             if (
                 is_unrecorded
-                and own
-                and own.files == context.files
-                and not identities.is_same_cluster(context, own)
+                and inventory_context
+                and inventory_context.files == context.files
+                and not identities.is_same_cluster(context, inventory_context)
             ):
                 raise self._refuse(
-                    setting, context, f"is not known to reach the cluster of the context {own.context}"
+                    setting,
+                    context,
+                    f"is not known to reach the cluster of the context {inventory_context.context}",
                 )
         return [context for _, context in selections if context]
 

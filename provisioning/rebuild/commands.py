@@ -32,27 +32,27 @@ def run(
 ) -> Ended:
     """Run a command with output to the log. begins: called just before. Raises WrongCluster, or as `watch.run`."""
     file = log.with_suffix(".status")
-    reading, writing = os.pipe()
+    read_fd, write_fd = os.pipe()
 
     def started(group: int) -> None:
         journal.write("process", group=group, status=file.name, boot=watch.boot())
         begins()
-        os.write(writing, b"\n")
+        os.write(write_fd, b"\n")
 
     try:
         with site.guard(journal).protect(command, builds=command == site.rebuild.procedure) as environment:
             ended = watch.run(
-                ("sh", "-c", _GATED, str(file), f"/dev/fd/{reading}", *command),
+                ("sh", "-c", _GATED, str(file), f"/dev/fd/{read_fd}", *command),
                 site.rebuild.root,
                 environment,
                 log,
                 limits,
                 started=started,
-                files=(reading,),
+                files=(read_fd,),
             )
     finally:
-        os.close(reading)
-        os.close(writing)
+        os.close(read_fd)
+        os.close(write_fd)
     if group := journal.working:  # only the shell around it was killed
         raise Problem(
             f"the process group {group} of this rebuild still works",
@@ -64,15 +64,15 @@ def run(
 def status(log: Path) -> int | None:
     """Return the exit status of the command with this log; None if it never finished."""
     file = log.with_suffix(".status")
-    written = file.read_text().strip() if file.exists() else ""
-    return int(written) if written.isdecimal() else None
+    status_text = file.read_text().strip() if file.exists() else ""
+    return int(status_text) if status_text.isdecimal() else None
 
 
 def fingerprint(site: Site, salt: str) -> str:
     """Hash all settings that determine the two commands and the checks around them."""
     rebuild = site.rebuild
-    said = (
+    settings = (
         *(salt, str(site.checkout.root), rebuild.destroy, rebuild.procedure, rebuild.environment),
         *(rebuild.states, rebuild.outside, sorted(rebuild.sentinels)),
     )
-    return hashlib.sha256(json.dumps(said).encode()).hexdigest()
+    return hashlib.sha256(json.dumps(settings).encode()).hexdigest()

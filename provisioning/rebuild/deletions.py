@@ -38,7 +38,7 @@ GatewayClass HTTPRoute HorizontalPodAutoscaler IPAddressPool Ingress IngressClas
 NetworkPolicy PodDisruptionBudget PriorityClass ResourceQuota Role RoleBinding Secret Service ServiceAccount
 StatefulSet StorageClass
 """.split()  # noqa: SIM905
-_THEIR_VERSIONS = re.compile(
+_STATELESS_API_VERSIONS = re.compile(
     r"(?:(?:apps|autoscaling|batch|policy|[a-z.]+\.k8s\.io|cert-manager\.io|metallb\.io)/)?\w*"
 )
 """API versions of the stateless kinds. A Secret or Service in another group may represent a cloud resource."""
@@ -52,7 +52,7 @@ _SETTINGS = re.compile(
     r"talos_image_factory_schematic|proxmox_(?:virtual_environment_)?download_file)$"
 )
 """Resource types that hold no state beyond their configuration."""
-_ACTS_AT_THE_END = re.compile(
+_DESTRUCTIVE_FLAG = re.compile(
     r"(?:^|_)(?:on_(?:destroy|delete|deletion)|force_(?:destroy|delete)|purge|wipe)(?:_|$)"
 )
 
@@ -61,36 +61,41 @@ def effect(resource_type: str, before: JsonObject) -> Effect:
     """Return what is lost with a resource that has these attributes."""
     name = valuables.without_version(resource_type)
     # siderolabs/terraform-provider-talos, docs/resources/machine_configuration_apply.md, 6d1a91c
-    if _block(before, "on_destroy").get("reset") is True:
+    if _get_block(before, "on_destroy").get("reset") is True:
         return Effect(valuables.MACHINE, "on_destroy.reset wipes the node")
     if before.get("skip_destroy") is True or before.get("deletion_policy") == "ABANDON":
         return Effect(why="it is only removed from the state")
     if name in _WITH_A_MANIFEST:
         manifest = table(before.get("manifest")) or before
         return (
-            Effect() if before.get("apply_only") is True else _of_object(str(manifest.get("kind")), manifest)
+            Effect()
+            if before.get("apply_only") is True
+            else _classify_object(str(manifest.get("kind")), manifest)
         )
     if name.startswith("kubernetes_") and (kind := _KIND_BY_TYPE.get("".join(name.split("_")[1:]))):
-        return _of_object(kind, before)
-    return _of_type(name, before)
+        return _classify_object(kind, before)
+    return _classify_by_type(name, before)
 
 
-def _of_type(name: str, before: JsonObject) -> Effect:
-    if what := valuables.what(name, before):
-        return Effect(what)
+def _classify_by_type(name: str, before: JsonObject) -> Effect:
+    if category := valuables.what(name, before):
+        return Effect(category)
     if name == "helm_release":
         return Effect(why="Helm deletes the PVCs of its chart, which a plan does not show", judged=False)
     if not (_SETTINGS.search(name) or valuables.is_replaceable(name)):
         return Effect(why="this resource type may hold data", judged=False)
-    acting = (key for key, value in sorted(before.items()) if value is True and _ACTS_AT_THE_END.search(key))
+    destructive_flags = (
+        key for key, value in sorted(before.items()) if value is True and _DESTRUCTIVE_FLAG.search(key)
+    )
     return next(
-        (Effect(why=f"the effect of its {key} is unknown", judged=False) for key in acting), Effect()
+        (Effect(why=f"the effect of its {key} is unknown", judged=False) for key in destructive_flags),
+        Effect(),
     )
 
 
-def _of_object(kind: str, attributes: JsonObject) -> Effect:
+def _classify_object(kind: str, attributes: JsonObject) -> Effect:
     """Return the effect of deleting a Kubernetes object. Manifests use camelCase, typed resources snake_case."""
-    spec = _block(attributes, "spec")
+    spec = _get_block(attributes, "spec")
     if "Retain" in (spec.get("persistentVolumeReclaimPolicy"), spec.get("persistent_volume_reclaim_policy")):
         return Effect(why="its disk is retained")
     if _deletes_claims(spec, "deleted"):
@@ -98,7 +103,7 @@ def _of_object(kind: str, attributes: JsonObject) -> Effect:
     if kind == "StatefulSet" and not spec:
         return Effect(why="its PVC retention policy is unknown", judged=False)
     version = str(attributes.get("apiVersion") or attributes.get("api_version") or "")
-    if kind in _STATELESS_KINDS and _THEIR_VERSIONS.fullmatch(version):
+    if kind in _STATELESS_KINDS and _STATELESS_API_VERSIONS.fullmatch(version):
         return Effect()
     if kind == "Cluster" and version.startswith("postgresql."):
         return Effect(valuables.DATABASE)
@@ -108,18 +113,18 @@ def _of_object(kind: str, attributes: JsonObject) -> Effect:
 def scales_claims_away(change: JsonObject) -> bool:
     """Whether an update scales down a StatefulSet that deletes the PVCs of removed replicas."""
     sides = (table(change, side) for side in ("before", "after"))
-    before, after = (_block(table(side, "manifest") or side, "spec") for side in sides)
+    before, after = (_get_block(table(side, "manifest") or side, "spec") for side in sides)
     old, new = (str(spec.get("replicas")) for spec in (before, after))
     return old.isdecimal() and new.isdecimal() and int(new) < int(old) and _deletes_claims(after, "scaled")
 
 
 def _deletes_claims(spec: JsonObject, when: str) -> bool:
-    retention = _block(spec, "persistentVolumeClaimRetentionPolicy") or _block(
+    retention = _get_block(spec, "persistentVolumeClaimRetentionPolicy") or _get_block(
         spec, "persistent_volume_claim_retention_policy"
     )
     return "Delete" in (retention.get(f"when{when.title()}"), retention.get(f"when_{when}"))
 
 
-def _block(attributes: JsonObject, name: str) -> JsonObject:
+def _get_block(attributes: JsonObject, name: str) -> JsonObject:
     """Return a nested block, which providers write as an object or a single-element list."""
     return table(attributes.get(name)) or table(next(iter(tables(attributes.get(name))), None))

@@ -40,35 +40,39 @@ class Destroy:
         for _ in range(len(self.agreement.deletions(layer)) + 1):
             file = self._plan(layer)
             with sealed(file) as plan:
-                if file == plan_file(self.journal, layer) and plan.digest != self._agreed(layer, "plan"):
+                if file == plan_file(self.journal, layer) and plan.digest != self._get_agreed_value(
+                    layer, "plan"
+                ):
                     raise Outdated(f"{file} is not the plan that was agreed to", "")
-                deletes = self._judged(layer, plan)
+                deletes = self._validate_plan(layer, plan)
                 log = self.journal.folder / f"{layer.name}-{time.time_ns()}.jsonl"
                 # Only layers with `forgets` need this check, which is slow if the API server is down.
                 answers = bool(layer.spec.forgets) and live.answers(self.site.inventory)
                 with self.site.guard_tool(self.journal) as tool:
                     self.journal.write(f"{APPLIES}{layer.name}", answers=answers)
-                    ended = tool.apply(layer, plan, log, self.limits, self._note)
-                    self._note(0)
-            said = streams.messages(log)
+                    ended = tool.apply(layer, plan, log, self.limits, self._record_process)
+                    self._record_process(0)
+            stream = streams.messages(log)
             failed = sorted(
-                each for each in streams.failed_commands(said) if gate.matches(each, layer.spec.forgets)
+                address
+                for address in streams.failed_commands(stream)
+                if gate.matches(address, layer.spec.forgets)
             )
-            self._report(layer, said, failed if self._may_forget(layer) else ())
-            stopped(self.journal, ended, layer.name, [said])
+            self._report(layer, stream, failed if self._may_forget(layer) else ())
+            stopped(self.journal, ended, layer.name, [stream])
             if ended.code == 0 and layer.state().empty:
                 return f"{len(deletes)} deleted"
             self.site.resting()
-            self._forget(layer, failed, said, log)
+            self._forget(layer, failed, stream, log)
         raise Problem(f"{layer.name} could not be destroyed", f"read the streams in {self.journal.folder}")
 
-    def _agreed(self, layer: Layer, key: str) -> str:
+    def _get_agreed_value(self, layer: Layer, key: str) -> str:
         return self.agreement.content["layers"][layer.name][key]
 
-    def _untouched(self, layer: Layer) -> bool:
-        return layer.state().digest == self._agreed(layer, "state")
+    def _is_untouched(self, layer: Layer) -> bool:
+        return layer.state().digest == self._get_agreed_value(layer, "state")
 
-    def _note(self, group: int) -> None:
+    def _record_process(self, group: int) -> None:
         self.journal.write("process", group=group)
 
     def _rehearse(self, first: Layer) -> None:
@@ -76,39 +80,43 @@ class Destroy:
         for layer in self.site.doomed:
             if layer != first and layer.refreshes:
                 with sealed(self._plan(layer)) as plan:
-                    self._judged(layer, plan)
+                    self._validate_plan(layer, plan)
 
     def _plan(self, layer: Layer) -> Path:
         # An interrupted destroy may have removed the data sources from the state.
-        had: bool = self.agreement.content["layers"][layer.name].get("refresh", False)
-        refresh = layer.refreshes or (had and layer.spec.refresh is None)
-        if self._untouched(layer) and not refresh:
+        planned_refresh: bool = self.agreement.content["layers"][layer.name].get("refresh", False)
+        refresh = layer.refreshes or (planned_refresh and layer.spec.refresh is None)
+        if self._is_untouched(layer) and not refresh:
             return plan_file(self.journal, layer)
         file = self.journal.folder / f"{layer.name}-{time.time_ns()}.tfplan"
         with self.site.guard_tool(self.journal) as tool:
             tool.plan_destroy(layer, file, refresh=refresh)
         return file
 
-    def _judged(self, layer: Layer, plan: Sealed) -> tuple[Deletion, ...]:
+    def _validate_plan(self, layer: Layer, plan: Sealed) -> tuple[Deletion, ...]:
         """Return a plan's deletions. Raises Problem for an unconfirmed deletion or a machine missing from the plan."""
         deletes = gate.judge(self.site.tool.show(layer, plan), self.site.rules(layer))
         allowed, machines = self.agreement.deletions(layer), self.site.rebuild.machines
-        if more := sorted(set(deletes) - allowed):
-            raise Refused(layer.name, [f"{each.address} was not agreed to" for each in more])
+        if unconfirmed := sorted(set(deletes) - allowed):
+            raise Refused(layer.name, [f"{deletion.address} was not agreed to" for deletion in unconfirmed])
         # After an interruption, the state may still have machines that were deleted.
-        if machines and not self.journal.last(f"{APPLIES}{layer.name}") and self._untouched(layer):
-            left = sorted(each.address for each in allowed - set(deletes))
-            if lost := [each for each in left if gate.matches(each, (machines.resources,))]:
+        if machines and not self.journal.last(f"{APPLIES}{layer.name}") and self._is_untouched(layer):
+            undeleted = sorted(deletion.address for deletion in allowed - set(deletes))
+            if missing_machines := [
+                address for address in undeleted if gate.matches(address, (machines.resources,))
+            ]:
                 raise Problem(
-                    f"the refresh of {layer.name} does not find {', '.join(lost)}, which would stay",
+                    f"the refresh of {layer.name} does not find {', '.join(missing_machines)}, which would stay",
                     "fix the connection to the hypervisor; if the machine is gone, set the layer's `refresh = false`",
                 )
         return deletes
 
-    def _report(self, layer: Layer, said: Stream, forgotten: Sequence[str]) -> None:
-        for event in streams.phases(said, self.build, layer.name):
+    def _report(self, layer: Layer, stream: Stream, forgotten: Sequence[str]) -> None:
+        for event in streams.phases(stream, self.build, layer.name):
             # A failure that the inventory expects does not fail the run.
-            expected = replace(event, outcome=Outcome.READY, detail="its command failed; it is removed from the state")
+            expected = replace(
+                event, outcome=Outcome.READY, detail="its command failed; it is removed from the state"
+            )
             self.listener.finished(expected if event.unit in forgotten else event)
 
     def _may_forget(self, layer: Layer) -> bool:
@@ -116,14 +124,17 @@ class Destroy:
 
         If the API was down, only the hypervisor can reveal leftover volumes.
         """
-        begun = (each for each in self.journal.entries if each["what"] == f"{APPLIES}{layer.name}")
-        return any(each.get("answers", True) for each in begun) or "volumes" in self.site.rebuild.residue
+        apply_entries = (entry for entry in self.journal.entries if entry["what"] == f"{APPLIES}{layer.name}")
+        return (
+            any(entry.get("answers", True) for entry in apply_entries)
+            or "volumes" in self.site.rebuild.residue
+        )
 
     def _forget(self, layer: Layer, failed: Sequence[str], stream: Stream, log: Path) -> None:
         """Remove command-only resources whose command failed from the state. Raises Problem if there are none."""
         if not failed:
-            said = "; ".join(streams.errors(stream)) or "the tool gave no reason"
-            raise Problem(f"{layer.name} was not destroyed: {said}", f"read {log}, and repair the cause")
+            errors = "; ".join(streams.errors(stream)) or "the tool gave no reason"
+            raise Problem(f"{layer.name} was not destroyed: {errors}", f"read {log}, and repair the cause")
         if not self._may_forget(layer):
             raise Problem(
                 f"{', '.join(failed)} failed while the cluster's API did not answer, so it may have left volumes",

@@ -47,9 +47,9 @@ def draft(root: Path, ephemeral: Sequence[str], known: Rebuild | None = None) ->
 
     """
     root = root.resolve()
-    rebuild = replace(known or _guessed(root), root=root, layers=_layers(root, ephemeral))
+    rebuild = replace(known or _guess_settings(root), root=root, layers=_discover_layers(root, ephemeral))
     tool = Tool.find(rebuild.binary, shell.variables(rebuild))
-    lines = [*_head(rebuild)]
+    lines = [*_format_header(rebuild)]
     deleted: list[Change] = []
     with (
         journal.alone(root),
@@ -60,52 +60,53 @@ def draft(root: Path, ephemeral: Sequence[str], known: Rebuild | None = None) ->
             lines += [
                 "",
                 "[[rebuild.layers]]",
-                *_keys(name=spec.name, folder=spec.folder, lifecycle=spec.lifecycle),
+                *_format_keys(name=spec.name, folder=spec.folder, lifecycle=spec.lifecycle),
             ]
             if spec.lifecycle == "ephemeral":
-                lines += _planned(tool, layer, Path(folder, "plan"), deleted)
+                lines += _plan_layer(tool, layer, Path(folder, "plan"), deleted)
     return "\n".join([*lines, *machines(deleted), ""])
 
 
-def _layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer, ...]:
-    folders = sorted(_applied(root))
+def _discover_layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer, ...]:
+    folders = sorted(_find_state_folders(root))
     if not folders:
         raise Problem(
             f"no folder below {root} has a state", "name the checkout from which you built the cluster"
         )
-    listed = "".join(f"\n  {each}" for each in folders)
+    folder_list = "".join(f"\n  {folder}" for folder in folders)
     chosen = {
-        name: [each for each in folders if f"/{each}".endswith(f"/{name.strip('/')}")] for name in ephemeral
+        name: [folder for folder in folders if f"/{folder}".endswith(f"/{name.strip('/')}")]
+        for name in ephemeral
     }
-    if wrong := [name for name, found in chosen.items() if len(found) != 1]:
-        raise Problem(f"{wrong[0]} is not one of these layers:{listed}", "correct --ephemeral")
-    doomed = {found for (found,) in chosen.values()}
-    if not doomed or doomed == set(folders):
+    if invalid_names := [name for name, matches in chosen.items() if len(matches) != 1]:
+        raise Problem(f"{invalid_names[0]} is not one of these layers:{folder_list}", "correct --ephemeral")
+    ephemeral_folders = {folder for (folder,) in chosen.values()}
+    if not ephemeral_folders or ephemeral_folders == set(folders):
         raise Problem(
-            f"these layers have a state:{listed}",
+            f"these layers have a state:{folder_list}",
             "pass --ephemeral=FOLDER for each layer that a rebuild destroys; at least one must survive",
         )
-    names = [slug(Path(each).name) for each in folders]
+    names = [slug(Path(folder).name) for folder in folders]
     return tuple(
         RebuildLayer(
-            name if names.count(name) == 1 else slug(each),
-            each,
-            "ephemeral" if each in doomed else "persistent",
+            name if names.count(name) == 1 else slug(folder),
+            folder,
+            "ephemeral" if folder in ephemeral_folders else "persistent",
         )
-        for name, each in zip(names, folders, strict=True)
+        for name, folder in zip(names, folders, strict=True)
     )
 
 
-def _applied(root: Path) -> Iterator[str]:
+def _find_state_folders(root: Path) -> Iterator[str]:
     """The folders with a state, or with a backend that names one."""
-    for place, below, files in os.walk(root):
-        below[:] = [name for name in below if not name.startswith(".")]
-        has_state = "terraform.tfstate" in files or Path(place, ".terraform/terraform.tfstate").is_file()
-        if has_state and Path(place) != root:
-            yield Path(place).relative_to(root).as_posix()
+    for directory, subfolders, files in os.walk(root):
+        subfolders[:] = [name for name in subfolders if not name.startswith(".")]
+        has_state = "terraform.tfstate" in files or Path(directory, ".terraform/terraform.tfstate").is_file()
+        if has_state and Path(directory) != root:
+            yield Path(directory).relative_to(root).as_posix()
 
 
-def _guessed(root: Path) -> Rebuild:
+def _guess_settings(root: Path) -> Rebuild:
     script = next((name for name in _PROCEDURES if (root / name).is_file()), "")
     text = (root / script).read_text(errors="replace") if script else ""
     called = re.search(r"\b(tofu|terraform) +(?:-chdir\S+ +)?apply\b", text)
@@ -119,59 +120,69 @@ def _guessed(root: Path) -> Rebuild:
     )
 
 
-def _head(rebuild: Rebuild) -> Iterator[str]:
+def _format_header(rebuild: Rebuild) -> Iterator[str]:
     yield "# A draft. Review it: a rebuild may delete everything that it lists."
     yield "[rebuild]"
-    yield from _keys(root=str(rebuild.root), binary=rebuild.binary)
+    yield from _format_keys(root=str(rebuild.root), binary=rebuild.binary)
     if not rebuild.procedure:
         yield "# To do: the command that builds the cluster."
-    yield from _keys(procedure=rebuild.procedure)
+    yield from _format_keys(procedure=rebuild.procedure)
     if rebuild.environment:
-        yield from _keys(environment=rebuild.environment)
+        yield from _format_keys(environment=rebuild.environment)
     if not rebuild.check:
         yield "# To do: a command that changes nothing, and fails if the procedure could not begin."
-    yield from _keys(check=rebuild.check)
+    yield from _format_keys(check=rebuild.check)
     yield "# The layers must be in the order in which the procedure applies them."
 
 
-def _planned(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> list[str]:
+def _plan_layer(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> list[str]:
     """Return the keys of an ephemeral layer, and add what it deletes to the list."""
     if layer.state().empty:
         raise Problem(f"the layer {layer.name} has no resources", "draft while the cluster runs")
     tool.plan_destroy(layer, file)
     with sealed(file) as plan:
-        found = tool.show(layer, plan)
-    changes = [each for each in found.get("resource_changes", []) if each["change"]["actions"] == ["delete"]]
-    own = [each for each in changes if each["mode"] == "managed"]
-    deleted += own
-    lines = [*(f"# {each}" for each in gate.uncovered(found))]
-    lines += _keys(deletes=globs(each["address"] for each in own), most=len(own))
+        plan_json = tool.show(layer, plan)
+    changes = [
+        change
+        for change in plan_json.get("resource_changes", [])
+        if change["change"]["actions"] == ["delete"]
+    ]
+    managed_changes = [change for change in changes if change["mode"] == "managed"]
+    deleted += managed_changes
+    lines = [*(f"# {remark}" for remark in gate.uncovered(plan_json))]
+    lines += _format_keys(
+        deletes=globs(change["address"] for change in managed_changes), most=len(managed_changes)
+    )
     if volatile := globs(tool.changes(layer, file)):
         lines += [
             "# A plan changes these now. Keep only those that every plan changes.",
-            *_keys(volatile=volatile),
+            *_format_keys(volatile=volatile),
         ]
     return lines
 
 
 def machines(deleted: Sequence[Change]) -> list[str]:
     """Return the lines of `[rebuild.machines]`; none unless these deletions have one known type of machine."""
-    kinds = {each["type"] for each in deleted} & _MACHINES.keys()
+    kinds = {change["type"] for change in deleted} & _MACHINES.keys()
     if len(kinds) != 1:
         return []
     (kind,) = kinds
     ids = sorted(
-        str(each["change"]["before"].get(_MACHINES[kind])) for each in deleted if each["type"] == kind
+        str(change["change"]["before"].get(_MACHINES[kind])) for change in deleted if change["type"] == kind
     )
-    return ["", "[rebuild.machines]", *_keys(resources=f"*{kind}.*", attribute=_MACHINES[kind], ids=ids)]
+    return [
+        "",
+        "[rebuild.machines]",
+        *_format_keys(resources=f"*{kind}.*", attribute=_MACHINES[kind], ids=ids),
+    ]
 
 
 def globs(addresses: Iterable[str]) -> list[str]:
     """One pattern for all instances of a resource, and for those of its modules."""
-    return sorted({_INDEX.sub("[*]", each) for each in addresses})
+    return sorted({_INDEX.sub("[*]", address) for address in addresses})
 
 
-def _keys(**values: str | int | Sequence[str]) -> Iterator[str]:
+def _format_keys(**values: str | int | Sequence[str]) -> Iterator[str]:
     for key, value in values.items():
         # JSON's strings, numbers and arrays are TOML's too.
         line = f"{key} = {json.dumps(value, ensure_ascii=False)}"

@@ -19,7 +19,7 @@ from clusterspec.provisioning.rebuild import deletions, gate, updates, valuables
 
 _LARGEST_BYTES = 256 * 2**20
 _ZIP = b"PK\x03\x04"
-_SHOW = "pass the output of `tofu show -json PLAN` or `terraform show -json PLAN`"
+_SHOW_JSON_ADVICE = "pass the output of `tofu show -json PLAN` or `terraform show -json PLAN`"
 _HARMLESS_ACTIONS = frozenset({"no-op", "read", "open", "create", "update", "forget"})
 _REASONS = {
     "replace_because_tainted": "it is tainted",
@@ -70,25 +70,25 @@ def load(file: Path) -> JsonObject:
     with file.open("rb") as stream:
         content = stream.read(_LARGEST_BYTES + 1)
     if content.startswith(_ZIP):
-        raise Problem(f"{file} is a binary plan", _SHOW)
+        raise Problem(f"{file} is a binary plan", _SHOW_JSON_ADVICE)
     if len(content) > _LARGEST_BYTES:
         raise Problem(f"{file} is above the limit of {_LARGEST_BYTES >> 20} MiB", "plan fewer resources")
     try:
         plan = table(json.loads(userfiles.decoded(content)))
     except (ValueError, RecursionError):
-        raise Problem(f"{file} is not one JSON document", _SHOW) from None
+        raise Problem(f"{file} is not one JSON document", _SHOW_JSON_ADVICE) from None
     # The JSON of a state has a format_version too, and would pass as a plan without changes.
     if "format_version" not in plan or plan.keys().isdisjoint(("planned_values", "resource_changes")):
-        raise Problem(f"{file} is not a plan", _SHOW)
+        raise Problem(f"{file} is not a plan", _SHOW_JSON_ADVICE)
     return plan
 
 
 def judge(plan: JsonObject, protected: Sequence[str] = (), machines: Sequence[str] = ()) -> Judged:
     """Return what a plan destroys. protected, machines: globs of addresses that count whatever their type."""
-    doubts = list(_doubts(plan))
+    doubts = list(_list_doubts(plan))
     losses: list[Loss] = []
     changes = 0
-    provisioned = set(_provisioned(table(plan, "configuration", "root_module"), ""))
+    provisioned = set(_find_provisioner_addresses(table(plan, "configuration", "root_module"), ""))
     for resource in tables(plan.get("resource_changes")):
         address, actions = resource.get("address"), table(resource, "change").get("actions")
         if not (isinstance(address, str) and resource.get("type") and actions and isinstance(actions, list)):
@@ -97,19 +97,23 @@ def judge(plan: JsonObject, protected: Sequence[str] = (), machines: Sequence[st
         if actions in gate.KEPT or resource.get("mode") == "data":
             continue
         changes += 1
-        words = set(map(str, cast("list[Any]", actions)))
-        if not words <= {*_HARMLESS_ACTIONS, "delete"}:
+        action_names = set(map(str, cast("list[Any]", actions)))
+        if not action_names <= {*_HARMLESS_ACTIONS, "delete"}:
             doubts.append(f"{address} has an action that is not known")
-        named = _named(address, protected, machines)
-        if "delete" in words:
-            action = "is replaced" if "create" in words else "is deleted"
-            losses.append(_deleted(resource, action, named, _INDEX.sub("", address) in provisioned))
-        elif "update" in words:
-            losses += _updated(resource, named)
+        declared_category = _get_declared_category(address, protected, machines)
+        if "delete" in action_names:
+            action = "is replaced" if "create" in action_names else "is deleted"
+            losses.append(
+                _evaluate_deletion(
+                    resource, action, declared_category, _INDEX.sub("", address) in provisioned
+                )
+            )
+        elif "update" in action_names:
+            losses += _evaluate_update(resource, declared_category)
     return Judged(changes, tuple(sorted(set(losses))), tuple(dict.fromkeys(doubts)))
 
 
-def _doubts(plan: JsonObject) -> Iterator[str]:
+def _list_doubts(plan: JsonObject) -> Iterator[str]:
     # A plan with -target is not `complete`, but does no more than it shows.
     if not str(plan["format_version"]).startswith("1."):
         yield "its format is not 1.x"
@@ -119,52 +123,56 @@ def _doubts(plan: JsonObject) -> Iterator[str]:
         yield "some of its changes are deferred"
     if plan.get("action_invocations"):
         yield "it invokes actions of providers"
-    listed: Any = plan.get("resource_changes") or []
-    if not isinstance(listed, list) or tables(cast("object", listed)) != listed:
+    changes: Any = plan.get("resource_changes") or []
+    if not isinstance(changes, list) or tables(cast("object", changes)) != changes:
         yield "its resource_changes are not a list of changes"
 
 
-def _provisioned(module: JsonObject, prefix: str) -> Iterator[str]:
+def _find_provisioner_addresses(module: JsonObject, prefix: str) -> Iterator[str]:
     """The addresses, without indexes, of the resources that run commands."""
     for resource in tables(module.get("resources")):
         if resource.get("provisioners"):
             yield f"{prefix}{resource.get('address')}"
     for name, call in table(module, "module_calls").items():
-        yield from _provisioned(table(call, "module"), f"{prefix}module.{name}.")
+        yield from _find_provisioner_addresses(table(call, "module"), f"{prefix}module.{name}.")
 
 
-def _named(address: str, protected: Sequence[str], machines: Sequence[str]) -> str:
+def _get_declared_category(address: str, protected: Sequence[str], machines: Sequence[str]) -> str:
     """Return the category that the inventory assigns to a resource address, or ""."""
     if gate.matches(address, machines):
         return valuables.MACHINE
     return _PROTECTED if gate.matches(address, protected) else ""
 
 
-def _deleted(resource: JsonObject, action: str, named: str, runs_commands: bool) -> Loss:  # noqa: FBT001
+def _evaluate_deletion(
+    resource: JsonObject, action: str, declared_category: str, runs_commands: bool
+) -> Loss:  # noqa: FBT001
     effect = deletions.effect(str(resource["type"]), table(resource, "change", "before"))
-    what = named if named == valuables.MACHINE else effect.what or named
-    if runs_commands and not what:
+    category = (
+        declared_category if declared_category == valuables.MACHINE else effect.what or declared_category
+    )
+    if runs_commands and not category:
         effect = deletions.Effect(why="the effect of its provisioners is unknown", judged=False)
-    remark = effect.why if effect.what == what else ""
-    why = "; ".join(filter(None, (_why(resource), remark)))
-    return Loss(resource["address"], what, action, why, effect.judged or bool(what))
+    remark = effect.why if effect.what == category else ""
+    reason = "; ".join(filter(None, (_explain_action(resource), remark)))
+    return Loss(resource["address"], category, action, reason, effect.judged or bool(category))
 
 
-def _updated(resource: JsonObject, named: str) -> Iterator[Loss]:
+def _evaluate_update(resource: JsonObject, declared_category: str) -> Iterator[Loss]:
     change = table(resource, "change")
-    what = (
-        named
-        if named == valuables.MACHINE
+    category = (
+        declared_category
+        if declared_category == valuables.MACHINE
         else valuables.what(str(resource["type"]), table(change, "before"))
     )
     if deletions.scales_claims_away(change):
-        why = "its retention policy deletes the PVCs of removed replicas"
-        yield Loss(resource["address"], valuables.DISK, "shrinks", why)
-    for harm in updates.harms(change) if what or named else ():
-        yield Loss(resource["address"], what or named, harm.action, harm.why, harm.judged)
+        reason = "its retention policy deletes the PVCs of removed replicas"
+        yield Loss(resource["address"], valuables.DISK, "shrinks", reason)
+    for harm in updates.harms(change) if category or declared_category else ():
+        yield Loss(resource["address"], category or declared_category, harm.action, harm.why, harm.judged)
 
 
-def _why(resource: JsonObject) -> str:
+def _explain_action(resource: JsonObject) -> str:
     paths: Any = table(resource, "change").get("replace_paths")
     # Later path elements may be map keys, which could be secret.
     first_steps = (

@@ -67,25 +67,25 @@ def judge(plan: object, rules: Rules) -> tuple[Deletion, ...]:
     """
     if not isinstance(plan, dict):
         raise Refused(rules.layer.name, ["it is not an object"])
-    found = cast("Mapping[str, Any]", plan)
-    reasons = [*_unusable(found)]
-    changes: object = found.get("resource_changes", [])
+    plan_json = cast("Mapping[str, Any]", plan)
+    reasons = [*_find_format_problems(plan_json)]
+    changes: object = plan_json.get("resource_changes", [])
     deleted: list[Deletion] = []
     if not isinstance(changes, list):
         raise Refused(rules.layer.name, [*reasons, "its resource_changes are not a list"])
     for change in cast("list[object]", changes):
-        wrong, deletion = _judged(change, rules)
-        reasons += wrong
+        change_reasons, deletion = _validate_change(change, rules)
+        reasons += change_reasons
         deleted += [deletion] if deletion else []
-    most = rules.layer.most or 0
-    if len(deleted) > most:
-        reasons.append(f"it deletes {len(deleted)} resources, and the inventory allows {most}")
+    max_deletions = rules.layer.most or 0
+    if len(deleted) > max_deletions:
+        reasons.append(f"it deletes {len(deleted)} resources, and the inventory allows {max_deletions}")
     if reasons:
         raise Refused(rules.layer.name, reasons)
     return tuple(sorted(deleted))
 
 
-def _unusable(plan: Mapping[str, Any]) -> Iterator[str]:
+def _find_format_problems(plan: Mapping[str, Any]) -> Iterator[str]:
     if plan.get("format_version") not in FORMATS:
         yield f"its format is {plan.get('format_version')!r}; supported formats are {', '.join(FORMATS)}"
     if plan.get("errored") is not False:
@@ -97,12 +97,12 @@ def _unusable(plan: Mapping[str, Any]) -> Iterator[str]:
             yield f"it has {key}"
 
 
-def _judged(change: object, rules: Rules) -> tuple[list[str], Deletion | None]:
+def _validate_change(change: object, rules: Rules) -> tuple[list[str], Deletion | None]:
     """Return why one change is refused, and what it deletes if it is a deletion."""
     try:
-        found = cast("Mapping[str, Any]", change)
-        address, kind, mode = str(found["address"]), str(found["type"]), found["mode"]
-        actions, before = found["change"]["actions"], found["change"]["before"]
+        resource = cast("Mapping[str, Any]", change)
+        address, kind, mode = str(resource["address"]), str(resource["type"]), resource["mode"]
+        actions, before = resource["change"]["actions"], resource["change"]["before"]
     except (KeyError, TypeError):
         return ["a change has no address, type, mode, actions or earlier value"], None
     if actions in KEPT:
@@ -117,23 +117,23 @@ def _judged(change: object, rules: Rules) -> tuple[list[str], Deletion | None]:
     if not isinstance(before, dict):
         return [*reasons, f"{address} has no earlier value"], None
     values = cast("Mapping[str, object]", before)
-    thing = Thing(kind, str(values.get("id")))
-    if thing in rules.kept:
+    managed_object = Thing(kind, str(values.get("id")))
+    if managed_object in rules.kept:
         reasons.append(f"{address} is an object that a persistent layer holds")
     if rules.machines and matches(address, (rules.machines.resources,)):
         number = str(values.get(rules.machines.attribute))
         if number not in rules.machines.ids:
             reasons.append(f"{address} is the machine {number}, which the inventory does not name")
-    return reasons, Deletion(address, hashlib.sha256(thing.id.encode()).hexdigest()[:16])
+    return reasons, Deletion(address, hashlib.sha256(managed_object.id.encode()).hexdigest()[:16])
 
 
 def matches(address: str, globs: Iterable[str]) -> bool:
     """Whether an address matches one of the globs. Only `*` is special, as addresses contain brackets."""
-    return any(_pattern(glob).fullmatch(address) for glob in globs)
+    return any(_compile_glob(glob).fullmatch(address) for glob in globs)
 
 
 @cache
-def _pattern(glob: str) -> re.Pattern[str]:
+def _compile_glob(glob: str) -> re.Pattern[str]:
     return re.compile(".*".join(map(re.escape, glob.split("*"))), re.DOTALL)
 
 
@@ -145,21 +145,21 @@ def missing_machines(plans: Iterable[Mapping[str, Any]], machines: Machines) -> 
         for change in plan.get("resource_changes", [])
         if change["change"]["actions"] == _DELETED and matches(change["address"], (machines.resources,))
     }
-    return [each for each in machines.ids if each not in deleted]
+    return [machine_id for machine_id in machines.ids if machine_id not in deleted]
 
 
 def uncovered(plan: Mapping[str, Any]) -> Iterator[str]:
     """Yield the parts of a plan that cannot be validated: provisioners and external data sources."""
     module = plan.get("configuration", {}).get("root_module", {})
-    yield from sorted(_commands(module, ""))
+    yield from sorted(_find_commands(module, ""))
 
 
-def _commands(module: Mapping[str, Any], prefix: str) -> Iterator[str]:
+def _find_commands(module: Mapping[str, Any], prefix: str) -> Iterator[str]:
     for resource in module.get("resources", []):
         if resource.get("provisioners"):
-            kinds = ", ".join(sorted({each["type"] for each in resource["provisioners"]}))
+            kinds = ", ".join(sorted({provisioner["type"] for provisioner in resource["provisioners"]}))
             yield f"{prefix}{resource['address']} runs commands ({kinds})"
         elif resource.get("mode") == "data" and resource.get("type") == "external":
             yield f"{prefix}{resource['address']} runs a program whenever the layer is planned"
     for name, call in module.get("module_calls", {}).items():
-        yield from _commands(call.get("module", {}), f"{prefix}module.{name}.")
+        yield from _find_commands(call.get("module", {}), f"{prefix}module.{name}.")

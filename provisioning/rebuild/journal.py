@@ -70,7 +70,9 @@ class Journal:
         complete = (folder / "journal.jsonl").read_text(encoding="utf-8").rpartition("\n")[0]
         entries: list[Entry] = []
         for line in complete.splitlines():
-            with contextlib.suppress(json.JSONDecodeError):  # a truncated line that a later process appended to
+            with contextlib.suppress(
+                json.JSONDecodeError
+            ):  # a truncated line that a later process appended to
                 entries.append(cast("Entry", json.loads(line)))
         with refusing_unreadable():
             FORMAT.current(entries[0] if entries else {}, folder / "journal.jsonl")
@@ -96,29 +98,29 @@ class Journal:
         version = {} if self.entries else FORMAT.versioned({})
         entry = {**version, "what": what, "at": datetime.now(UTC).isoformat(), **more}
         path = self.folder / "journal.jsonl"
-        torn = path.exists() and not path.read_bytes().endswith(b"\n")
+        is_truncated = path.exists() and not path.read_bytes().endswith(b"\n")
         with watch.private(path) as file:
-            os.write(file, b"\n" * torn + json.dumps(entry).encode() + b"\n")
+            os.write(file, b"\n" * is_truncated + json.dumps(entry).encode() + b"\n")
             os.fsync(file)
         self.entries.append(entry)
 
     def last(self, what: str) -> Entry | None:
         """The last entry of this kind."""
-        return next((each for each in reversed(self.entries) if each["what"] == what), None)
+        return next((entry for entry in reversed(self.entries) if entry["what"] == what), None)
 
     def done(self, phase: str) -> bool:
         """Whether a phase has completed successfully."""
-        said = [each["what"] for each in self.entries if each.get("phase") == phase]
-        return [what for what in said if what in {"done", UNDONE}][-1:] == ["done"]
+        entry_types = [entry["what"] for entry in self.entries if entry.get("phase") == phase]
+        return [what for what in entry_types if what in {"done", UNDONE}][-1:] == ["done"]
 
     def begun(self, phase: str) -> bool:
         """Whether a phase was begun."""
-        return any(each["what"] == "begins" and each["phase"] == phase for each in self.entries)
+        return any(entry["what"] == "begins" and entry["phase"] == phase for entry in self.entries)
 
     @property
     def applied(self) -> bool:
         """Whether a plan was applied: something may be destroyed."""
-        return any(each["what"].startswith(APPLIES) for each in self.entries)
+        return any(entry["what"].startswith(APPLIES) for entry in self.entries)
 
     @property
     def incomplete(self) -> bool:
@@ -133,25 +135,25 @@ class Journal:
     @property
     def seconds(self) -> Mapping[str, float]:
         """The duration of each successful phase, across all attempts."""
-        return {each["phase"]: each["seconds"] for each in self.entries if each["what"] == "done"}
+        return {entry["phase"]: entry["seconds"] for entry in self.entries if entry["what"] == "done"}
 
 
 def unfinished(cluster: str) -> Journal | None:
     """The last rebuild, if it can be resumed."""
-    newest = next((each for each in reversed(Journal.all(cluster)) if each.applied), None)
+    newest = next((journal for journal in reversed(Journal.all(cluster)) if journal.applied), None)
     return newest if newest and newest.incomplete else None
 
 
 def absent(cluster: str) -> Journal | None:
     """Return the rebuild that destroyed the cluster, if the new cluster's nodes are not all ready yet."""
-    cut = unfinished(cluster)
-    return None if cut is None or cut.done("converge") else cut
+    interrupted = unfinished(cluster)
+    return None if interrupted is None or interrupted.done("converge") else interrupted
 
 
 def server(cluster: str) -> str:
     """The URL of the API server when the last rebuild began; "" if there was none."""
-    entries = (each.last("consent") or {} for each in reversed(Journal.all(cluster)))
-    return next((each["server"] for each in entries if "server" in each), "")
+    entries = (journal.last("consent") or {} for journal in reversed(Journal.all(cluster)))
+    return next((entry["server"] for entry in entries if "server" in entry), "")
 
 
 @contextlib.contextmanager

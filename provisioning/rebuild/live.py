@@ -72,26 +72,29 @@ def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -
 
     """
     api = _api(inventory)
-    yield from _old_backups(api, inventory, rebuild)
+    yield from _check_backup_ages(api, inventory, rebuild)
     if inventory.acme is None or inventory.acme.environment == "staging":
         return
     # Every rebuild requests each certificate again. For the current cluster, count the Certificate revisions.
-    space = api.get("the age of the cluster", "/api/v1/namespaces/kube-system") or {}
-    begun = datetime.fromisoformat(part(space, "metadata")["creationTimestamp"])
+    kube_system = api.get("the age of the cluster", "/api/v1/namespaces/kube-system") or {}
+    created_at = datetime.fromisoformat(part(kube_system, "metadata")["creationTimestamp"])
     now = datetime.now(UTC)
-    earlier = sum(now - _WEEK < each < begun for each in rebuilt)
-    for each in cert_manager.certificate_resources(api):
-        recent = each.not_after is not None and each.not_after - _LIFETIME > now - _WEEK
-        issued = earlier + (each.revision if begun > now - _WEEK else int(recent))
-        if each.issuer == f"ClusterIssuer/{inventory.acme.issuer}" and issued >= _DUPLICATES:
+    earlier = sum(now - _WEEK < rebuilt_at < created_at for rebuilt_at in rebuilt)
+    for certificate in cert_manager.certificate_resources(api):
+        recent = certificate.not_after is not None and certificate.not_after - _LIFETIME > now - _WEEK
+        issued = earlier + (certificate.revision if created_at > now - _WEEK else int(recent))
+        if certificate.issuer == f"ClusterIssuer/{inventory.acme.issuer}" and issued >= _DUPLICATES:
             yield Problem(
-                f"{each.namespace}/{each.name} was issued {issued} times in a week: the ACME server will refuse it",
+                (
+                    f"{certificate.namespace}/{certificate.name} was issued {issued} times in a week: the "
+                    "ACME server will refuse it"
+                ),
                 'wait, or set acme.environment = "staging" and the issuer in your repository',
             )
             return
 
 
-def _old_backups(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iterator[Problem]:
+def _check_backup_ages(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iterator[Problem]:
     """Yield problems with etcd and Vault backups. They are optional, but must be recent if configured."""
     for store in _STORES:
         namespace, name = inventory.backups.job(store)
@@ -116,7 +119,7 @@ def losses(inventory: Inventory) -> dict[str, list[str]]:
     try:
         api = _api(inventory)
         return {
-            "volumes": [f"{each.namespace}/{each.name}" for each in storage.claims(api, selector=NOT_OURS)],
+            "volumes": [f"{pvc.namespace}/{pvc.name}" for pvc in storage.claims(api, selector=NOT_OURS)],
             "without_backup": [
                 store for store in stores if backups.cron_job(api, *inventory.backups.job(store)) is None
             ],
@@ -153,20 +156,22 @@ def name_row(row: table.Row) -> str:
 
 
 def _of_row(row: table.Row) -> Iterator[str]:
-    made = [copy for copy in row.backups if copy.last_success]
-    best = [copy for copy in made if not copy.part] or made
-    goes_along = best and all(copy.is_in_cluster for copy in best)
-    state = "no backup outside this cluster" if goes_along else row.state
+    successful_backups = [copy for copy in row.backups if copy.last_success]
+    best = [copy for copy in successful_backups if not copy.part] or successful_backups
+    is_in_cluster = best and all(copy.is_in_cluster for copy in best)
+    state = "no backup outside this cluster" if is_in_cluster else row.state
     yield f"{name_row(row)}: {state}"
-    yield from map(_of_copy, row.backups)
+    yield from map(_describe_backup, row.backups)
     if row.last_proven_restore:
         yield f"the last proven restore: {row.last_proven_restore.at}"
 
 
-def _of_copy(copy: table.Copy) -> str:
+def _describe_backup(copy: table.Copy) -> str:
     last = "not known" if copy.last_success is None else copy.last_success or "none"
     place = (
-        "which is destroyed with the cluster" if copy.is_in_cluster else copy.where or "in an unknown location"
+        "which is destroyed with the cluster"
+        if copy.is_in_cluster
+        else copy.where or "in an unknown location"
     )
     details = (last, copy.part and f"only {copy.part}", copy.beside and f"on {copy.beside}", place)
     return f"the last copy by {copy.tool}: {', '.join(filter(None, details))}"
@@ -177,18 +182,16 @@ def old_drill(rebuild: Rebuild) -> Problem | None:
     drill = rebuild.restore_drill
     if drill is None or time.time() - drill.stat().st_mtime <= rebuild.drill_age:
         return None
-    return Problem(
-        f"the last restore test ({drill}) is too old", "restore a backup somewhere, and try again"
-    )
+    return Problem(f"the last restore test ({drill}) is too old", "restore a backup somewhere, and try again")
 
 
 def still_there(inventory: Inventory) -> list[str]:
     """The nodes whose kubelet still accepts connections."""
     workstation = vantages.open_all(inventory)["workstation"]
-    return [node.name for node in inventory.nodes if _answers(workstation, str(node.address))]
+    return [node.name for node in inventory.nodes if _is_kubelet_reachable(workstation, str(node.address))]
 
 
-def _answers(workstation: Vantage, address: str) -> bool:
+def _is_kubelet_reachable(workstation: Vantage, address: str) -> bool:
     try:
         workstation.dial(address, KUBELET_PORT, timeout=_DIAL_SECONDS).close()
     except OSError:
@@ -218,21 +221,21 @@ def converged(inventory: Inventory, *, at_least: int | None = None) -> str:
     """
     wanted = {node.name: True for node in inventory.nodes}
 
-    def complete(found: dict[str, bool]) -> bool:
+    def are_nodes_ready(readiness: dict[str, bool]) -> bool:
         if at_least is None:
-            return found == wanted
-        return wanted.items() <= found.items() and sum(found.values()) >= at_least
+            return readiness == wanted
+        return wanted.items() <= readiness.items() and sum(readiness.values()) >= at_least
 
     count = max(len(wanted), at_least or 0)
     try:
         eventually(
             lambda: {node.name: node.ready for node in kubernetes.nodes(_api(inventory))},
-            complete,
+            are_nodes_ready,
             expected=f"{count} of {count} nodes Ready",
             timeouts=inventory.patience.get("node_ready", _DEFAULT),
         )
         api = _api(inventory)
-        _ours(api, inventory)
+        _require_own_nodes(api, inventory)
         return kubernetes.identity(api)
     except (NeverHappened, CannotObserve) as error:
         raise Problem(f"the cluster was built and is not healthy: {error}", "repair it") from error
@@ -248,18 +251,19 @@ def settled(inventory: Inventory, seconds: float, progress: Progress = SILENT) -
     gitops = inventory.gitops
     root, helm = (f"{gitops.namespace}/{gitops.kustomization}", gitops.helm) if gitops else ("", False)
     try:
-        found = eventually(
+        status = eventually(
             lambda: settling.observe(_api(inventory), root, helm=helm),
-            lambda found: not found.pending,
+            lambda status: not status.pending,
             expected="all Flux resources are Ready" if gitops else "every workload is available",
             timeouts=Timeouts(within=seconds, every=_DEFAULT.every),
             progress=progress,
         )
     except NeverHappened as error:
         raise Problem(
-            f"after {seconds:g} s the cluster has not settled: {error.history[-1].value}", "fix these resources"
+            f"after {seconds:g} s the cluster has not settled: {error.history[-1].value}",
+            "fix these resources",
         ) from error
-    return str(found)
+    return str(status)
 
 
 def answers(inventory: Inventory) -> bool:
@@ -271,13 +275,13 @@ def answers(inventory: Inventory) -> bool:
     return True
 
 
-def _ours(api: Api, inventory: Inventory) -> None:
+def _require_own_nodes(api: Api, inventory: Inventory) -> None:
     """Raise WrongCluster if the API server URL changed and the node addresses do not match the inventory."""
     before = journal.server(inventory.cluster.name)
     if before in {"", api.server}:
         return
-    found = {node.name: node.internal_addresses for node in kubernetes.nodes(api)}
-    if not all(str(node.address) in found.get(node.name, ()) for node in inventory.nodes):
+    node_addresses = {node.name: node.internal_addresses for node in kubernetes.nodes(api)}
+    if not all(str(node.address) in node_addresses.get(node.name, ()) for node in inventory.nodes):
         raise WrongCluster(
             f"the kubeconfig now leads to {api.server} instead of {before}, and the nodes there have other addresses",
             "put the rebuilt cluster into the kubeconfig",
@@ -287,10 +291,10 @@ def _ours(api: Api, inventory: Inventory) -> None:
 def _api(inventory: Inventory) -> Api:
     """Connect with the current kubeconfig, which a rebuild replaces, preferring a context with the previous server."""
     try:
-        found = credentials.access(inventory, server=journal.server(inventory.cluster.name))
+        context = credentials.access(inventory, server=journal.server(inventory.cluster.name))
     except Problem as error:
         raise CannotObserve("the API", "the operator's workstation", str(error)) from error
-    return Api(found.path, vantages.open_all(inventory)["workstation"])
+    return Api(context.path, vantages.open_all(inventory)["workstation"])
 
 
 def api(inventory: Inventory) -> Api:

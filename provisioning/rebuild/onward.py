@@ -31,24 +31,27 @@ def command(site: Site, file: Path | None, plan: str | None, *options: str) -> s
 
 def explained(problem: Problem | CannotObserve, site: Site, journal: Journal, file: Path | None) -> Problem:
     """Add the cluster's state and the command to continue with to a problem."""
-    says, cure = (
+    message, advice = (
         (problem.says, problem.change) if isinstance(problem, Problem) else (str(problem), "fix this error")
     )
     try:
-        state, onward = _state(site, journal), _onward(problem, site, journal, file)
+        state, next_step = _describe_state(site, journal), _suggest_next_step(problem, site, journal, file)
     except Problem as unreadable:
         state = f"not known, since {unreadable.says}"
-        onward = f"continue with:\n    {command(site, file, _agreed(journal), *['--resume'] * journal.applied)}"
-    return Problem(f"{says}\n  state: {state}", "; then ".join(filter(None, (cure, onward))))
+        next_step = (
+            "continue with:\n    "
+            f"{command(site, file, _get_confirmed_plan(journal), *['--resume'] * journal.applied)}"
+        )
+    return Problem(f"{message}\n  state: {state}", "; then ".join(filter(None, (advice, next_step))))
 
 
-def _agreed(journal: Journal) -> str | None:
+def _get_confirmed_plan(journal: Journal) -> str | None:
     """The plan that was agreed to; None if a newer one has replaced it."""
     plan = (journal.last("consent") or {}).get("plan")
     return plan if plan and plan == agreement.of(journal).digest else None
 
 
-def _state(site: Site, journal: Journal) -> str:
+def _describe_state(site: Site, journal: Journal) -> str:
     if site.by_commands:
         return f"{_stage_of_commands(journal)}; {live.state(site.inventory)}"
     sizes = ", ".join(f"{layer.name} has {layer.state().size}" for layer in reversed(site.doomed))
@@ -57,8 +60,8 @@ def _state(site: Site, journal: Journal) -> str:
     elif journal.begun("procedure"):
         stage = "the new cluster is running" if journal.done("converge") else "the old cluster is destroyed"
     else:
-        whole = all(layer.state().empty for layer in site.doomed)
-        stage = f"the cluster is {'destroyed' if whole else 'partly destroyed'}"
+        is_destroyed = all(layer.state().empty for layer in site.doomed)
+        stage = f"the cluster is {'destroyed' if is_destroyed else 'partly destroyed'}"
     return f"{stage}; resources: {sizes}; {live.state(site.inventory)}"
 
 
@@ -72,31 +75,35 @@ def _stage_of_commands(journal: Journal) -> str:
     )
 
 
-def _onward(problem: Exception, site: Site, journal: Journal, file: Path | None) -> str:
-    plan = _agreed(journal)
+def _suggest_next_step(problem: Exception, site: Site, journal: Journal, file: Path | None) -> str:
+    plan = _get_confirmed_plan(journal)
     if not journal.applied and journal.begun("procedure"):  # a second bootstrap: no rebuild is left to resume
-        judge = shlex.join(("clusterspec", "run", f"--inventory={file or 'FILE'}"))
-        return f"update cluster.identity, and test the cluster:\n    {judge}"
+        run_command = shlex.join(("clusterspec", "run", f"--inventory={file or 'FILE'}"))
+        return f"update cluster.identity, and test the cluster:\n    {run_command}"
     resume = ["--resume"] * journal.applied
     if plan is None or isinstance(problem, Outdated | Refused):
         return f"read a new plan, which destroys nothing:\n    {command(site, file, None, *resume)}"
     attempt = None if journal.done("procedure") else procedure.last(site, journal)
     if attempt and attempt.built:
-        how = "continue without running the procedure again"
+        action = "continue without running the procedure again"
     elif attempt and not journal.working:
-        how, resume = "run the procedure again, on what it has built", [*resume, "--procedure=repeat"]
+        action, resume = "run the procedure again, on what it has built", [*resume, "--procedure=repeat"]
     else:
-        how = "continue"
-    return f"{how}:\n    {command(site, file, plan, *resume)}"
+        action = "continue"
+    return f"{action}:\n    {command(site, file, plan, *resume)}"
 
 
-def stopped(journal: Journal, ended: Ended, what: str, said: Sequence[Stream]) -> None:
+def stopped(journal: Journal, ended: Ended, what: str, event_streams: Sequence[Stream]) -> None:
     """Record that a command has ended. Raises Problem if it was interrupted."""
     if (journal.last("process") or {}).get("group"):
         journal.write("process", group=0)
     if ended.stopped:
         journal.write("stopped", why=ended.stopped)
-        waits = "".join(f"\n  it waited for {each}" for one in said for each in streams.unfinished(one))
+        waits = "".join(
+            f"\n  it waited for {address}"
+            for stream in event_streams
+            for address in streams.unfinished(stream)
+        )
         raise Problem(
             f"{what} was interrupted: {ended.stopped}{waits}", f"read the output in {journal.folder}"
         )

@@ -15,7 +15,7 @@ from clusterspec.provisioning.rebuild.streams import Stream, Streams
 from clusterspec.provisioning.rebuild.watch import Ended, Limits
 
 # A shell that outlives an interrupt and this process, and writes the status to the file $0.
-_NOTING = ("sh", "-c", 'trap : INT; "$@"; status=$?; umask 77; echo $status > "$0"; exit $status')
+_STATUS_WRAPPER = ("sh", "-c", 'trap : INT; "$@"; status=$?; umask 77; echo $status > "$0"; exit $status')
 _TIMEOUT = 124
 """The exit status of timeout(1) when the time limit expires."""
 
@@ -38,7 +38,7 @@ class Attempt:
     @property
     def errors(self) -> list[str]:
         """The errors of all `apply` commands."""
-        return [error for each in self.streams for error in streams.errors(each)]
+        return [error for stream in self.streams for error in streams.errors(stream)]
 
     @property
     def built(self) -> bool:
@@ -57,43 +57,45 @@ class Attempt:
         if self.opaque:
             return Problem(self.end, f"read {self.log}, and repair the cause")
         if self.errors:
-            why = f": {'; '.join(self.errors)}"
+            reason = f": {'; '.join(self.errors)}"
         elif self.unbuilt:
-            why = f" and did not build {', '.join(self.unbuilt)}"
+            reason = f" and did not build {', '.join(self.unbuilt)}"
         else:
-            why = " after it had applied every layer" if self.built else " during an apply"
-        late = f"; status {_TIMEOUT} means that a `timeout` command expired" * (self.code == _TIMEOUT)
-        cure = (
-            "correct it for the next time" if self.built else "repair the cause, and import resources that are missing from the state"
+            reason = " after it had applied every layer" if self.built else " during an apply"
+        timeout_note = f"; status {_TIMEOUT} means that a `timeout` command expired" * (self.code == _TIMEOUT)
+        advice = (
+            "correct it for the next time"
+            if self.built
+            else "repair the cause, and import resources that are missing from the state"
         )
-        return Problem(f"{self.end}{why}{late}", f"read {self.log}, {cure}")
+        return Problem(f"{self.end}{reason}{timeout_note}", f"read {self.log}, {advice}")
 
 
 def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, Ended]:
     """Run the procedure. Raises as `watch.run`."""
-    found, log = Streams(journal.folder), journal.folder / f"procedure-{time.time_ns()}.log"
+    collector, log = Streams(journal.folder), journal.folder / f"procedure-{time.time_ns()}.log"
     if site.by_commands:
         ended = commands.run(site, journal, site.rebuild.procedure, log, limits)
-        attempt = _attempt(site, log, (), ended.code, reported=True)
+        attempt = _build_attempt(site, log, (), ended.code, reported=True)
         note(journal, attempt)
         return attempt, ended
-    found.forget()
+    collector.forget()
     # Terraform splits this variable as a shell does.
-    flag = f"'-json-into={found.into}'" if site.tool.streams else "-json"
+    flag = f"'-json-into={collector.into}'" if site.tool.streams else "-json"
     with site.guard(journal).protect(site.rebuild.procedure, builds=True) as environment:
         ended = watch.run(
-            (*_NOTING, str(_status(log)), *site.rebuild.procedure),
+            (*_STATUS_WRAPPER, str(_get_status_path(log)), *site.rebuild.procedure),
             site.rebuild.root,
             {**environment, "TF_CLI_ARGS_apply": flag},
             log,
             limits,
             started=lambda group: journal.write("process", group=group),
-            tick=found.tick,
+            tick=collector.tick,
         )
         journal.write(
             "process", group=0
         )  # a server that it leaves behind must not keep the private kubeconfig
-    attempt = _attempt(site, log, found.taken, ended.code, reported=True)
+    attempt = _build_attempt(site, log, collector.taken, ended.code, reported=True)
     note(journal, attempt)
     return attempt, ended
 
@@ -110,20 +112,22 @@ def last(site: Site, journal: Journal) -> Attempt | None:
         return None
     ended = journal.last("ended") or {"log": ""}
     reported = ended.get("log", log.name) == log.name
-    written = _status(log).read_text().strip() if _status(log).exists() else ""
-    code = ended["code"] if reported else int(written) if written.isdecimal() else None
+    status_text = _get_status_path(log).read_text().strip() if _get_status_path(log).exists() else ""
+    code = ended["code"] if reported else int(status_text) if status_text.isdecimal() else None
     begun = int(log.stem.partition("-")[2])
-    own = [file for file in journal.folder.glob("stream*.jsonl") if file.stat().st_mtime_ns >= begun]
-    return _attempt(site, log, own, code, reported=reported)
+    stream_files = [file for file in journal.folder.glob("stream*.jsonl") if file.stat().st_mtime_ns >= begun]
+    return _build_attempt(site, log, stream_files, code, reported=reported)
 
 
-def _status(log: Path) -> Path:
+def _get_status_path(log: Path) -> Path:
     return log.with_suffix(".status")
 
 
-def _attempt(site: Site, log: Path, files: Sequence[Path], code: int | None, *, reported: bool) -> Attempt:
+def _build_attempt(
+    site: Site, log: Path, files: Sequence[Path], code: int | None, *, reported: bool
+) -> Attempt:
     if site.by_commands:
         return Attempt(log, code, (), (), reported, opaque=True)
-    said = [each for file in files or [log] for each in streams.applies(file)]
+    apply_streams = [stream for file in files or [log] for stream in streams.applies(file)]
     unbuilt = [layer.name for layer in reversed(site.doomed) if layer.state().empty]
-    return Attempt(log, code, said, unbuilt, reported)
+    return Attempt(log, code, apply_streams, unbuilt, reported)

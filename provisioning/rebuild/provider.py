@@ -61,25 +61,29 @@ class RebuildProvider(ExistingProvider):
 
     def destroy(self) -> None:
         """Destroy the ephemeral layers by the plans that the owner agreed to."""
-        with start.rebuild(self._described, self._consent, self._options.listener) as work:
-            work.build = self._options.build
-            work.go(work.destruction)
+        with start.rebuild(self._described, self._consent, self._options.listener) as rebuild_run:
+            rebuild_run.build = self._options.build
+            rebuild_run.go(rebuild_run.destruction)
 
     def build(self) -> Target:
         """Build the destroyed cluster by the owner's procedure, or run that on the running one; return the target."""
-        cut = journal.absent(self._described.cluster.name)
-        begin = start.rebuild if cut else start.again
-        with begin(self._described, replace(self._consent, resume=True), self._options.listener) as work:
-            if cut and cut.begun("procedure") and not self._consent.resume:
-                raise work.explained(Problem("the procedure has already run and is only repeated on request", ""))
-            work.build, work.thorough = self._options.build, True
-            phases = [phase.name for phase in work.construction]
+        interrupted = journal.absent(self._described.cluster.name)
+        begin = start.rebuild if interrupted else start.again
+        with begin(
+            self._described, replace(self._consent, resume=True), self._options.listener
+        ) as rebuild_run:
+            if interrupted and interrupted.begun("procedure") and not self._consent.resume:
+                raise rebuild_run.explained(
+                    Problem("the procedure has already run and is only repeated on request", "")
+                )
+            rebuild_run.build, rebuild_run.thorough = self._options.build, True
+            phases = [phase.name for phase in rebuild_run.construction]
             self._built_units = [Built(name, phases[:number]) for number, name in enumerate(phases)]
             try:
                 # A destroy that failed is not completed here: the owner has to see why.
-                work.go(work.construction, after=work.destruction if cut else ())
+                rebuild_run.go(rebuild_run.construction, after=rebuild_run.destruction if interrupted else ())
             finally:
-                self._built_units += [Built(address) for address in sorted(work.planned)]
+                self._built_units += [Built(address) for address in sorted(rebuild_run.planned)]
         return self.attach()
 
     def units(self) -> Sequence[Built]:
@@ -89,12 +93,12 @@ class RebuildProvider(ExistingProvider):
     def persistent_layers(self) -> dict[str, str]:
         """The fingerprint of the state of each persistent layer."""
         rebuild = self._described.rebuild
-        kept = (
+        layers = (
             layer
             for layer in (states.resolve(rebuild) if rebuild else ())
             if layer.spec.lifecycle == "persistent"
         )
-        return {layer.name: layer.state().digest[:16] for layer in kept}
+        return {layer.name: layer.state().digest[:16] for layer in layers}
 
     def residue(self) -> Residue:
         """Return the resources that remain of the ephemeral layers."""

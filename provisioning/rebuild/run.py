@@ -32,7 +32,7 @@ from clusterspec.provisioning.rebuild.watch import Limits
 
 LAYER = "rebuild"
 """The layer of the phases that belong to no layer."""
-_SLOWER = 1.5
+_SLOWDOWN_FACTOR = 1.5
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,16 +75,20 @@ class Run:
         ]
         if self.site.by_commands:
             layers = [Phase(teardown.PHASE, LAYER, self._tear_down)]
-        return (Phase("sentinels", LAYER, self._plant), *layers, Phase("residue", LAYER, self._look))
+        return (
+            Phase("sentinels", LAYER, self._plant_sentinels),
+            *layers,
+            Phase("residue", LAYER, self._check_residue),
+        )
 
     @property
     def construction(self) -> tuple[Phase, ...]:
         """The phases that recreate and verify the cluster."""
         return (
-            Phase("procedure", LAYER, self._procedure),
+            Phase("procedure", LAYER, self._run_procedure),
             Phase("converge", LAYER, self._converge),
-            Phase("services", LAYER, self._services),
-            *(() if self.site.by_commands else (Phase("again", LAYER, self._again),)),
+            Phase("services", LAYER, self._wait_for_services),
+            *(() if self.site.by_commands else (Phase("again", LAYER, self._check_idempotence),)),
             Phase("judge", LAYER, self._judge),
         )
 
@@ -97,7 +101,7 @@ class Run:
 
         """
         try:
-            self._go(phases, after)
+            self._run_phases(phases, after)
         except (Problem, CannotObserve) as problem:
             raise self.explained(problem) from problem
 
@@ -105,7 +109,7 @@ class Run:
         """Add the cluster's state and the command to continue with to a problem."""
         return onward.explained(problem, self.site, self.journal, self.file)
 
-    def _go(self, phases: Sequence[Phase], after: Sequence[Phase]) -> None:
+    def _run_phases(self, phases: Sequence[Phase], after: Sequence[Phase]) -> None:
         if group := self.journal.working:
             raise Problem(
                 f"the process group {group} of this rebuild still works",
@@ -114,33 +118,33 @@ class Run:
         if waiting := [phase.name for phase in after if not self.journal.done(phase.name)]:
             raise Problem(f"the destroy is not complete: {waiting[0]}", "")
         if self.asked == "repeat":
-            for phase in (each for each in self.construction if self.journal.done(each.name)):
+            for phase in (candidate for candidate in self.construction if self.journal.done(candidate.name)):
                 self.journal.write(UNDONE, phase=phase.name)
-        if failed := [*self._failures(phases)]:
-            says, cures = (dict.fromkeys(each.args[part] for each in failed) for part in (0, 1))
-            raise Problem("\n".join(says), "; ".join(cures)) if failed[1:] else failed[0]
+        if failed := [*self._collect_failures(phases)]:
+            messages, advice = (dict.fromkeys(failure.args[part] for failure in failed) for part in (0, 1))
+            raise Problem("\n".join(messages), "; ".join(advice)) if failed[1:] else failed[0]
         if self.journal.last(COMPLETE) is None and all(
-            self.journal.done(each.name) for each in self.construction
+            self.journal.done(candidate.name) for candidate in self.construction
         ):
             self.journal.write(COMPLETE)
 
-    def _failures(self, phases: Sequence[Phase]) -> Iterator[Problem]:
-        for phase in (each for each in phases if not self.journal.done(each.name)):
+    def _collect_failures(self, phases: Sequence[Phase]) -> Iterator[Problem]:
+        for phase in (candidate for candidate in phases if not self.journal.done(candidate.name)):
             try:
-                self._do(phase)
+                self._run_phase(phase)
             except Problem as problem:
                 yield problem
-                if not (self.thorough and self._passable(phase)):
+                if not (self.thorough and self._can_continue_after(phase)):
                     return
 
-    def _passable(self, phase: Phase) -> bool:
+    def _can_continue_after(self, phase: Phase) -> bool:
         """Whether the next phases can be done although this one has failed. An interrupt ends all."""
         if phase.name != "procedure":
             return self.journal.done("converge")
         attempt = procedure.last(self.site, self.journal)
         return bool(attempt and attempt.built and not self.journal.last("stopped"))
 
-    def _do(self, phase: Phase) -> None:
+    def _run_phase(self, phase: Phase) -> None:
         self.site.resting()
         self.site.intact(self.agreement.content["kept"])
         started, begun = time.time(), time.monotonic()
@@ -164,7 +168,7 @@ class Run:
     def _limits(self) -> Limits:
         return Limits(self.site.rebuild.deadline, self.site.rebuild.silence, self.grace)
 
-    def _plant(self) -> str:
+    def _plant_sentinels(self) -> str:
         planted = sentinels.plant(self.site.rebuild, self.site.guard(self.journal).protect)
         self.journal.write("sentinels", planted=planted)
         return f"{len(planted)} planted"
@@ -180,12 +184,12 @@ class Run:
     def _tear_down(self) -> str:
         return teardown.once(self.site, self.journal, self.agreement, self._limits())
 
-    def _look(self) -> str:
+    def _check_residue(self) -> str:
         if self.site.by_commands:
             teardown.await_silence(self.site)
         commits = self._follow_upstream()
-        if left := residue(self.site, self.journal):
-            listed = "".join(f"\n  {each}" for each in left)
+        if leftovers := residue(self.site, self.journal):
+            listed = "".join(f"\n  {leftover}" for leftover in leftovers)
             raise Problem(f"the destroy has left:{listed}", "remove it by hand")
         return "; ".join(["nothing", *commits])
 
@@ -205,13 +209,13 @@ class Run:
                 self.journal.write("warning", text=warning)
         return [*subjects, *warnings]
 
-    def _procedure(self) -> str:
+    def _run_procedure(self) -> str:
         """Run the procedure unless it has already run: a second apply may damage the nodes from the first."""
-        before, asked, self.asked = procedure.last(self.site, self.journal), self.asked, None
-        if asked == "skip":
+        before, requested_action, self.asked = procedure.last(self.site, self.journal), self.asked, None
+        if requested_action == "skip":
             self._follow_upstream()
             return "it is skipped"
-        if before and asked is None:
+        if before and requested_action is None:
             if before.built:
                 self._follow_upstream()
                 return f"{before.end}, and has built every layer; it is not repeated"
@@ -226,13 +230,13 @@ class Run:
             raise attempt.problem()
         return f"it ended with 0 after {ended.seconds:.0f} s"
 
-    def _report(self, found: Sequence[Stream]) -> None:
+    def _report(self, apply_streams: Sequence[Stream]) -> None:
         """Report the resources of each stream under the layer whose state has them."""
-        known = {layer.name: layer.state().addresses for layer in self.site.layers}
-        for stream in found:
+        addresses_by_layer = {layer.name: layer.state().addresses for layer in self.site.layers}
+        for stream in apply_streams:
             planned = streams.planned(stream)
             bare = {address.rpartition("[")[0] if address.endswith("]") else address for address in planned}
-            layer = max(known, key=lambda name: len(known[name] & bare))
+            layer = max(addresses_by_layer, key=lambda name: len(addresses_by_layer[name] & bare))
             events = list(streams.phases(stream, self.build, layer))
             # An update whose values were unknown may turn out to change nothing, and has no event then.
             self.planned |= {event.unit for event in events} if streams.complete(stream) else planned
@@ -252,7 +256,7 @@ class Run:
         self.journal.write("built", identity=identity)
         return f'set identity = "{identity}" in [cluster]'
 
-    def _services(self) -> str:
+    def _wait_for_services(self) -> str:
         """Wait for the workloads, because the procedure may exit as soon as Flux is installed."""
 
         def waiting(expected: str, observed: object, elapsed: float, within: float) -> None:
@@ -262,20 +266,22 @@ class Run:
             arrival.delivered(self.site, self.agreement, waiting)
         return live.settled(self.site.inventory, self.site.rebuild.deadline, waiting)
 
-    def _again(self) -> str:
+    def _check_idempotence(self) -> str:
         """Check that a second plan of the rebuilt layers has no changes."""
-        wrong: list[str] = []
+        unexpected_changes: list[str] = []
         changes = False
         for layer in reversed(self.site.doomed):
             with self.site.guard_tool(self.journal) as tool:
                 changed = tool.changes(layer, self.journal.folder / f"{layer.name}-again.tfplan")
             changes |= bool(changed)
-            wrong += [
-                f"{layer.name}: {each}" for each in changed if not gate.matches(each, layer.spec.volatile)
+            unexpected_changes += [
+                f"{layer.name}: {address}"
+                for address in changed
+                if not gate.matches(address, layer.spec.volatile)
             ]
-        if wrong:
+        if unexpected_changes:
             raise Problem(
-                f"a second run would change {', '.join(wrong)}",
+                f"a second run would change {', '.join(unexpected_changes)}",
                 "correct the layers, and add resources that change in every plan to `volatile`",
             )
         return "only volatile resources would change" if changes else "no layer would change"
@@ -291,7 +297,8 @@ class Run:
         slower = [
             f"{name} took {seconds:.0f} s, usually {usual:.0f} s"
             for name, seconds in self.journal.seconds.items()
-            if (usual := _usual(self.site.name, name)) and seconds > _SLOWER * usual
+            if (usual := _compute_median_duration(self.site.name, name))
+            and seconds > _SLOWDOWN_FACTOR * usual
         ]
         return "; ".join([f"{len(planted['planted'])} sentinels survived", *slower])
 
@@ -300,13 +307,13 @@ def residue(site: Site, journal: Journal | None = None) -> tuple[str, ...]:
     """Describe the resources of the ephemeral layers that remain after a destroy."""
     return (
         *(teardown.answering(site) if site.by_commands else ()),
-        *(f"the kubelet of {node} still answers" for node in _answering(site)),
+        *(f"the kubelet of {node} still answers" for node in _list_reachable_nodes(site)),
         *(f"{layer.name} has resources" for layer in site.doomed if not layer.state().empty),
         *sentinels.residue(site.rebuild, site.guard(journal or unfinished(site.name)).protect),
     )
 
 
-def _answering(site: Site) -> list[str]:
+def _list_reachable_nodes(site: Site) -> list[str]:
     try:
         return live.still_there(site.inventory)
     except CannotObserve:
@@ -316,9 +323,11 @@ def _answering(site: Site) -> list[str]:
         return []
 
 
-def _usual(cluster: str, phase: str) -> float:
+def _compute_median_duration(cluster: str, phase: str) -> float:
     """The median duration of a phase in complete rebuilds; 0 without any."""
     times = sorted(
-        each.seconds[phase] for each in Journal.all(cluster) if each.last(COMPLETE) and phase in each.seconds
+        journal.seconds[phase]
+        for journal in Journal.all(cluster)
+        if journal.last(COMPLETE) and phase in journal.seconds
     )
     return times[len(times) // 2] if times else 0.0

@@ -15,7 +15,7 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.inventory.rebuild import Rebuild, Sentinel, SentinelName
 
 Variables = Mapping[str, str] | Callable[[Sequence[str]], AbstractContextManager[Mapping[str, str]]] | None
-_SECONDS = 600
+_TIMEOUT_SECONDS = 600
 
 
 def missing(rebuild: Rebuild) -> list[SentinelName]:
@@ -28,8 +28,8 @@ def plant(rebuild: Rebuild, variables: Variables = None) -> dict[str, str]:
     planted: dict[str, str] = {}
     for name, sentinel in rebuild.sentinels.items():
         text = f"clusterspec-{secrets.token_hex(8)}"
-        done = _run([word.replace("{value}", text) for word in sentinel.plant], rebuild, variables)
-        if done.returncode != 0 or _read(sentinel, rebuild, variables) != text:
+        process = _run([word.replace("{value}", text) for word in sentinel.plant], rebuild, variables)
+        if process.returncode != 0 or _read(sentinel, rebuild, variables) != text:
             raise Problem(f"the sentinel {name} could not be planted", f"correct rebuild.sentinels.{name}")
         planted[name] = text
     return planted
@@ -37,26 +37,26 @@ def plant(rebuild: Rebuild, variables: Variables = None) -> dict[str, str]:
 
 def lost(rebuild: Rebuild, planted: Mapping[str, str], variables: Variables = None) -> list[str]:
     """The sentinels whose text is no longer there."""
-    there: dict[str, str] = {
-        name: _read(each, rebuild, variables) for name, each in rebuild.sentinels.items()
+    current_values: dict[str, str] = {
+        name: _read(sentinel, rebuild, variables) for name, sentinel in rebuild.sentinels.items()
     }
-    return [name for name, text in planted.items() if there.get(name) != text]
+    return [name for name, text in planted.items() if current_values.get(name) != text]
 
 
 def _read(sentinel: Sentinel, rebuild: Rebuild, variables: Variables) -> str:
-    done = _run(sentinel.read, rebuild, variables)
-    return done.stdout.strip() if done.returncode == 0 else ""
+    process = _run(sentinel.read, rebuild, variables)
+    return process.stdout.strip() if process.returncode == 0 else ""
 
 
 def residue(rebuild: Rebuild, variables: Variables = None) -> list[str]:
     """Return the leftovers that the user's commands find after the destroy, and any command failures."""
-    found: list[str] = []
+    leftovers: list[str] = []
     for name, command in rebuild.residue.items():
-        done = _run(command, rebuild, variables)
-        if done.returncode != 0:
-            found.append(f"{name}: the command ended with {done.returncode}")
-        found += [f"{name}: {line.strip()}" for line in done.stdout.splitlines() if line.strip()]
-    return found
+        process = _run(command, rebuild, variables)
+        if process.returncode != 0:
+            leftovers.append(f"{name}: the command ended with {process.returncode}")
+        leftovers += [f"{name}: {line.strip()}" for line in process.stdout.splitlines() if line.strip()]
+    return leftovers
 
 
 def _run(command: Sequence[str], rebuild: Rebuild, variables: Variables) -> subprocess.CompletedProcess[str]:
@@ -70,11 +70,11 @@ def _run(command: Sequence[str], rebuild: Rebuild, variables: Variables) -> subp
                 stdin=subprocess.DEVNULL,
                 capture_output=True,
                 errors="replace",
-                timeout=_SECONDS,
+                timeout=_TIMEOUT_SECONDS,
                 check=False,
             )
     except subprocess.TimeoutExpired:
-        why = f"did not end within {_SECONDS} s"
+        reason = f"did not end within {_TIMEOUT_SECONDS} s"
     except OSError as error:
-        why = f"cannot start: {error.strerror}"
-    raise Problem(f"{command[0]} {why}", "correct [rebuild]")
+        reason = f"cannot start: {error.strerror}"
+    raise Problem(f"{command[0]} {reason}", "correct [rebuild]")

@@ -21,7 +21,7 @@ USUAL = {
     "devbox.json": ("devbox", "run", "--"),
 }
 """Command prefixes that enter a checkout's environment, by the file that defines the environment."""
-_SECONDS = 1800
+_TIMEOUT_SECONDS = 1800
 """A long timeout, because Nix may have to download every program first."""
 _MARK = b"\0variables\0"
 # The marker skips any banner that the environment wrapper prints.
@@ -33,37 +33,45 @@ def variables(rebuild: Rebuild) -> dict[str, str]:
     if not rebuild.environment:
         return dict(os.environ)
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             (*rebuild.environment, *_PRINT),
             cwd=rebuild.root,
             stdin=subprocess.DEVNULL,
             capture_output=True,
-            timeout=_SECONDS,
+            timeout=_TIMEOUT_SECONDS,
             check=False,
         )
-        if done.returncode == 0 and _MARK in done.stdout:
+        if process.returncode == 0 and _MARK in process.stdout:
             pairs = (
-                os.fsdecode(each).partition("=") for each in done.stdout.partition(_MARK)[2].split(b"\0")
+                os.fsdecode(assignment).partition("=")
+                for assignment in process.stdout.partition(_MARK)[2].split(b"\0")
             )
             return {name: value for name, equals, value in pairs if name and equals}
-        why = (
-            f"ended with {done.returncode}" if done.returncode else "does not run the command that follows it"
+        reason = (
+            f"ended with {process.returncode}"
+            if process.returncode
+            else "does not run the command that follows it"
         )
     except subprocess.TimeoutExpired:
-        why = f"did not end within {_SECONDS} s"
+        reason = f"did not end within {_TIMEOUT_SECONDS} s"
     except OSError as error:
-        why = f"cannot start: {error.strerror}"
+        reason = f"cannot start: {error.strerror}"
     # Omit the output, which may contain secrets.
-    words = rebuild.spoken(rebuild.environment)
-    raise Problem(f"`{words}` {why}", f"run `{words} true` in {rebuild.root}, or correct rebuild.environment")
+    command_text = rebuild.spoken(rebuild.environment)
+    raise Problem(
+        f"`{command_text}` {reason}",
+        f"run `{command_text} true` in {rebuild.root}, or correct rebuild.environment",
+    )
 
 
 def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
     """Raise Problem if the procedure cannot start, or the owner's check fails. Its output replaces the log."""
     for key, command in {"procedure": rebuild.procedure, "destroy": rebuild.destroy}.items():
-        if command and (why := _unstartable(command[0], rebuild.root, environment)):
-            why = why.replace(command[0], rebuild.spoken(command[:1])) if rebuild.destroy else why
-            raise Problem(f"the {key} cannot start: {why}", f"correct rebuild.{key} or rebuild.environment")
+        if command and (reason := _find_start_problem(command[0], rebuild.root, environment)):
+            reason = reason.replace(command[0], rebuild.spoken(command[:1])) if rebuild.destroy else reason
+            raise Problem(
+                f"the {key} cannot start: {reason}", f"correct rebuild.{key} or rebuild.environment"
+            )
     if not rebuild.check:
         return
     log.unlink(missing_ok=True)
@@ -71,14 +79,17 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
         rebuild.check, rebuild.root, environment, log, Limits(rebuild.deadline, rebuild.silence)
     )
     if ended.code or ended.stopped:
-        how = f"was interrupted: {ended.stopped}" if ended.stopped else f"ended with {ended.code}"
+        outcome = f"was interrupted: {ended.stopped}" if ended.stopped else f"ended with {ended.code}"
         raise Problem(
-            f"the check `{rebuild.spoken(rebuild.check)}` {how}",
-            f"read {log}; {_not_entered(rebuild, environment) or 'the procedure would fail in the same way'}",
+            f"the check `{rebuild.spoken(rebuild.check)}` {outcome}",
+            (
+                f"read {log}; "
+                f"{_warn_unloaded_environment(rebuild, environment) or 'the procedure would fail in the same way'}"
+            ),
         )
 
 
-def _unstartable(name: str, root: Path, environment: Mapping[str, str]) -> str:
+def _find_start_problem(name: str, root: Path, environment: Mapping[str, str]) -> str:
     def find(program: str) -> str | None:
         return shutil.which(root / program if os.sep in program else program, path=environment.get("PATH"))
 
@@ -89,7 +100,14 @@ def _unstartable(name: str, root: Path, environment: Mapping[str, str]) -> str:
     words = os.fsdecode(first[2:]).partition("\n")[0].split(" ") if first.startswith(b"#!") else []
     words = [word for word in words if word and not word.startswith("-") and "=" not in word]
     needed = words[: 2 if words and words[0].endswith("/env") else 1]
-    return next((f"{name} needs {each!r}, which is missing" for each in needed if not find(each)), "")
+    return next(
+        (
+            f"{name} needs {interpreter!r}, which is missing"
+            for interpreter in needed
+            if not find(interpreter)
+        ),
+        "",
+    )
 
 
 def remarks(rebuild: Rebuild, environment: Mapping[str, str]) -> list[str]:
@@ -104,15 +122,15 @@ def remarks(rebuild: Rebuild, environment: Mapping[str, str]) -> list[str]:
         if rebuild.check
         else "NOT CHECKED: whether it finds its programs and passes its own checks; set rebuild.check"
     )
-    found = (
+    notes = (
         f"`{rebuild.spoken(rebuild.procedure)}` runs once, {where}",
         checked,
-        _not_entered(rebuild, environment),
+        _warn_unloaded_environment(rebuild, environment),
     )
-    return [each for each in found if each]
+    return [note for note in notes if note]
 
 
-def _not_entered(rebuild: Rebuild, environment: Mapping[str, str]) -> str:
+def _warn_unloaded_environment(rebuild: Rebuild, environment: Mapping[str, str]) -> str:
     """Return the advice for a checkout with an environment of its own that the rebuild does not use."""
     if rebuild.environment or environment.get("DIRENV_DIR") == f"-{rebuild.root.resolve()}":
         return ""

@@ -22,7 +22,7 @@ from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.tool import Tool, environment
 
-_FREE = 2**30
+_MIN_FREE_BYTES = 2**30
 """Minimum free bytes. If Terraform cannot save its state, it loses track of the resources that it created."""
 _ERRORED = "errored.tfstate"
 
@@ -106,7 +106,7 @@ class Site:
             Problem: a layer is empty, so the procedure would recreate it, or a layer differs from `before`.
 
         """
-        found: dict[str, dict[str, object]] = {}
+        fingerprints: dict[str, dict[str, object]] = {}
         for layer in self.kept:
             state = layer.state()
             if state.empty:
@@ -119,15 +119,15 @@ class Site:
                     f"the persistent layer {layer.name} has changed during the rebuild: {', '.join(changes)}",
                     f"compare {layer.state_file} with its backup; nothing more was done",
                 )
-            found[layer.name] = state.recorded()
-        return found
+            fingerprints[layer.name] = state.recorded()
+        return fingerprints
 
 
 def refuse(site: Site, confirmed: str | None) -> str:
     """Return the cluster's identity, or raise Problem with every reason not to destroy it."""
     identity = live.identified(site.inventory, confirmed)
     site.guard().check()
-    reasons = list(_reasons(site))
+    reasons = list(_find_blockers(site))
     if reasons:
         first, *others = reasons
         more = "".join(f"\n{other}" for other in others)
@@ -135,8 +135,8 @@ def refuse(site: Site, confirmed: str | None) -> str:
     return identity
 
 
-def _reasons(site: Site) -> Iterator[Problem]:
-    yield from _risks(site)
+def _find_blockers(site: Site) -> Iterator[Problem]:
+    yield from _find_risks(site)
     log = journal.private_home(site.name) / "check.log"
     can_begin = partial(_run_check, site, log)
     # The checkout last: the owner's check may be a formatter, which changes files.
@@ -148,10 +148,11 @@ def _reasons(site: Site) -> Iterator[Problem]:
             yield problem
     if old := live.old_drill(site.rebuild):
         yield old
-    for place in (site.rebuild.root, log.parent):
-        if shutil.disk_usage(place).free < _FREE:
+    for directory in (site.rebuild.root, log.parent):
+        if shutil.disk_usage(directory).free < _MIN_FREE_BYTES:
             yield Problem(
-                f"less than 1 GiB is free at {place}", "free up disk space: states and plans are written there"
+                f"less than 1 GiB is free at {directory}",
+                "free up disk space: states and plans are written there",
             )
 
 
@@ -160,11 +161,11 @@ def _run_check(site: Site, log: Path) -> None:
         shell.check(site.rebuild, variables, log)
 
 
-def _risks(site: Site) -> Iterator[Problem]:
+def _find_risks(site: Site) -> Iterator[Problem]:
     builds = [
-        datetime.fromisoformat(each.entries[-1]["at"])
-        for each in Journal.all(site.name)
-        if each.begun("procedure")
+        datetime.fromisoformat(record.entries[-1]["at"])
+        for record in Journal.all(site.name)
+        if record.begun("procedure")
     ]
     try:
         yield from live.risks(site.inventory, site.rebuild, builds)

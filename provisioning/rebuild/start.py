@@ -21,7 +21,7 @@ from clusterspec.provisioning.rebuild.site import Site
 Agrees = Callable[[Agreement], bool]
 
 
-def _never(_agreement: Agreement) -> bool:
+def _decline(_agreement: Agreement) -> bool:
     return False
 
 
@@ -30,7 +30,7 @@ def rebuild(
     inventory: Inventory,
     consent: Consent,
     listener: Listener,
-    agrees: Agrees = _never,
+    agrees: Agrees = _decline,
     obstacles: Obstacles | None = None,
 ) -> Generator[Run]:
     """Yield a rebuild that may begin, or continue. agrees: asks the user, on a terminal.
@@ -39,19 +39,19 @@ def rebuild(
         Problem: the rebuild is not allowed. Without `consent.plan`, the plans are made and listed, and nothing else is done.
 
     """
-    here = _named(inventory, consent)
-    with _alone(here):
-        _refuse_another_way(here)
-        if here.by_commands:
-            run = by_commands.begin(here, consent, agrees, obstacles)
+    rebuild_site = _require_confirmed_name(inventory, consent)
+    with _lock_rebuild(rebuild_site):
+        _refuse_method_change(rebuild_site)
+        if rebuild_site.by_commands:
+            run = by_commands.begin(rebuild_site, consent, agrees, obstacles)
         elif consent.resume:
-            run = _resumed(here, consent, agrees)
+            run = _resume_rebuild(rebuild_site, consent, agrees)
         else:
-            run = _new(here, consent, agrees, obstacles)
+            run = _start_rebuild(rebuild_site, consent, agrees, obstacles)
         if not run.journal.applied:
-            here.guard().record_contexts(run.journal)
+            rebuild_site.guard().record_contexts(run.journal)
         elif not run.journal.working:
-            here.guard(run.journal).check(built_by_hand=consent.procedure == "skip")
+            rebuild_site.guard(run.journal).check(built_by_hand=consent.procedure == "skip")
         run.listener, run.file = Everyone((PhaseLog(run.journal.phases), listener)), consent.inventory
         yield run
 
@@ -59,83 +59,88 @@ def rebuild(
 @contextlib.contextmanager
 def again(inventory: Inventory, consent: Consent, listener: Listener) -> Generator[Run]:
     """Yield a run by which the procedure can be repeated on the cluster that it has built. Raises Problem."""
-    here = _named(inventory, consent)
-    with _alone(here):
-        _, agreed = agreement.find(here, consent.plan or "")
-        record = Journal.new(here.name)
+    rebuild_site = _require_confirmed_name(inventory, consent)
+    with _lock_rebuild(rebuild_site):
+        _, agreed = agreement.find(rebuild_site, consent.plan or "")
+        record = Journal.new(rebuild_site.name)
         record.write(REPEATS, identity=agreement.successor(inventory))
-        yield Run(here, record, agreed, listener, file=consent.inventory)
+        yield Run(rebuild_site, record, agreed, listener, file=consent.inventory)
 
 
 @contextlib.contextmanager
-def _alone(here: Site) -> Generator[None]:
+def _lock_rebuild(rebuild_site: Site) -> Generator[None]:
     """Lock the checkout and the cluster, which two checkouts may share; then clean up after a killed run."""
     with contextlib.ExitStack() as locks:
-        locks.enter_context(journal.alone(here.checkout.root))
-        locks.enter_context(journal.alone(journal.private_home(here.name)))
-        if not any(record.working for record in Journal.all(here.name)):
-            isolation.recover(journal.home(here.name))
+        locks.enter_context(journal.alone(rebuild_site.checkout.root))
+        locks.enter_context(journal.alone(journal.private_home(rebuild_site.name)))
+        if not any(record.working for record in Journal.all(rebuild_site.name)):
+            isolation.recover(journal.home(rebuild_site.name))
         yield
 
 
-def _refuse_another_way(here: Site) -> None:
-    cut = journal.absent(here.name)
-    if cut and bool(cut.last(teardown.BEGUN)) != here.by_commands:
-        key = "layers" if here.by_commands else "destroy"
+def _refuse_method_change(rebuild_site: Site) -> None:
+    interrupted = journal.absent(rebuild_site.name)
+    if interrupted and bool(interrupted.last(teardown.BEGUN)) != rebuild_site.by_commands:
+        key = "layers" if rebuild_site.by_commands else "destroy"
         raise Refusal(
-            f"a rebuild of {here.name} by `{key}` is not complete", "restore its [rebuild], and resume it"
+            f"a rebuild of {rebuild_site.name} by `{key}` is not complete",
+            "restore its [rebuild], and resume it",
         )
 
 
-def _named(inventory: Inventory, consent: Consent) -> Site:
+def _require_confirmed_name(inventory: Inventory, consent: Consent) -> Site:
     """Return the rebuild's Site if the user confirmed the cluster's name."""
     name = inventory.cluster.name
     if consent.name != name:
-        given = f"names {consent.name}" if consent.name else "is missing"
-        raise Refusal(f"this would destroy {name}, and {OPTION} {given}", f"to allow it, add {OPTION}={name}")
+        detail = f"names {consent.name}" if consent.name else "is missing"
+        raise Refusal(
+            f"this would destroy {name}, and {OPTION} {detail}", f"to allow it, add {OPTION}={name}"
+        )
     refuse_outside_its_lab(inventory)
     return Site.of(inventory)
 
 
-def _new(here: Site, consent: Consent, agrees: Agrees, obstacles: Obstacles | None) -> Run:
-    if cut := journal.absent(here.name):
-        began = f"the rebuild that began at {cut.entries[0]['at'][:16]} is not complete"
-        raise onward.explained(Problem(began, ""), here, cut, consent.inventory)
-    identity = site.refuse(here, consent.name)
-    server = live.server(here.inventory, identity)
+def _start_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees, obstacles: Obstacles | None) -> Run:
+    if interrupted := journal.absent(rebuild_site.name):
+        began = f"the rebuild that began at {interrupted.entries[0]['at'][:16]} is not complete"
+        raise onward.explained(Problem(began, ""), rebuild_site, interrupted, consent.inventory)
+    identity = site.refuse(rebuild_site, consent.name)
+    server = live.server(rebuild_site.inventory, identity)
     digest = consent.plan
     if digest is None:
-        proposed = agreement.propose(here, identity, obstacles)
+        proposed = agreement.propose(rebuild_site, identity, obstacles)
         if not agrees(proposed):
-            raise agreement.ask(here, proposed)
+            raise agreement.ask(rebuild_site, proposed)
         digest = proposed.digest
-    record, agreed = agreement.find(here, digest)
-    agreement.still_true(here, agreed)
+    record, agreed = agreement.find(rebuild_site, digest)
+    agreement.still_true(rebuild_site, agreed)
     record.write("consent", plan=digest, server=server)
-    return Run(here, record, agreed)
+    return Run(rebuild_site, record, agreed)
 
 
-def _resumed(here: Site, consent: Consent, agrees: Agrees) -> Run:
-    cut = journal.unfinished(here.name)
-    if cut is None:
-        raise Problem(f"no rebuild of {here.name} was cut", "leave out --resume")
+def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees) -> Run:
+    interrupted = journal.unfinished(rebuild_site.name)
+    if interrupted is None:
+        raise Problem(f"no rebuild of {rebuild_site.name} was cut", "leave out --resume")
     # An owner who skips the procedure has built the new cluster by hand.
-    if not cut.begun("procedure") and not (consent.procedure == "skip" and cut.done("residue")):
-        live.same_or_gone(here.inventory)
+    if not interrupted.begun("procedure") and not (
+        consent.procedure == "skip" and interrupted.done("residue")
+    ):
+        live.same_or_gone(rebuild_site.inventory)
     digest = consent.plan
-    if digest is None and not cut.working and not cut.begun("residue"):
-        here.resting()
-        proposed = agreement.renew(here, cut)
+    if digest is None and not interrupted.working and not interrupted.begun("residue"):
+        rebuild_site.resting()
+        proposed = agreement.renew(rebuild_site, interrupted)
         if not agrees(proposed):
             raise Refusal(
-                f"resources left to destroy in {here.name}:\n{proposed}",
-                f"to agree, run:\n    {onward.command(here, consent.inventory, proposed.digest, '--resume')}",
+                f"resources left to destroy in {rebuild_site.name}:\n{proposed}",
+                f"to agree, run:\n    {onward.command(rebuild_site, consent.inventory, proposed.digest, '--resume')}",
             )
         digest = proposed.digest
-    if digest != agreement.of(cut).digest:
-        wrong = Problem(f"{PLAN_OPTION} does not name the plan of the rebuild that was cut", "")
-        raise onward.explained(wrong, here, cut, consent.inventory)
-    record, agreed = agreement.find(here, digest or "")
+    if digest != agreement.of(interrupted).digest:
+        mismatch = Problem(f"{PLAN_OPTION} does not name the plan of the rebuild that was cut", "")
+        raise onward.explained(mismatch, rebuild_site, interrupted, consent.inventory)
+    record, agreed = agreement.find(rebuild_site, digest or "")
     if (consented := record.last("consent") or {}).get("plan") != digest:
         record.write("consent", plan=digest, server=consented.get("server", ""))
-    return Run(here, record, agreed, asked=consent.procedure)
+    return Run(rebuild_site, record, agreed, asked=consent.procedure)

@@ -54,10 +54,10 @@ class State:
     def changes(self, before: Mapping[str, Any]) -> list[str]:
         """Return the names, never the values, of the parts that differ from an earlier state's fingerprints."""
         now = self.recorded()
-        found = [f"its {key}" for key in ("lineage", "serial") if now[key] != before[key]]
+        differences = [f"its {key}" for key in ("lineage", "serial") if now[key] != before[key]]
         names = sorted(self.prints.keys() | before["prints"].keys())
-        found += [name for name in names if self.prints.get(name) != before["prints"].get(name)]
-        return found or (["its bytes"] if now["digest"] != before["digest"] else [])
+        differences += [name for name in names if self.prints.get(name) != before["prints"].get(name)]
+        return differences or (["its bytes"] if now["digest"] != before["digest"] else [])
 
     def recorded(self) -> dict[str, Any]:
         """The fingerprints, for the journal."""
@@ -118,7 +118,7 @@ def read(path: Path) -> State:
     if not data.strip():
         return NONE
     try:
-        return _state(json.loads(data), hashlib.sha256(data).hexdigest())
+        return _parse_state(json.loads(data), hashlib.sha256(data).hexdigest())
     except (AttributeError, KeyError, TypeError, ValueError) as error:
         # Omit the original error, which may quote a secret.
         raise Problem(
@@ -127,7 +127,7 @@ def read(path: Path) -> State:
         ) from error
 
 
-def _state(document: Mapping[str, Any], digest: str) -> State:
+def _parse_state(document: Mapping[str, Any], digest: str) -> State:
     if document["version"] != _VERSION:
         raise ValueError
     prints: dict[str, str] = {}
@@ -137,26 +137,28 @@ def _state(document: Mapping[str, Any], digest: str) -> State:
         value = json.dumps(output["value"], sort_keys=True)
         if output.get("sensitive") and isinstance(output["value"], str):
             Secret(f"output {name}", output["value"])
-        prints[f"output {name}"] = _print(value)
+        prints[f"output {name}"] = _fingerprint(value)
     for resource in document["resources"]:
         if resource["mode"] != "managed" or not resource["instances"]:
             continue
         module = f"{resource['module']}." if resource.get("module") else ""
         address = f"{module}{resource['type']}.{resource['name']}"
         addresses.add(address)
-        prints[address] = _print(json.dumps(resource["instances"], sort_keys=True))
+        prints[address] = _fingerprint(json.dumps(resource["instances"], sort_keys=True))
         things |= {
-            Thing(resource["type"], str(each["attributes"]["id"]))
-            for each in resource["instances"]
-            if part(each, "attributes").get("id") is not None
+            Thing(resource["type"], str(instance["attributes"]["id"]))
+            for instance in resource["instances"]
+            if part(instance, "attributes").get("id") is not None
         }
-    size = sum(len(each["instances"]) for each in document["resources"] if each["mode"] == "managed")
-    reads = any(each["mode"] == "data" for each in document["resources"])
-    found = (prints, frozenset(addresses), frozenset(things), size, reads)
-    return State(document["lineage"], document["serial"], digest, *found)
+    size = sum(
+        len(resource["instances"]) for resource in document["resources"] if resource["mode"] == "managed"
+    )
+    reads = any(resource["mode"] == "data" for resource in document["resources"])
+    fields = (prints, frozenset(addresses), frozenset(things), size, reads)
+    return State(document["lineage"], document["serial"], digest, *fields)
 
 
-def _print(value: str) -> str:
+def _fingerprint(value: str) -> str:
     """Return a four-byte hash: enough to detect a change, too short to recover a value by brute force."""
     return hashlib.blake2s(value.encode(), digest_size=4, person=b"state").hexdigest()
 
@@ -170,10 +172,10 @@ def resolve(rebuild: Rebuild) -> tuple[Layer, ...]:
 
     """
     layers = tuple(_resolved(rebuild.root.resolve(), spec) for spec in rebuild.layers)
-    for one, other in combinations(layers, 2):
-        if why := _shared(one, other):
+    for first, second in combinations(layers, 2):
+        if shared_part := _find_shared_part(first, second):
             raise Problem(
-                f"the layers {one.name} and {other.name} have the same {why}",
+                f"the layers {first.name} and {second.name} have the same {shared_part}",
                 "give each layer a folder and a state of its own; a state that was copied has the lineage of the first",
             )
     return layers
@@ -186,38 +188,38 @@ def _resolved(root: Path, spec: RebuildLayer) -> Layer:
             f"the layer {spec.name} is at {folder}, which is not a folder below {root}",
             "correct its `folder` in the inventory",
         )
-    workspace = _text(folder / ".terraform/environment") or "default"
+    workspace = _read_optional_text(folder / ".terraform/environment") or "default"
     if workspace != "default":
         raise Problem(
             f"the layer {spec.name} uses the workspace {workspace}",
             f"run `workspace select default` in {folder}: a rebuild acts on the default workspace only",
         )
-    chosen = _text(folder / ".terraform/terraform.tfstate")
-    backend = part(json.loads(chosen), "backend") if chosen else {}
+    backend_record = _read_optional_text(folder / ".terraform/terraform.tfstate")
+    backend = part(json.loads(backend_record), "backend") if backend_record else {}
     if backend.get("type", "local") != "local":
         raise Problem(
             f"the state of the layer {spec.name} is in the backend {backend['type']}",
             "a rebuild supports local states only",
         )
-    named = part(backend, "config").get("path") or "terraform.tfstate"
-    return Layer(spec, folder, (folder / str(named)).resolve())
+    state_path = part(backend, "config").get("path") or "terraform.tfstate"
+    return Layer(spec, folder, (folder / str(state_path)).resolve())
 
 
-def _text(path: Path) -> str:
+def _read_optional_text(path: Path) -> str:
     return path.read_text(encoding="utf-8").strip() if path.is_file() else ""
 
 
-def _shared(one: Layer, other: Layer) -> str:
-    if one.folder == other.folder:
+def _find_shared_part(first: Layer, second: Layer) -> str:
+    if first.folder == second.folder:
         return "folder"
-    if one.state_file == other.state_file or _same_file(one.state_file, other.state_file):
+    if first.state_file == second.state_file or _is_same_file(first.state_file, second.state_file):
         return "state file"
-    lineages = {one.state().lineage, other.state().lineage}
+    lineages = {first.state().lineage, second.state().lineage}
     return "lineage" if len(lineages) == 1 and lineages != {""} else ""
 
 
-def _same_file(one: Path, other: Path) -> bool:
-    return one.exists() and other.exists() and one.samefile(other)
+def _is_same_file(first: Path, second: Path) -> bool:
+    return first.exists() and second.exists() and first.samefile(second)
 
 
 def held(layers: Iterable[Layer]) -> frozenset[Thing]:

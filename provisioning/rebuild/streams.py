@@ -55,7 +55,7 @@ class Streams:
 
 def messages(log: Path) -> Stream:
     """Parse a stream's JSON messages, skipping other lines and truncated ones."""
-    found: list[Mapping[str, Any]] = []
+    parsed_messages: list[Mapping[str, Any]] = []
     with log.open(encoding="utf-8", errors="replace") as lines:
         for line in lines:
             try:
@@ -63,21 +63,21 @@ def messages(log: Path) -> Stream:
             except ValueError:
                 continue
             if isinstance(message, dict) and "type" in message:
-                found.append(cast("Mapping[str, Any]", message))
-    return found
+                parsed_messages.append(cast("Mapping[str, Any]", message))
+    return parsed_messages
 
 
 def applies(log: Path) -> Iterator[Stream]:
     """The stream of each `apply` in a log: each begins with the tool's version."""
-    every = messages(log)
-    starts = [number for number, message in enumerate(every) if message["type"] == "version"]
-    for start, end in pairwise([*starts, len(every)]):
-        yield every[start:end]
+    all_messages = messages(log)
+    starts = [number for number, message in enumerate(all_messages) if message["type"] == "version"]
+    for start, end in pairwise([*starts, len(all_messages)]):
+        yield all_messages[start:end]
 
 
 def phases(stream: Stream, build: str, layer: str) -> Iterator[PhaseEvent]:
     """One phase for each resource that was created, changed, replaced or deleted."""
-    found: dict[str, PhaseEvent] = {}
+    events: dict[str, PhaseEvent] = {}
     for message in stream:
         outcome = _ENDS.get(message["type"])
         if outcome and (hook := message["hook"])["action"] not in _NO_WORK:
@@ -85,27 +85,31 @@ def phases(stream: Stream, build: str, layer: str) -> Iterator[PhaseEvent]:
             ended = datetime.fromisoformat(message["@timestamp"]).timestamp()
             address = hook["resource"]["addr"]
             started, action = ended - seconds, hook["action"]
-            if half := found.get(address):
-                started, seconds, action = half.started, ended - half.started, "replace"
-            found[address] = PhaseEvent(build, layer, address, started, seconds, outcome, action)
-    yield from found.values()
+            if first_half := events.get(address):
+                started, seconds, action = first_half.started, ended - first_half.started, "replace"
+            events[address] = PhaseEvent(build, layer, address, started, seconds, outcome, action)
+    yield from events.values()
 
 
 def errors(stream: Stream) -> list[str]:
     """The summaries of the errors, each with its resource. The details stay in the log: they quote commands."""
-    found: list[str] = []
+    summaries: list[str] = []
     for message in stream:
-        said = message.get("diagnostic", {})
-        if message["type"] == "diagnostic" and said.get("severity") == "error":
-            address = said.get("address")
-            found.append(f"{address}: {said.get('summary')}" if address else str(said.get("summary")))
-    return found
+        diagnostic = message.get("diagnostic", {})
+        if message["type"] == "diagnostic" and diagnostic.get("severity") == "error":
+            address = diagnostic.get("address")
+            summaries.append(
+                f"{address}: {diagnostic.get('summary')}" if address else str(diagnostic.get("summary"))
+            )
+    return summaries
 
 
 def failed_commands(stream: Stream) -> frozenset[str]:
     """Return the addresses of command-only resources whose provisioner failed."""
-    found = (message["hook"]["resource"] for message in stream if message["type"] == "provision_errored")
-    return frozenset(each["addr"] for each in found if each["resource_type"] in _RUNS_ONLY_COMMANDS)
+    resources = (message["hook"]["resource"] for message in stream if message["type"] == "provision_errored")
+    return frozenset(
+        resource["addr"] for resource in resources if resource["resource_type"] in _RUNS_ONLY_COMMANDS
+    )
 
 
 def unfinished(stream: Stream) -> list[str]:
@@ -120,10 +124,10 @@ def unfinished(stream: Stream) -> list[str]:
 def planned(stream: Stream) -> frozenset[str]:
     """The addresses that an `apply` meant to change: they tell which layer a stream belongs to."""
     changes = (message["change"] for message in stream if message["type"] == "planned_change")
-    return frozenset(each["resource"]["addr"] for each in changes if each.get("action") not in _NO_WORK)
+    return frozenset(change["resource"]["addr"] for change in changes if change.get("action") not in _NO_WORK)
 
 
 def complete(stream: Stream) -> bool:
     """Whether an `apply` has reached its end."""
     summaries = (message.get("changes", {}) for message in stream if message["type"] == "change_summary")
-    return any(each.get("operation") in {"apply", "destroy"} for each in summaries)
+    return any(summary.get("operation") in {"apply", "destroy"} for summary in summaries)

@@ -21,7 +21,7 @@ from clusterspec.provisioning.rebuild.watch import Limits
 PHASE = "destroy"
 BEGUN = f"{APPLIES}the command"
 """The entry before the command begins, with the plan that allows it. No layer can have this name."""
-_OF_AN_API = frozenset({HTTPStatus.OK, HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
+_API_STATUSES = frozenset({HTTPStatus.OK, HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
 
 
 def once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str:
@@ -41,14 +41,16 @@ def once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str
         ended = commands.run(site, journal, site.rebuild.destroy or (), log, limits, begins)
         if ended.stopped:
             journal.write("interrupted", log=log.name, why=ended.stopped)
-    if why := failure(journal):
-        raise Outdated(f"{why}; running it again requires a new confirmation", "read the log, and repair the cause")
+    if reason := failure(journal):
+        raise Outdated(
+            f"{reason}; running it again requires a new confirmation", "read the log, and repair the cause"
+        )
     return "it ended with 0"
 
 
 def may_run(journal: Journal, agreed: Agreement) -> bool:
     """Whether this agreement allows the command, and has not been used. After a build has begun, none does."""
-    used = any(each["what"] == BEGUN and each["plan"] == agreed.digest for each in journal.entries)
+    used = any(entry["what"] == BEGUN and entry["plan"] == agreed.digest for entry in journal.entries)
     return agreed.content["destroys"] and not used and not journal.begun("procedure")
 
 
@@ -69,7 +71,7 @@ def await_silence(site: Site) -> None:
     with suppress(NeverHappened, CannotObserve):
         eventually(
             lambda: [*answering(site), *live.still_there(site.inventory)],
-            lambda left: not left,
+            lambda leftovers: not leftovers,
             expected="the old cluster stops responding",
             timeouts=site.inventory.patience["node_ready"],
             abort_unseen=str,
@@ -85,6 +87,6 @@ def answering(site: Site) -> list[str]:
         if live.api(site.inventory).server == server:
             return []
     # The kubeconfig is gone, but the cluster may still exist. Probe the old URL without credentials.
-    answer = http.get(vantages.open_all(site.inventory)["workstation"], f"{server}/version", verify=False)
-    is_there = isinstance(answer, http.Response) and answer.status in _OF_AN_API
-    return ["the old cluster's API server still answers"] * is_there
+    response = http.get(vantages.open_all(site.inventory)["workstation"], f"{server}/version", verify=False)
+    is_reachable = isinstance(response, http.Response) and response.status in _API_STATUSES
+    return ["the old cluster's API server still answers"] * is_reachable

@@ -50,7 +50,7 @@ def now(site: Site, identity: str, salt: str = "") -> Terms:
         raise Refusal(reasons[0].says, "\n".join([reasons[0].change, *map(str, reasons[1:])]))
     claims = snapshot.of("PersistentVolumeClaim")
     return {
-        **_of_commands(site, salt),
+        **_describe_commands(site, salt),
         "cluster": site.name,
         "identity": identity,
         "commit": site.checkout.published(),
@@ -78,30 +78,30 @@ def now(site: Site, identity: str, salt: str = "") -> Terms:
 def without_destroy(site: Site, journal: Journal) -> Terms:
     """Return the terms for resuming a rebuild whose old cluster no longer exists."""
     before = {key: value for key, value in agreement.of(journal).content.items() if key not in HEADINGS}
-    said = ["the command is NOT RUN AGAIN"]
-    if not journal.begun("procedure") and (why := teardown.failure(journal)):
-        said += [why, "the old cluster does not answer; finish its destroy by hand BEFORE you agree"]
-    return {**before, **_of_commands(site, secrets.token_hex(16)), "destroys": False, "destroy": said}
+    notes = ["the command is NOT RUN AGAIN"]
+    if not journal.begun("procedure") and (reason := teardown.failure(journal)):
+        notes += [reason, "the old cluster does not answer; finish its destroy by hand BEFORE you agree"]
+    return {**before, **_describe_commands(site, secrets.token_hex(16)), "destroys": False, "destroy": notes}
 
 
 def still_true(agreed: Agreement, present: Terms) -> None:
     """Raise Refusal if something else would be destroyed or built than was agreed to, or more would be lost."""
-    then = agreed.content
-    same = {"identity": "the cluster", "commit": "the repository", "states": "a backend or a workspace"}
-    changed = [f"{what} has changed" for key, what in same.items() if then[key] != present[key]]
+    confirmed = agreed.content
+    labels = {"identity": "the cluster", "commit": "the repository", "states": "a backend or a workspace"}
+    changed = [f"{label} has changed" for key, label in labels.items() if confirmed[key] != present[key]]
     changed += [
         f"the volume {name} is new"
         for name in present["volumes"]
-        if name not in then["volumes"] or then["uids"].get(name) != present["uids"].get(name)
+        if name not in confirmed["volumes"] or confirmed["uids"].get(name) != present["uids"].get(name)
     ]
-    bare = set(present["without_backup"]) - set(then["without_backup"])
-    changed += [f"{name} has lost its backup" for name in sorted(bare)]
-    changed += recoverability.find_regressions(then, present)
+    newly_unprotected = set(present["without_backup"]) - set(confirmed["without_backup"])
+    changed += [f"{name} has lost its backup" for name in sorted(newly_unprotected)]
+    changed += recoverability.find_regressions(confirmed, present)
     if changed:
         raise Refusal(f"{', and '.join(changed)} since the plan was made", f"leave out {PLAN_OPTION}")
 
 
-def _of_commands(site: Site, salt: str) -> dict[str, Any]:
+def _describe_commands(site: Site, salt: str) -> dict[str, Any]:
     """Return the entries about the commands. The salt hides their arguments and makes each plan's hash unique."""
     return {
         "salt": salt,
@@ -112,5 +112,8 @@ def _of_commands(site: Site, salt: str) -> dict[str, Any]:
 
 
 def _fingerprint(states: Sequence[Backend], salt: str) -> str:
-    said = [(each.folder, each.type, each.workspace, each.hosts, each.settings) for each in states]
-    return hashlib.sha256(json.dumps([salt, said], sort_keys=True).encode()).hexdigest()
+    settings = [
+        (backend.folder, backend.type, backend.workspace, backend.hosts, backend.settings)
+        for backend in states
+    ]
+    return hashlib.sha256(json.dumps([salt, settings], sort_keys=True).encode()).hexdigest()

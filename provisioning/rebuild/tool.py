@@ -33,19 +33,22 @@ _CHANGES = 2
 _ADD_SEALS, _ALL_SEALS = 1033, 0x1 | 0x2 | 0x4 | 0x8
 
 
-def environment(given: Mapping[str, str]) -> dict[str, str]:
+def environment(variables: Mapping[str, str]) -> dict[str, str]:
     """The environment of every command of a rebuild.
 
     Raises:
         Problem: it has a variable that leads the tool to other layers, states or arguments.
 
     """
-    if wrong := sorted(name for name in given if name.startswith(MISLEADING)):
+    if forbidden_names := sorted(name for name in variables if name.startswith(MISLEADING)):
         raise Problem(
-            f"{', '.join(wrong)} would change what {'it' if len(wrong) > 1 else 'the tool'} acts on",
-            f"run `unset {' '.join(wrong)}`",
+            (
+                f"{', '.join(forbidden_names)} would change what "
+                f"{'it' if len(forbidden_names) > 1 else 'the tool'} acts on"
+            ),
+            f"run `unset {' '.join(forbidden_names)}`",
         )
-    kept = {name: value for name, value in given.items() if not name.startswith(_UNWANTED)}
+    kept = {name: value for name, value in variables.items() if not name.startswith(_UNWANTED)}
     # If this file is missing, a warning precedes the JSON of `show -json`.
     if not Path(kept.get("TF_CLI_CONFIG_FILE", "")).is_file():
         kept.pop("TF_CLI_CONFIG_FILE", None)
@@ -71,9 +74,9 @@ class Tool:
         # Not resolved: version managers install links, and look at the name by which they are called.
         tool = cls(Path(path).absolute(), clean, streams=False)
         version = json.loads(tool._output(Path.cwd(), "version", "-json")).get("terraform_version", "0")
-        printed = tool._output(Path.cwd(), "version")
+        output = tool._output(Path.cwd(), "version")
         recent = tuple(map(int, version.partition("-")[0].split(".")[:2])) >= (1, 12)
-        return cls(tool.program, clean, streams="OpenTofu" in printed and recent)
+        return cls(tool.program, clean, streams="OpenTofu" in output and recent)
 
     def plan_destroy(self, layer: Layer, to: Path, *, refresh: bool = False) -> None:
         """Save the plan to destroy a layer.
@@ -81,40 +84,40 @@ class Tool:
         Without a refresh it has no effects, but gives the providers what the data sources returned at the last apply.
         With one it runs external programs, and lacks the objects that a provider no longer finds.
         """
-        _ephemeral(layer)
+        _require_ephemeral(layer)
         options = (f"-refresh={str(refresh).lower()}", "-input=false", "-no-color", f"-out={to}")
         self._output(layer.folder, "plan", "-destroy", *options)
         to.chmod(watch.PRIVATE)
 
     def changes(self, layer: Layer, to: Path) -> list[str]:
         """Plan a layer as it is; return the addresses that would change, and outputs as "output NAME"."""
-        _ephemeral(layer)
+        _require_ephemeral(layer)
         arguments = ("plan", "-detailed-exitcode", "-input=false", "-no-color", f"-out={to}")
         code, _ = self._run(layer.folder, *arguments)
         if code not in {0, _CHANGES}:
-            raise _failed(self.program.name, "plan", layer.folder)
+            raise _build_command_error(self.program.name, "plan", layer.folder)
         if code == 0:
             return []
         with sealed(to) as plan:
-            found = self.show(layer, plan)
+            plan_json = self.show(layer, plan)
         changed = [
-            each["address"]
-            for each in found.get("resource_changes", [])
-            if each["change"]["actions"] not in KEPT
+            resource["address"]
+            for resource in plan_json.get("resource_changes", [])
+            if resource["change"]["actions"] not in KEPT
         ]
-        outputs = found.get("output_changes", {}).items()
+        outputs = plan_json.get("output_changes", {}).items()
         return changed + [f"output {name}" for name, change in outputs if change["actions"] != ["no-op"]]
 
     def show(self, layer: Layer, plan: Sealed) -> dict[str, Any]:
         """The JSON of a plan."""
-        printed = self._output(layer.folder, "show", "-json", plan.path, files=(plan.descriptor,))
-        return cast("dict[str, Any]", json.loads(printed))
+        output = self._output(layer.folder, "show", "-json", plan.path, files=(plan.descriptor,))
+        return cast("dict[str, Any]", json.loads(output))
 
     def apply(
         self, layer: Layer, plan: Sealed, log: Path, limits: Limits, started: Callable[[int], None]
     ) -> Ended:
         """Apply a plan; its event stream goes to the log."""
-        _ephemeral(layer)
+        _require_ephemeral(layer)
         argv = (str(self.program), "apply", "-json", "-input=false", plan.path)
         return watch.run(
             argv, layer.folder, self.environment, log, limits, started=started, files=(plan.descriptor,)
@@ -122,14 +125,14 @@ class Tool:
 
     def forget(self, layer: Layer, address: str) -> None:
         """Remove a resource from the state, without any other effect."""
-        _ephemeral(layer)
+        _require_ephemeral(layer)
         self._output(layer.folder, "state", "rm", address)
 
     def _output(self, folder: Path, *arguments: str, files: tuple[int, ...] = ()) -> str:
-        code, printed = self._run(folder, *arguments, files=files)
+        code, output = self._run(folder, *arguments, files=files)
         if code != 0:
-            raise _failed(self.program.name, arguments[0], folder)
-        return printed
+            raise _build_command_error(self.program.name, arguments[0], folder)
+        return output
 
     def _run(self, folder: Path, *arguments: str, files: tuple[int, ...] = ()) -> tuple[int, str]:
         with subprocess.Popen(
@@ -144,21 +147,21 @@ class Tool:
             umask=0o077,
         ) as process:
             try:
-                printed, _ = process.communicate(timeout=_PLAN_SECONDS)
+                output, _ = process.communicate(timeout=_PLAN_SECONDS)
             except subprocess.TimeoutExpired:
                 process.send_signal(signal.SIGINT)  # never killed: it may hold the lock of a state
                 process.wait()
-                raise _failed(self.program.name, arguments[0], folder) from None
-        return process.returncode, printed
+                raise _build_command_error(self.program.name, arguments[0], folder) from None
+        return process.returncode, output
 
 
-def _ephemeral(layer: Layer) -> None:
+def _require_ephemeral(layer: Layer) -> None:
     """Raise Problem for a persistent layer: even a plan may run programs that make new credentials."""
     if layer.spec.lifecycle != "ephemeral":
         raise Problem(f"{layer.name} is persistent: no command runs in it", "correct its lifecycle")
 
 
-def _failed(program: str, verb: str, folder: Path) -> Problem:
+def _build_command_error(program: str, verb: str, folder: Path) -> Problem:
     # Omit the output, which may contain secrets.
     return Problem(f"`{program} {verb}` failed in {folder}", "run it there to see why, and repair the layer")
 
@@ -183,14 +186,16 @@ def sealed(plan: Path) -> Generator[Sealed]:
         data = plan.read_bytes()
     except OSError as error:
         raise Problem(f"the plan {plan} cannot be read: {error.strerror}", "make a new plan") from error
-    descriptor = _in_memory(data) if memory.available() else _nameless(data, plan.parent)
+    descriptor = (
+        _create_sealed_memfd(data) if memory.available() else _create_unlinked_copy(data, plan.parent)
+    )
     try:
         yield Sealed(descriptor, hashlib.sha256(data).hexdigest())
     finally:
         os.close(descriptor)
 
 
-def _in_memory(data: bytes) -> int:
+def _create_sealed_memfd(data: bytes) -> int:
     descriptor = os.memfd_create("plan", os.MFD_CLOEXEC | os.MFD_ALLOW_SEALING)
     with open(descriptor, "wb", closefd=False) as file:
         file.write(data)
@@ -198,7 +203,7 @@ def _in_memory(data: bytes) -> int:
     return descriptor
 
 
-def _nameless(data: bytes, folder: Path) -> int:
+def _create_unlinked_copy(data: bytes, folder: Path) -> int:
     """Open a read-only, unlinked copy of a plan. Terraform cannot read a plan from a pipe."""
     with tempfile.NamedTemporaryFile(dir=folder) as file:
         descriptor = os.open(file.name, os.O_RDONLY)

@@ -13,7 +13,7 @@ _DISK_BLOCK = re.compile(r"(?:[a-z0-9_]+_)?(?:disks?|block_device|mount_?points?
 # Telmate's provider has one list for each bus and slot, down to disks.scsi.scsi1.disk; bpg's one list of all disks.
 _SLOT = re.compile(r"(?:ide|sata|scsi|virtio)\d*|disk|passthrough")
 _MEDIA = frozenset({"cdrom", "cloudinit"})
-_PLACES = ("slot", "interface", "unit_number", "lun", "device_name")
+_SLOT_ATTRIBUTES = ("slot", "interface", "unit_number", "lun", "device_name")
 """The attributes that tell which disk of a machine an entry is."""
 _SIZES = ("size", "size_gb", "disk_size", "disk_size_gb", "volume_size")
 _SIZE = re.compile(r"(\d+(?:\.\d+)?) ?([KMGT]?)i?B?", re.IGNORECASE)
@@ -36,51 +36,55 @@ class Harm:
 def harms(change: JsonObject) -> Iterator[Harm]:
     """Yield the certain and possible losses from updating a valuable resource."""
     before, after, unknown = (table(change.get(key)) for key in ("before", "after", "after_unknown"))
-    yield from _within(before, after, unknown, "")
+    yield from _check_attributes(before, after, unknown, "")
     for name in _SYSTEMS:
         if before.get(name) and after.get(name) not in (None, before[name]):
             yield Harm("may be installed anew", f"its {name} changes", judged=False)
 
 
-def _within(before: JsonObject, after: JsonObject, unknown: JsonObject, above: str) -> Iterator[Harm]:
-    if not above and (name := _shrunk(before, after)):
+def _check_attributes(
+    before: JsonObject, after: JsonObject, unknown: JsonObject, prefix: str
+) -> Iterator[Harm]:
+    if not prefix and (name := _find_reduced_size(before, after)):
         yield Harm("shrinks", f"its {name} is smaller")
     for name, old in sorted(before.items()):
-        new, path = after.get(name), f"{above}{name}"
+        new, path = after.get(name), f"{prefix}{name}"
         if name in _COUNTS and isinstance(old, int) and isinstance(new, int) and new < old:
             yield Harm("loses nodes", f"its {path} is smaller")
         elif _DISK_BLOCK.fullmatch(name):
-            yield from _of_disks(old, new, unknown.get(name), path)
+            yield from _check_disks(old, new, unknown.get(name), path)
         elif name in ("devices", "scaling_config", "default_node_pool", "node_pool"):
-            for inner, later in zip(_entries(old), _entries(new), strict=False):
-                yield from _within(inner, later, _first(unknown.get(name)), f"{path}.")
+            for inner, later in zip(_list_entries(old), _list_entries(new), strict=False):
+                yield from _check_attributes(inner, later, _get_first_entry(unknown.get(name)), f"{path}.")
 
 
-def _of_disks(before: object, after: object, unknown: object, path: str) -> Iterator[Harm]:
-    old, new = ([each for each in _entries(side) if not _is_medium(each)] for side in (before, after))
+def _check_disks(before: object, after: object, unknown: object, path: str) -> Iterator[Harm]:
+    old, new = ([entry for entry in _list_entries(side) if not _is_medium(entry)] for side in (before, after))
     if old and unknown is True:
         yield Harm("may lose a disk", f"its {path} is known only after the apply", judged=False)
-    elif _first(new).get("ignore") is True:
+    elif _get_first_entry(new).get("ignore") is True:
         return
-    elif len(old) == 1 and (slots := sorted(filter(_SLOT.fullmatch, old[0]))) and not _sizes(old[0]):
-        later, open_values = _first(new), _first(unknown)
+    elif len(old) == 1 and (slots := sorted(filter(_SLOT.fullmatch, old[0]))) and not _parse_sizes(old[0]):
+        later, open_values = _get_first_entry(new), _get_first_entry(unknown)
         for slot in slots:
-            yield from _of_disks(old[0][slot], later.get(slot), open_values.get(slot), f"{path}.{slot}")
+            yield from _check_disks(old[0][slot], later.get(slot), open_values.get(slot), f"{path}.{slot}")
     elif len(new) < len(old):
         yield Harm("loses a disk", f"its {path} has fewer entries")
     else:
-        yield from _compared(old, new, path)
+        yield from _compare_disks(old, new, path)
 
 
-def _compared(old: list[JsonObject], new: list[JsonObject], path: str) -> Iterator[Harm]:
+def _compare_disks(old: list[JsonObject], new: list[JsonObject], path: str) -> Iterator[Harm]:
     """Compare disks, matching them by slot if all have one, and otherwise by order."""
-    place = next((name for name in _PLACES if all(each.get(name) is not None for each in (*old, *new))), "")
-    later = {str(each.get(place, number)): each for number, each in enumerate(new)}
+    slot_attribute = next(
+        (name for name in _SLOT_ATTRIBUTES if all(entry.get(name) is not None for entry in (*old, *new))), ""
+    )
+    later = {str(entry.get(slot_attribute, number)): entry for number, entry in enumerate(new)}
     for number, disk in enumerate(old):
-        successor = later.get(str(disk.get(place, number)))
+        successor = later.get(str(disk.get(slot_attribute, number)))
         if successor is None:
-            yield Harm("loses a disk", f"its {path} no longer has one with the same {place}")
-        elif name := _shrunk(disk, successor):
+            yield Harm("loses a disk", f"its {path} no longer has one with the same {slot_attribute}")
+        elif name := _find_reduced_size(disk, successor):
             yield Harm("loses a disk", f"the {name} of its {path} is smaller")
 
 
@@ -88,25 +92,25 @@ def _is_medium(entry: JsonObject) -> bool:
     return any(str(entry.get(name)) in _MEDIA for name in ("type", "media", "device"))
 
 
-def _entries(value: object) -> list[JsonObject]:
+def _list_entries(value: object) -> list[JsonObject]:
     return [cast("dict[str, Any]", value)] if isinstance(value, dict) else list(tables(value))
 
 
-def _first(value: object) -> JsonObject:
-    return table(next(iter(_entries(value)), None))
+def _get_first_entry(value: object) -> JsonObject:
+    return table(next(iter(_list_entries(value)), None))
 
 
-def _shrunk(before: JsonObject, after: JsonObject) -> str:
+def _find_reduced_size(before: JsonObject, after: JsonObject) -> str:
     """The attribute with a size that has become smaller; "" if there is none."""
-    old, new = _sizes(before), _sizes(after)
+    old, new = _parse_sizes(before), _parse_sizes(after)
     return next((name for name in old if name in new and 0 < new[name] < old[name]), "")
 
 
-def _sizes(attributes: JsonObject) -> dict[str, float]:
+def _parse_sizes(attributes: JsonObject) -> dict[str, float]:
     """Return the size attributes in gigabytes, the usual unit of a plain number."""
-    found = {name: _SIZE.fullmatch(str(attributes.get(name))) for name in _SIZES}
+    matches = {name: _SIZE.fullmatch(str(attributes.get(name))) for name in _SIZES}
     return {
         name: float(size[1]) * 1024.0 ** ("KMGT".index(size[2].upper() or "G") - 2)
-        for name, size in found.items()
+        for name, size in matches.items()
         if size
     }

@@ -12,8 +12,8 @@ from collections.abc import Mapping
 MACHINE, DISK, DATABASE, KEY = "machine", "disk", "database", "key"
 
 _NOUNS = {
-    noun: what
-    for what, nouns in {
+    noun: category
+    for category, nouns in {
         MACHINE: "baremetal cluster device droplet guest instance instances lxc machine metal node nodepool "
         "qemu server vapp vm vps",
         DISK: "bucket dataset disk filesystem pvc storage volume zvol",
@@ -23,8 +23,8 @@ _NOUNS = {
     for noun in nouns.split()
 }
 _ENDINGS = {
-    ending: what
-    for what, endings in {
+    ending: category
+    for category, endings in {
         MACHINE: "autoscaling_group environment_container instance_group instance_pool libvirt_domain node_group "
         "node_pool scale_set server_install_task server_reinstall_task",
         DISK: "file_system storage_account storage_box volume_claim",
@@ -38,7 +38,7 @@ _ENDINGS = {
 }
 """Multi-word suffixes, which take precedence over the last word."""
 _VERSION = re.compile(r"(?:_v?\d+|_beta\d*)+$|(?<=_vm)\d+$")
-_PROCESSORS = frozenset({"cores", "cpu", "cpus", "num_cpus", "vcpu", "vcpus"})
+_CPU_ATTRIBUTES = frozenset({"cores", "cpu", "cpus", "num_cpus", "vcpu", "vcpus"})
 _MEMORY = frozenset({"memory", "memory_mb", "memory_size", "ram"})
 _MACHINE_TYPES = frozenset({"flavor_name", "machine_type", "server_type", "vm_size"})
 _DISK_SIZES = frozenset({"disk_size_gb", "size_gb", "size_in_gb", "size_in_gbs"})
@@ -50,14 +50,18 @@ _DERIVED = re.compile(r"(?:template|config|configuration|cert|certificate|reques
 def what(resource_type: str, attributes: Mapping[str, object]) -> str:
     """Return MACHINE, DISK, DATABASE or KEY; "" for anything else."""
     name = without_version(resource_type)
-    for ending, found in _ENDINGS.items():
+    for ending, category in _ENDINGS.items():
         if f"_{name}".endswith(f"_{ending}"):
-            return found
+            return category
     *qualifiers, noun = name.split("_")
-    if found := _NOUNS.get(noun):
-        is_database = found == MACHINE and not {"database", "db", "rds", "sql"}.isdisjoint(qualifiers)
-        return DATABASE if is_database else found
-    return "" if _DERIVED.search(name) else _by_attributes({key for key in attributes if attributes[key]})
+    if category := _NOUNS.get(noun):
+        is_database = category == MACHINE and not {"database", "db", "rds", "sql"}.isdisjoint(qualifiers)
+        return DATABASE if is_database else category
+    return (
+        ""
+        if _DERIVED.search(name)
+        else _classify_by_attributes({key for key in attributes if attributes[key]})
+    )
 
 
 def without_version(resource_type: str) -> str:
@@ -67,11 +71,11 @@ def without_version(resource_type: str) -> str:
 
 def is_replaceable(name: str) -> bool:
     """Whether a type's name suggests a valuable resource although it can be recreated without loss."""
-    return any(f"_{name}".endswith(f"_{ending}") for ending, found in _ENDINGS.items() if not found)
+    return any(f"_{name}".endswith(f"_{ending}") for ending, category in _ENDINGS.items() if not category)
 
 
-def _by_attributes(names: set[str]) -> str:
-    if names & _MACHINE_TYPES or (names & _PROCESSORS and names & _MEMORY):
+def _classify_by_attributes(names: set[str]) -> str:
+    if names & _MACHINE_TYPES or (names & _CPU_ATTRIBUTES and names & _MEMORY):
         return MACHINE
     if names & _DISK_SIZES:
         return DISK

@@ -74,7 +74,7 @@ def run(
         StillRunning: it did not end after its interrupt.
 
     """
-    with _interrupts() as interrupted, private(log) as output:
+    with _capture_interrupts() as interrupted, private(log) as output:
         try:
             command = subprocess.Popen(
                 argv,
@@ -89,22 +89,22 @@ def run(
         except OSError as error:
             raise Problem(f"{argv[0]} cannot start: {error.strerror}", "correct [rebuild]") from error
         started(command.pid)
-        begun = heard = time.monotonic()
-        life, stopped, stopped_at = (0, 0), "", 0.0
+        started_at = last_activity_at = time.monotonic()
+        activity, stopped, stopped_at = (0, 0), "", 0.0
         while (code := _wait(command)) is None:
-            now, before = time.monotonic(), life
-            life = (os.fstat(output).st_size, tick())
-            heard = now if life != before else heard
+            now, before = time.monotonic(), activity
+            activity = (os.fstat(output).st_size, tick())
+            last_activity_at = now if activity != before else last_activity_at
             if stopped:
                 if now - stopped_at > limits.grace:
                     raise StillRunning(command, stopped, limits.grace)
                 continue
-            if stopped := _reason(interrupted, now - begun, now - heard, limits):
+            if stopped := _find_stop_reason(interrupted, now - started_at, now - last_activity_at, limits):
                 stopped_at = now
                 with contextlib.suppress(ProcessLookupError):
                     os.killpg(command.pid, signal.SIGINT)
         tick()
-        return Ended(code, time.monotonic() - begun, stopped)
+        return Ended(code, time.monotonic() - started_at, stopped)
 
 
 def _wait(command: subprocess.Popen[bytes]) -> int | None:
@@ -114,7 +114,7 @@ def _wait(command: subprocess.Popen[bytes]) -> int | None:
         return None
 
 
-def _reason(interrupted: list[int], elapsed: float, silent: float, limits: Limits) -> str:
+def _find_stop_reason(interrupted: list[int], elapsed: float, silent: float, limits: Limits) -> str:
     if interrupted:
         return signal.Signals(interrupted[0]).name
     if elapsed > limits.deadline:
@@ -125,17 +125,17 @@ def _reason(interrupted: list[int], elapsed: float, silent: float, limits: Limit
 
 
 @contextlib.contextmanager
-def _interrupts() -> Generator[list[int]]:
+def _capture_interrupts() -> Generator[list[int]]:
     """Collect SIGINT and SIGTERM instead of raising. A command then also starts with their default actions."""
     received: list[int] = []
 
-    def note(number: int, _frame: FrameType | None) -> None:
+    def record_signal(number: int, _frame: FrameType | None) -> None:
         received.append(number)
 
     if threading.current_thread() is not threading.main_thread():
         yield received
         return
-    before = {number: signal.signal(number, note) for number in (signal.SIGINT, signal.SIGTERM)}
+    before = {number: signal.signal(number, record_signal) for number in (signal.SIGINT, signal.SIGTERM)}
     try:
         yield received
     finally:
@@ -173,7 +173,7 @@ def alive(group: int) -> bool:
         return True
     for path in _PROC.glob("[0-9]*/stat"):
         with contextlib.suppress(OSError):
-            state, _, its_group = path.read_text(errors="replace").rpartition(")")[2].split()[:3]
-            if int(its_group) == group and state != "Z":
+            state, _, process_group = path.read_text(errors="replace").rpartition(")")[2].split()[:3]
+            if int(process_group) == group and state != "Z":
                 return True
     return False

@@ -42,15 +42,15 @@ class Map:
         if not host:
             return Place("doubt", "has an address that cannot be read")
         service = service_named(self.snapshot, host, namespace)
-        if service and (other := text_at(self.snapshot.get(service), "spec.externalName")):
-            host, service = other.lower().rstrip("."), service_named(self.snapshot, other, "")
+        if service and (external_name := text_at(self.snapshot.get(service), "spec.externalName")):
+            host, service = external_name.lower().rstrip("."), service_named(self.snapshot, external_name, "")
         if service and (service in self.snapshot.objects or "svc" in host.split(".")[2:]):
             return Place("inside", f"is at {host}, which is the {service}")
-        addresses = [] if host in self._own else _resolved(host)
-        for each in (host, *addresses):
-            if owner := self._own.get(each):
+        addresses = [] if host in self._owners else _resolved(host)
+        for address in (host, *addresses):
+            if owner := self._owners.get(address):
                 return Place("inside", f"is at {host}, which leads to {owner}")
-        doubt = next(self._doubts(host, addresses), "")
+        doubt = next(self._list_doubts(host, addresses), "")
         return Place("doubt", f"is at {host}, {doubt}") if doubt else Place("outside", f"is at {host}")
 
     @property
@@ -65,12 +65,14 @@ class Map:
             host = text_at(self.snapshot.get(service), "spec.externalName").lower().rstrip(".")
             if not host:
                 return f"the {service}"
-        if host in self._own:
-            return self._own[host]
+        if host in self._owners:
+            return self._owners[host]
         if self.is_local and (addresses := self._resolve(host)):
-            return next((self._own[address] for address in sorted(addresses) if address in self._own), "")
-        wildcards = (pattern for pattern in self._own if pattern.startswith("*."))
-        return next((self._own[pattern] for pattern in wildcards if routes.includes(pattern, host)), "")
+            return next(
+                (self._owners[address] for address in sorted(addresses) if address in self._owners), ""
+            )
+        wildcards = (pattern for pattern in self._owners if pattern.startswith("*."))
+        return next((self._owners[pattern] for pattern in wildcards if routes.includes(pattern, host)), "")
 
     @cached_property
     def _resolve(self) -> Callable[[str], list[str]]:
@@ -78,13 +80,13 @@ class Map:
 
     def this_machine(self) -> Place:
         """Locate this machine, which holds the journal, the checkout and local states."""
-        for address, owner in self._own.items():
-            if (found := _address(address)) and not found.is_loopback and _is_local(found):
+        for address, owner in self._owners.items():
+            if (ip := _parse_address(address)) and not ip.is_loopback and _is_local(ip):
                 return Place("doubt", f"has the address of {owner}")
         return Place("outside", "has no address of the cluster")
 
     @cached_property
-    def _own(self) -> dict[str, str]:
+    def _owners(self) -> dict[str, str]:
         """The cluster component behind each address. Cluster objects take precedence over the inventory."""
         vips = self.inventory.vips
         return {
@@ -93,28 +95,28 @@ class Map:
             **{host: f"the {refs[0]}" for host, refs in own_addresses.owners(self.snapshot).items()},
         }
 
-    def _doubts(self, host: str, addresses: list[str]) -> Iterator[str]:
-        inventory, found = self.inventory, [*filter(None, map(_address, addresses))]
+    def _list_doubts(self, host: str, addresses: list[str]) -> Iterator[str]:
+        inventory, ips = self.inventory, [*filter(None, map(_parse_address, addresses))]
         if not addresses:
             yield "which this machine cannot resolve"
-        if any(each.is_loopback or each.is_unspecified for each in found):
+        if any(address.is_loopback or address.is_unspecified for address in ips):
             yield "which may be a tunnel into the cluster"
-        for pattern, owner in self._own.items():
+        for pattern, owner in self._owners.items():
             if pattern.startswith("*.") and routes.includes(pattern, host):
                 yield f"which {owner} matches"
         networks = filter(None, (inventory.cluster.pod_network, inventory.cluster.service_network))
-        if any(each in ip_network(network) for network in networks for each in found):
+        if any(address in ip_network(network) for network in networks for address in ips):
             yield "which is in a network of the cluster"
         if inventory.dns and f".{host}".endswith(f".{inventory.cluster.domain}"):
             yield "which is in the zone that the cluster serves"
         vps = inventory.vantages.get("vps")
         if vps and str(vps.address) in addresses:
             yield "which is the VPS in front of the cluster"
-        if not set(addresses).isdisjoint(self._of_the_api):
+        if not set(addresses).isdisjoint(self._api_addresses):
             yield "which has the address of the API server"
 
     @cached_property
-    def _of_the_api(self) -> list[str]:
+    def _api_addresses(self) -> list[str]:
         return _resolved(urlsplit(self.server).hostname or "")
 
 
@@ -125,7 +127,7 @@ def _resolved(host: str) -> list[str]:
         return []
 
 
-def _address(text: str) -> IPv4Address | IPv6Address | None:
+def _parse_address(text: str) -> IPv4Address | IPv6Address | None:
     try:
         return ip_address(text)
     except ValueError:

@@ -24,9 +24,9 @@ _TICK = 0.5
 _FORECAST = 2.0
 """Seconds between two forecasts: each simulates the rest of the run."""
 _FORECAST_IN_A_LOG = 15.0
-_STALE = 7.0
+_STALE_SECONDS = 7.0
 """Seconds without a report after which a wait counts as finished. Waits report at least every five seconds."""
-_LONGEST = 200
+_MAX_LINE_LENGTH = 200
 
 
 @dataclass(slots=True)
@@ -49,7 +49,10 @@ def is_watched(stream: TextIO) -> bool:
 
 def plain(text: str) -> str:
     """Escape all terminal control characters except newlines."""
-    return "".join(each if each.isprintable() or each == "\n" else ascii(each)[1:-1] for each in text)
+    return "".join(
+        character if character.isprintable() or character == "\n" else ascii(character)[1:-1]
+        for character in text
+    )
 
 
 class Display:
@@ -160,13 +163,13 @@ class Display:
                 self._left, self._left_at = outlook.left(), elapsed
                 self._done = max(self._done, elapsed / (elapsed + self._left + 1))
             for what, work in tuple(self._work.items()):
-                if now - work.reported > _STALE:
+                if now - work.reported > _STALE_SECONDS:
                     work.detail = ""
                     if not work.begun:
                         del self._work[what]
             rows = (
-                Row(self._in_one_line(what), now - each.since, each.detail)
-                for what, each in self._work.items()
+                Row(self._in_one_line(what), now - task.since, task.detail)
+                for what, task in self._work.items()
             )
             return Status(
                 outlook.stage.name if outlook.stage else "starting",
@@ -190,7 +193,7 @@ class Display:
             if self._clock() - self._printed_at >= EVERY:
                 self._printed_at = self._clock()
                 self._left_at = -math.inf
-                (self.note if self.is_live else self.say)(_summed_up(self.status()))
+                (self.note if self.is_live else self.say)(_summarize_status(self.status()))
 
     def _run(self) -> None:
         while not self._ended.wait(_TICK):
@@ -205,9 +208,9 @@ class Display:
                 file.write(f"{minutes(self._clock() - self._begun):>6} {line}\n")
 
 
-def _summed_up(status: Status) -> str:
+def _summarize_status(status: Status) -> str:
     """Summarize the status in one line, with the oldest task; tasks with a wait detail are preferred."""
     line = f"  … {minutes(status.elapsed)} {status}"
-    if row := min(status.rows, key=lambda each: not each.detail, default=None):
+    if row := min(status.rows, key=lambda task: not task.detail, default=None):
         line += f"; {row.what} ({minutes(row.seconds)}){f': {row.detail}' if row.detail else ''}"
-    return line if len(line) <= _LONGEST else f"{line[: _LONGEST - 2]} …"
+    return line if len(line) <= _MAX_LINE_LENGTH else f"{line[: _MAX_LINE_LENGTH - 2]} …"

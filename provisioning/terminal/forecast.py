@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Protocol
 
-_TRUST = 20.0
+_PRIOR_WEIGHT_SECONDS = 20.0
 """The weight of the previous slowness estimate, in seconds of observed computation."""
 _FASTEST, _SLOWEST = 0.1, 20.0
 
@@ -129,10 +129,14 @@ class Outlook:
             rest = stage.rest(elapsed, stretched(stage.idle, self.slowness))
             if stage.expected:
                 done = max(stage.expected - rest, 0.0)
-                computing = elapsed - done * stage.idle + _TRUST * self._before
-                self.slowness = min(max(computing / (done * (1 - stage.idle) + _TRUST), _FASTEST), _SLOWEST)
+                computing = elapsed - done * stage.idle + _PRIOR_WEIGHT_SECONDS * self._before
+                self.slowness = min(
+                    max(computing / (done * (1 - stage.idle) + _PRIOR_WEIGHT_SECONDS), _FASTEST), _SLOWEST
+                )
             rest *= stretched(stage.idle, self.slowness)
-        return rest + sum(each.expected * stretched(each.idle, self.slowness) for each in self.ahead)
+        return rest + sum(
+            later_stage.expected * stretched(later_stage.idle, self.slowness) for later_stage in self.ahead
+        )
 
 
 def in_words(left: float) -> str:

@@ -70,32 +70,34 @@ class Screen:
 def picture(status: Status, width: int, height: int) -> RenderableType:
     """The stage, a bar with the time left, and the work in progress; no line is wrapped."""
     lines: list[RenderableType] = [
-        _line((status.stage, "bold"), f": {status.count}" if status.count else ""),
-        _bar(status, width),
+        _render_line((status.stage, "bold"), f": {status.count}" if status.count else ""),
+        _render_bar(status, width),
     ]
-    room = max(min(_ROWS, height - 4), 0)
+    max_rows = max(min(_ROWS, height - 4), 0)
     # Prefer waiting tasks, which have more informative rows.
-    shown = sorted(status.rows, key=lambda row: not row.detail)[:room]
-    for row in (each for each in status.rows if each in shown):
-        what = Text(row.what)
+    shown = sorted(status.rows, key=lambda row: not row.detail)[:max_rows]
+    for row in (candidate for candidate in status.rows if candidate in shown):
+        label = Text(row.what)
         if row.detail:
-            what.truncate(max(width * 2 // 5, 10), overflow="ellipsis")
-        lines.append(_line((f"{minutes(row.seconds):>6} ", "dim"), what, (f"  {row.detail}", "cyan")))
-    if room and len(status.rows) > room:
-        lines.append(_line((f"       and {len(status.rows) - room} more", "dim")))
+            label.truncate(max(width * 2 // 5, 10), overflow="ellipsis")
+        lines.append(_render_line((f"{minutes(row.seconds):>6} ", "dim"), label, (f"  {row.detail}", "cyan")))
+    if max_rows and len(status.rows) > max_rows:
+        lines.append(_render_line((f"       and {len(status.rows) - max_rows} more", "dim")))
     return Group(*lines)
 
 
-def _bar(status: Status, width: int) -> RenderableType:
+def _render_bar(status: Status, width: int) -> RenderableType:
     times = ", ".join(filter(None, (minutes(status.elapsed), status.left)))
     length = min(width - len(times) - 1, 50)
     if status.done is None or length < _BAR:
-        return _line(times)
+        return _render_line(times)
     grid = Table.grid(padding=(0, 1))
     grid.add_column(width=length)
-    grid.add_row(ProgressBar(1.0, status.done, length, style="dim", complete_style="green"), _line(times))
+    grid.add_row(
+        ProgressBar(1.0, status.done, length, style="dim", complete_style="green"), _render_line(times)
+    )
     return grid
 
 
-def _line(*parts: str | Text | tuple[str, str]) -> Text:
+def _render_line(*parts: str | Text | tuple[str, str]) -> Text:
     return Text.assemble(*parts, no_wrap=True, overflow="ellipsis")

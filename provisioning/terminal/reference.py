@@ -63,9 +63,9 @@ class Reference:
 @functools.cache
 def load(file: Path = FILE) -> Reference:
     """The shipped durations."""
-    found = json.loads(file.read_bytes())
-    artifacts = {name: Artifact(**each) for name, each in found.pop("artifacts").items()}
-    return Reference(Machine(**found.pop("machine")), artifacts=artifacts, **found)
+    durations = json.loads(file.read_bytes())
+    artifacts = {name: Artifact(**fields) for name, fields in durations.pop("artifacts").items()}
+    return Reference(Machine(**durations.pop("machine")), artifacts=artifacts, **durations)
 
 
 @functools.cache
@@ -73,14 +73,14 @@ def this_machine() -> Machine:
     """Benchmark this machine in about 50 ms. Uses zlib because Python builds differ in speed by up to 50%."""
     text = hashlib.shake_128(b"").hexdigest(50_000).encode()
 
-    def once() -> float:
+    def run_benchmark() -> float:
         begun = time.thread_time()
         zlib.compress(zlib.decompress(zlib.compress(text, 9)), 9)
         return time.thread_time() - begun
 
-    usable = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
+    cpu_count = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
     # A coarse CPU clock may measure zero.
-    return Machine(usable or 1, round(min(once() for _ in range(5)), 5) or load().machine.probe)
+    return Machine(cpu_count or 1, round(min(run_benchmark() for _ in range(5)), 5) or load().machine.probe)
 
 
 def slowness() -> float:

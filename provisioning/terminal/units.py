@@ -15,10 +15,13 @@ BUILDING = "building the lab"
 
 def stage(total: int, seconds: float | None = None) -> Units:
     """Return the stage for a fresh lab build of ``total`` units. seconds: overrides the reference duration."""
-    known = reference.load()
-    seconds = known.build if seconds is None else seconds
+    durations = reference.load()
+    seconds = durations.build if seconds is None else seconds
     return Units(
-        BUILDING, seconds, {name: end * seconds / known.build for name, end in known.units.items()}, total
+        BUILDING,
+        seconds,
+        {name: end * seconds / durations.build for name, end in durations.units.items()},
+        total,
     )
 
 
