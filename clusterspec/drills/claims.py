@@ -120,7 +120,7 @@ def space(shell: Shell, folder: str) -> tuple[int, int]:
     """Return the size and the free bytes of a folder's file system, as a kubelet counts them. Raises CannotObserve."""
     process = shell('df -Pk "$1"', folder)
     if not (match := re.search(r"\s(\d+)\s+\d+\s+(\d+)\s+\d+%", process.stdout)):
-        raise CannotObserve("the free space", "the drill's pod", str(process))
+        raise CannotObserve("the free space", "the restore test's pod", str(process))
     return int(match[1]) * _KIB, int(match[2]) * _KIB
 
 

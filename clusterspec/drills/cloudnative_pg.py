@@ -302,7 +302,7 @@ def _wait_for(site: Site, origin: Origin, name: str, condition: str, expected: s
     status = part(site.get(Ref("Cluster", site.namespace, name), _VERSION) or {}, "status")
     phase = f"{status.get('phase', 'the operator has not begun')} {status.get('phaseReason', '')}".strip()
     reason = f'the timeout "restored" expired; the restored Cluster reports: {phase}\n{site.warnings()}'
-    raise CannotObserve("the recovery", "the drill's namespace", reason.strip())
+    raise CannotObserve("the recovery", "the restore test's namespace", reason.strip())
 
 
 def instance_with(cluster_pods: list[JsonObject], condition: str) -> str:

@@ -126,7 +126,7 @@ def _foreign_policies(site: Site, pod: JsonObject) -> list[str]:
     policies = [
         f"the NetworkPolicy {policy['metadata']['name']}"
         for policy in site.api.list(
-            "the drill's policies", f"/apis/networking.k8s.io/v1/{place}/networkpolicies"
+            "the restore test's policies", f"/apis/networking.k8s.io/v1/{place}/networkpolicies"
         )
         if pods.ROLE not in labels(policy)
         and _has_allow_rules(part(policy, "spec"))
@@ -138,7 +138,7 @@ def _foreign_policies(site: Site, pod: JsonObject) -> list[str]:
             policies += (
                 f"the policy {policy['metadata']['name']} of {group}"
                 for policy in site.api.list(
-                    "the drill's policies", f"/apis/{group}/{version}/{place}/{plural}"
+                    "the restore test's policies", f"/apis/{group}/{version}/{place}/{plural}"
                 )
                 if any(map(_has_allow_rules, (part(policy, "spec"), *parts(policy, "specs"))))
             )

@@ -44,7 +44,7 @@ def create(site: Site, trial: Files, claims: Sequence[str], user: int) -> JsonOb
     site.create({"apiVersion": _VERSION, "kind": "Job", "metadata": {"name": name}, "spec": spec})
     if job := site.get(Ref("Job", site.namespace, name), _VERSION):
         return job
-    raise CannotObserve(f"the Job {name}", "the drill's namespace", "it has just been deleted")
+    raise CannotObserve(f"the Job {name}", "the restore test's namespace", "it has just been deleted")
 
 
 def wait_for(site: Site, job: JsonObject, trial: Files) -> None:
@@ -57,6 +57,6 @@ def wait_for(site: Site, job: JsonObject, trial: Files) -> None:
 
     if not (names := site.wait(list_running_pods, bool, "the disk watchdog runs", "volume_mounted")):
         reason = f"its pod does not start\n{site.warnings()}"
-        raise CannotObserve("the disk watchdog", "the drill's namespace", reason.strip())
+        raise CannotObserve("the disk watchdog", "the restore test's namespace", reason.strip())
     site.scratch.discard_volumes()
     site.watches.append(Watched(Place(names[0], _CONTAINER), Ref("StorageClass", "", trial.class_name)))

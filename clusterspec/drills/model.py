@@ -41,7 +41,7 @@ class Origin:
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """A container in the drill's namespace."""
+    """A container in the restore test's namespace."""
 
     pod: str
     container: str

@@ -108,7 +108,7 @@ class Repository:
         elif arguments[0] == "snapshots":
             rule, message = (
                 rules.REPOSITORY_UNREADABLE,
-                "its repository cannot be read from the drill's namespace",
+                "its repository cannot be read from the restore test's namespace",
             )
         else:
             rule, message = (
@@ -129,7 +129,7 @@ class Repository:
             snapshots = listed(json.loads(self._read("snapshots")) or [])
         except ValueError as error:
             raise CannotObserve(
-                "the snapshots", "the drill's pod", f"restic printed no list: {error}"
+                "the snapshots", "the restore test's pod", f"restic printed no list: {error}"
             ) from None
         matching_snapshots = self._select_snapshots(snapshots, path)
         if not matching_snapshots:

@@ -25,10 +25,10 @@ _NAMESPACE_WIDE_TOOLS = frozenset({"Velero", "K8up"})
 """Tools that back up whole namespaces, and report success even if a run skips a PVC."""
 _REFUSALS: Mapping[str, str] = {
     "Longhorn": "a Longhorn restore needs a Volume in Longhorn's namespace or a StorageClass for the specific backup, "
-    "and a drill creates neither",
+    "and a restore test creates neither",
     "VolumeSnapshot": "restoring a VolumeSnapshot into another namespace needs a ReferenceGrant or a "
     "VolumeSnapshotContent, "
-    "and a drill creates neither",
+    "and a restore test creates neither",
     "Kopiur": "Kopiur uses a Kopia repository, which a restore test cannot read directly",
 }
 

@@ -275,7 +275,7 @@ class Site:
     def warnings(self) -> str:
         """Return the namespace's warning events, one per line."""
         path = f"/api/v1/namespaces/{self.namespace}/events"
-        events = self.api.list("the events of the drill", path, fieldSelector="type=Warning")
+        events = self.api.list("the events of the restore test", path, fieldSelector="type=Warning")
         return self.without_secrets(
             "\n".join(f"{event.get('reason')}: {event.get('message')}" for event in events)
         )

@@ -147,7 +147,7 @@ def _build_source_fields(site: Site, origin: Origin, run: Ref, upload: JsonObjec
             f"{run} was uploaded with {uploader or 'restic'} instead of Kopia: {GIVE_THE_COMMAND}"
         )
     if part(origin.snapshot.get(claim), "spec").get("volumeMode") == "Block":
-        raise CannotDrill(f"{claim} is a block volume, and a drill reads only files")
+        raise CannotDrill(f"{claim} is a block volume, and a restore test reads only files")
     location = spec["backupStorageLocation"]
     path = f"/apis/{_VERSION}/namespaces/{run.namespace}/backuprepositories"
     wanted = {
@@ -206,7 +206,7 @@ def _download(site: Site, plan: Ref, namespace: str, source: JsonObject, files: 
         status = site.wait(poll_status, _is_accepted, "Velero's node agent begins", "volume_mounted")
         if not _is_accepted(status):
             reason = f"no Velero node agent on {pod['spec'].get('nodeName')} has accepted it"
-            raise CannotObserve("the restore", "the drill's namespace", reason)
+            raise CannotObserve("the restore", "the restore test's namespace", reason)
         status = site.wait(
             poll_status, lambda seen: seen.get("phase") in _FINAL_PHASES, "Velero has restored the files"
         )

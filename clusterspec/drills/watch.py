@@ -103,7 +103,7 @@ def arm(site: Site, watched: Watched, dedicated: Sequence[str] = ()) -> None:
     script = 'cd "$1" && shift && for disk; do : >"dedicated${disk##*/}"; done && : >armed'
     process = site.shell(watched.place)(script, _STATE_FOLDER, *dedicated)
     if process.returncode:
-        raise CannotObserve("the disk watchdog", "the drill's pod", str(process))
+        raise CannotObserve("the disk watchdog", "the restore test's pod", str(process))
     site.watches.append(watched)
 
 

@@ -100,7 +100,7 @@ class Workshop:
             with self.without_claim() as shell:
                 process = shell("id -u")
             if not process.stdout.strip().isdigit():
-                raise CannotObserve("the user of the backup's image", "the drill's pod", str(process))
+                raise CannotObserve("the user of the backup's image", "the restore test's pod", str(process))
             self._user_of_image = int(process.stdout)
         return self._user_of_image
 
@@ -157,7 +157,9 @@ class Workshop:
             != "Bound"
         ):
             reason = f"the PVC for the restore is not bound: {obstacle}"
-        raise CannotObserve("the backup", "the drill's namespace", f"{reason}\n{site.warnings()}".strip())
+        raise CannotObserve(
+            "the backup", "the restore test's namespace", f"{reason}\n{site.warnings()}".strip()
+        )
 
     @contextlib.contextmanager
     def without_claim(self) -> Generator[Shell]:

@@ -61,21 +61,21 @@ def _was_only_agreed(rebuild_site: Site, consent: Consent) -> bool:
 def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Callable[[Agreement], bool]) -> Run:
     interrupted = journal.unfinished(rebuild_site.name)
     if interrupted is None or not interrupted.last(teardown.BEGUN):
-        raise Problem(f"no rebuild of {rebuild_site.name} was cut", "leave out --resume")
+        raise Problem(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
 
     def build_refusal(message: str, advice: str = "") -> Problem:
         return onward.explained(Problem(message, advice), rebuild_site, interrupted, consent.inventory)
 
     if group := interrupted.working:
         raise build_refusal(
-            f"the process group {group} of this rebuild still works", "wait until it has ended"
+            f"the process group {group} of this rebuild is still running", "wait until it has finished"
         )
     present = _identify_cluster(rebuild_site, interrupted, consent)
     digest = consent.plan or _renew_agreement(
         rebuild_site, interrupted, consent, agrees, destroys=present == "old"
     )
     if digest != agreement.of(interrupted).digest:
-        raise build_refusal(f"{PLAN_OPTION} does not name the plan of the rebuild that was cut")
+        raise build_refusal(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild")
     record, agreed = agreement.find(rebuild_site, digest)
     again = teardown.may_run(record, agreed) and present != "by hand"
     if again and not present:

@@ -55,8 +55,8 @@ def run(
         os.close(write_fd)
     if group := journal.working:  # only the shell around it was killed
         raise Problem(
-            f"the process group {group} of this rebuild still works",
-            "wait until it has ended; do not kill it",
+            f"the process group {group} of this rebuild is still running",
+            "wait until it has finished; do not kill it",
         )
     return ended
 

@@ -100,16 +100,14 @@ def judge(plan: JsonObject, protected: Sequence[str] = (), machines: Sequence[st
         action_names = set(map(str, cast("list[Any]", actions)))
         if not action_names <= {*_HARMLESS_ACTIONS, "delete"}:
             doubts.append(f"{address} has an action that is not known")
-        declared_category = _get_declared_category(address, protected, machines)
+        declared = _get_declared_category(address, protected, machines)
         if "delete" in action_names:
             action = "is replaced" if "create" in action_names else "is deleted"
             losses.append(
-                _evaluate_deletion(
-                    resource, action, declared_category, _INDEX.sub("", address) in provisioned
-                )
+                _evaluate_deletion(resource, action, declared, _INDEX.sub("", address) in provisioned)
             )
         elif "update" in action_names:
-            losses += _evaluate_update(resource, declared_category)
+            losses += _evaluate_update(resource, declared)
     return Judged(changes, tuple(sorted(set(losses))), tuple(dict.fromkeys(doubts)))
 
 
@@ -145,12 +143,13 @@ def _get_declared_category(address: str, protected: Sequence[str], machines: Seq
 
 
 def _evaluate_deletion(
-    resource: JsonObject, action: str, declared_category: str, runs_commands: bool
-) -> Loss:  # noqa: FBT001
+    resource: JsonObject,
+    action: str,
+    declared: str,
+    runs_commands: bool,  # noqa: FBT001
+) -> Loss:
     effect = deletions.effect(str(resource["type"]), table(resource, "change", "before"))
-    category = (
-        declared_category if declared_category == valuables.MACHINE else effect.what or declared_category
-    )
+    category = declared if declared == valuables.MACHINE else effect.what or declared
     if runs_commands and not category:
         effect = deletions.Effect(why="the effect of its provisioners is unknown", judged=False)
     remark = effect.why if effect.what == category else ""
@@ -158,18 +157,18 @@ def _evaluate_deletion(
     return Loss(resource["address"], category, action, reason, effect.judged or bool(category))
 
 
-def _evaluate_update(resource: JsonObject, declared_category: str) -> Iterator[Loss]:
+def _evaluate_update(resource: JsonObject, declared: str) -> Iterator[Loss]:
     change = table(resource, "change")
     category = (
-        declared_category
-        if declared_category == valuables.MACHINE
+        declared
+        if declared == valuables.MACHINE
         else valuables.what(str(resource["type"]), table(change, "before"))
     )
     if deletions.scales_claims_away(change):
         reason = "its retention policy deletes the PVCs of removed replicas"
         yield Loss(resource["address"], valuables.DISK, "shrinks", reason)
-    for harm in updates.harms(change) if category or declared_category else ():
-        yield Loss(resource["address"], category or declared_category, harm.action, harm.why, harm.judged)
+    for harm in updates.harms(change) if category or declared else ():
+        yield Loss(resource["address"], category or declared, harm.action, harm.why, harm.judged)
 
 
 def _explain_action(resource: JsonObject) -> str:

@@ -158,12 +158,12 @@ def server(cluster: str) -> str:
 
 @contextlib.contextmanager
 def alone(root: Path) -> Generator[None]:
-    """Hold the lock on the owner's checkout; the kernel releases it with this process. Raises Problem."""
+    """Hold the lock on the user's checkout; the kernel releases it with this process. Raises Problem."""
     folder = os.open(root, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
     try:
         fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
         yield
     except BlockingIOError:
-        raise Problem(f"another rebuild uses {root}", "wait until it has ended") from None
+        raise Problem(f"another rebuild uses {root}", "wait until it has finished") from None
     finally:
         os.close(folder)

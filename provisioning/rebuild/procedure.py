@@ -50,7 +50,11 @@ class Attempt:
     @property
     def end(self) -> str:
         """A description of how the procedure ended."""
-        return "the procedure was cut" if self.code is None else f"the procedure ended with {self.code}"
+        return (
+            "the procedure was interrupted"
+            if self.code is None
+            else f"the procedure exited with status {self.code}"
+        )
 
     def problem(self) -> Problem:
         """Return the Problem that explains the failure."""

@@ -1,4 +1,4 @@
-"""The provider that destroys and rebuilds an owner's cluster (`--target=terraform`)."""
+"""The provider that destroys and rebuilds a user's cluster (`--target=terraform`)."""
 
 from __future__ import annotations
 
@@ -60,13 +60,13 @@ class RebuildProvider(ExistingProvider):
             pass
 
     def destroy(self) -> None:
-        """Destroy the ephemeral layers by the plans that the owner agreed to."""
+        """Destroy the ephemeral layers by the plans that the user agreed to."""
         with start.rebuild(self._described, self._consent, self._options.listener) as rebuild_run:
             rebuild_run.build = self._options.build
             rebuild_run.go(rebuild_run.destruction)
 
     def build(self) -> Target:
-        """Build the destroyed cluster by the owner's procedure, or run that on the running one; return the target."""
+        """Build the destroyed cluster by the user's procedure, or run that on the running one; return the target."""
         interrupted = journal.absent(self._described.cluster.name)
         begin = start.rebuild if interrupted else start.again
         with begin(
@@ -80,7 +80,7 @@ class RebuildProvider(ExistingProvider):
             phases = [phase.name for phase in rebuild_run.construction]
             self._built_units = [Built(name, phases[:number]) for number, name in enumerate(phases)]
             try:
-                # A destroy that failed is not completed here: the owner has to see why.
+                # A destroy that failed is not completed here: the user has to see why.
                 rebuild_run.go(rebuild_run.construction, after=rebuild_run.destruction if interrupted else ())
             finally:
                 self._built_units += [Built(address) for address in sorted(rebuild_run.planned)]

@@ -1,6 +1,6 @@
 """Lists what a restore needs and the destroy removes: keys, backup credentials, registries and DNS resolvers.
 
-These are listed and not refused, because no object shows whether the owner has a copy or a fallback.
+These are listed and not refused, because no object shows whether the user has a copy or a fallback.
 A line has no counts or pod names, so that it stays the same between the plan and its confirmation.
 """
 

@@ -112,8 +112,8 @@ class Run:
     def _run_phases(self, phases: Sequence[Phase], after: Sequence[Phase]) -> None:
         if group := self.journal.working:
             raise Problem(
-                f"the process group {group} of this rebuild still works",
-                "wait until it has ended; do not kill it",
+                f"the process group {group} of this rebuild is still running",
+                "wait until it has finished; do not kill it",
             )
         if waiting := [phase.name for phase in after if not self.journal.done(phase.name)]:
             raise Problem(f"the destroy is not complete: {waiting[0]}", "")
@@ -228,7 +228,7 @@ class Run:
         self._follow_upstream()
         if attempt.code or attempt.errors or attempt.unbuilt:
             raise attempt.problem()
-        return f"it ended with 0 after {ended.seconds:.0f} s"
+        return f"it exited with status 0 after {ended.seconds:.0f} s"
 
     def _report(self, apply_streams: Sequence[Stream]) -> None:
         """Report the resources of each stream under the layer whose state has them."""

@@ -54,7 +54,7 @@ def residue(rebuild: Rebuild, variables: Variables = None) -> list[str]:
     for name, command in rebuild.residue.items():
         process = _run(command, rebuild, variables)
         if process.returncode != 0:
-            leftovers.append(f"{name}: the command ended with {process.returncode}")
+            leftovers.append(f"{name}: the command exited with status {process.returncode}")
         leftovers += [f"{name}: {line.strip()}" for line in process.stdout.splitlines() if line.strip()]
     return leftovers
 

@@ -29,7 +29,7 @@ _PRINT = ("sh", "-c", r"printf '\0variables\0'; exec env -0")
 
 
 def variables(rebuild: Rebuild) -> dict[str, str]:
-    """Return the variables that a command has in the owner's environment. Raises Problem."""
+    """Return the variables that a command has in the user's environment. Raises Problem."""
     if not rebuild.environment:
         return dict(os.environ)
     try:
@@ -48,7 +48,7 @@ def variables(rebuild: Rebuild) -> dict[str, str]:
             )
             return {name: value for name, equals, value in pairs if name and equals}
         reason = (
-            f"ended with {process.returncode}"
+            f"exited with status {process.returncode}"
             if process.returncode
             else "does not run the command that follows it"
         )
@@ -65,7 +65,7 @@ def variables(rebuild: Rebuild) -> dict[str, str]:
 
 
 def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
-    """Raise Problem if the procedure cannot start, or the owner's check fails. Its output replaces the log."""
+    """Raise Problem if the procedure cannot start, or the user's check fails. Its output replaces the log."""
     for key, command in {"procedure": rebuild.procedure, "destroy": rebuild.destroy}.items():
         if command and (reason := _find_start_problem(command[0], rebuild.root, environment)):
             reason = reason.replace(command[0], rebuild.spoken(command[:1])) if rebuild.destroy else reason
@@ -79,7 +79,7 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
         rebuild.check, rebuild.root, environment, log, Limits(rebuild.deadline, rebuild.silence)
     )
     if ended.code or ended.stopped:
-        outcome = f"was interrupted: {ended.stopped}" if ended.stopped else f"ended with {ended.code}"
+        outcome = f"was interrupted: {ended.stopped}" if ended.stopped else f"exited with status {ended.code}"
         raise Problem(
             f"the check `{rebuild.spoken(rebuild.check)}` {outcome}",
             (

@@ -63,7 +63,7 @@ class Site:
 
     @property
     def kept(self) -> tuple[Layer, ...]:
-        """The persistent layers. No command ever runs in their folders, except by the owner's procedure."""
+        """The persistent layers. No command ever runs in their folders, except by the user's procedure."""
         return tuple(layer for layer in self.layers if layer.spec.lifecycle == "persistent")
 
     @property
@@ -91,7 +91,7 @@ class Site:
             if layer.busy():
                 raise Problem(
                     f"a process holds the lock of the state of {layer.name}",
-                    "wait until it has ended; do not kill it, and do not unlock the state by force",
+                    "wait until it has finished; do not kill it, and do not unlock the state by force",
                 )
             if (layer.folder / _ERRORED).exists():
                 raise Problem(
@@ -139,7 +139,7 @@ def _find_blockers(site: Site) -> Iterator[Problem]:
     yield from _find_risks(site)
     log = journal.private_home(site.name) / "check.log"
     can_begin = partial(_run_check, site, log)
-    # The checkout last: the owner's check may be a formatter, which changes files.
+    # The checkout last: the user's check may be a formatter, which changes files.
     checks: tuple[Callable[[], object], ...] = (site.resting, site.intact, can_begin, site.checkout.published)
     for check in checks:
         try:

@@ -36,7 +36,7 @@ def rebuild(
     """Yield a rebuild that may begin, or continue. agrees: asks the user, on a terminal.
 
     Raises:
-        Problem: the rebuild is not allowed. Without `consent.plan`, the plans are made and listed, and nothing else is done.
+        Problem: the rebuild is not allowed. Without `consent.plan`, the plans are only created and listed.
 
     """
     rebuild_site = _require_confirmed_name(inventory, consent)
@@ -121,8 +121,8 @@ def _start_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees, obstacl
 def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees) -> Run:
     interrupted = journal.unfinished(rebuild_site.name)
     if interrupted is None:
-        raise Problem(f"no rebuild of {rebuild_site.name} was cut", "leave out --resume")
-    # An owner who skips the procedure has built the new cluster by hand.
+        raise Problem(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
+    # A user who skips the procedure has built the new cluster by hand.
     if not interrupted.begun("procedure") and not (
         consent.procedure == "skip" and interrupted.done("residue")
     ):
@@ -138,7 +138,7 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees) -> Run
             )
         digest = proposed.digest
     if digest != agreement.of(interrupted).digest:
-        mismatch = Problem(f"{PLAN_OPTION} does not name the plan of the rebuild that was cut", "")
+        mismatch = Problem(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild", "")
         raise onward.explained(mismatch, rebuild_site, interrupted, consent.inventory)
     record, agreed = agreement.find(rebuild_site, digest or "")
     if (consented := record.last("consent") or {}).get("plan") != digest:

@@ -25,7 +25,7 @@ _API_STATUSES = frozenset({HTTPStatus.OK, HTTPStatus.UNAUTHORIZED, HTTPStatus.FO
 
 
 def once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str:
-    """Run the command, unless this consent has been used. Raises Problem unless it has ended with 0."""
+    """Run the command, unless this consent has been used. Raises Problem unless it has exited with status 0."""
     if not agreed.content["destroys"]:
         return "the command is not run again"
     if may_run(journal, agreed):
@@ -45,7 +45,7 @@ def once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str
         raise Outdated(
             f"{reason}; running it again requires a new confirmation", "read the log, and repair the cause"
         )
-    return "it ended with 0"
+    return "it exited with status 0"
 
 
 def may_run(journal: Journal, agreed: Agreement) -> bool:
@@ -63,7 +63,9 @@ def failure(journal: Journal) -> str:
         return f"the destroy command was interrupted: {interrupt['why']} ({log})"
     if code == 0:
         return ""
-    return f"the destroy command {'was cut' if code is None else f'ended with {code}'} ({log})"
+    return (
+        f"the destroy command {'was interrupted' if code is None else f'exited with status {code}'} ({log})"
+    )
 
 
 def await_silence(site: Site) -> None:

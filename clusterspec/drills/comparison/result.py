@@ -69,7 +69,9 @@ class Comparison:
             if stopped := watch.stopped(drill.site):
                 return [*stopped.findings]
         elif self.doubts and not self.same:
-            raise CannotObserve(f"the {self.noun} of {where}", "the drill", clean("; ".join(self.doubts)))
+            raise CannotObserve(
+                f"the {self.noun} of {where}", "the restore test", clean("; ".join(self.doubts))
+            )
         by_rule = defaultdict[Rule, list[str]](list)
         for rule, description in self.losses:
             by_rule[rule].append(description)

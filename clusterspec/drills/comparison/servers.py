@@ -165,9 +165,7 @@ class Server(ABC):
             next((self._as_text(column) for column in columns if column.name == dated), "''"),
             self._writer(),
         )
-        index_columns = ", ".join(
-            f"t.{self._quote_identifier(name)}" for name in _list_index_columns(columns)
-        )
+        index_columns = ", ".join(f"t.{self._quote_name(name)}" for name in _list_index_columns(columns))
         hint, order = (self._INDEX_HINT, f"order by {index_columns}") if index_columns else ("", "")
         source = self._source(table)
         # Every batch reads at least its first table.
@@ -183,7 +181,7 @@ class Server(ABC):
         return "''"
 
     @abstractmethod
-    def _quote_identifier(self, name: str) -> str: ...
+    def _quote_name(self, name: str) -> str: ...
     @abstractmethod
     def _source(self, table: str) -> str: ...
     @abstractmethod
@@ -246,20 +244,20 @@ select hex(table_name), auto_increment - 1, unix_timestamp(create_time), unix_ti
   engine = 'InnoDB' and create_options not like '%partitioned%'
 from information_schema.tables where table_schema = database()"""
 
-    def _quote_identifier(self, name: str) -> str:
+    def _quote_name(self, name: str) -> str:
         return "`" + name.replace("`", "``") + "`"
 
     def _source(self, table: str) -> str:
-        return self._quote_identifier(table)
+        return self._quote_name(table)
 
     def _checksum(self, columns: Sequence[Column]) -> str:
         expressions = (
-            f"ifnull(sha1(cast(t.{self._quote_identifier(column.name)} as binary)), '')" for column in columns
+            f"ifnull(sha1(cast(t.{self._quote_name(column.name)} as binary)), '')" for column in columns
         )
         return f"left(sha1(concat_ws(',', {', '.join(expressions)})), 16)"
 
     def _as_text(self, column: Column) -> str:
-        name = f"t.{self._quote_identifier(column.name)}"
+        name = f"t.{self._quote_name(column.name)}"
         value = f"unix_timestamp({name})" if column.type == "timestamp" else name
         return f"left(cast({value} as char), 40)"
 
@@ -331,17 +329,17 @@ select 'file', {
     }, extract(epoch from (pg_stat_file(pg_relation_filepath(c.oid), true)).modification)::bigint
 {_OWN_TABLES.format("")} and c.relpersistence = 'p' and pg_relation_size(c.oid) < 2^30"""
 
-    def _quote_identifier(self, name: str) -> str:
+    def _quote_name(self, name: str) -> str:
         return '"' + name.replace('"', '""') + '"'
 
     def _source(self, table: str) -> str:
-        return "only " + ".".join(map(self._quoted, table.split(".", 1)))
+        return "only " + ".".join(map(self._quote_name, table.split(".", 1)))
 
     def _checksum(self, columns: Sequence[Column]) -> str:
-        return f"left(md5(row({', '.join(f't.{self._quote_identifier(column.name)}' for column in columns)})::text), 16)"
+        return f"left(md5(row({', '.join(f't.{self._quote_name(column.name)}' for column in columns)})::text), 16)"
 
     def _as_text(self, column: Column) -> str:
-        return f"left(regexp_replace(t.{self._quote_identifier(column.name)}::text, '[^ -~]', '', 'g'), 40)"
+        return f"left(regexp_replace(t.{self._quote_name(column.name)}::text, '[^ -~]', '', 'g'), 40)"
 
     def _writer(self) -> str:
         return "t.xmin::text"

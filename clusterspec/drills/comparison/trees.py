@@ -254,9 +254,11 @@ class Trees:
 def of(original: Original, files: Files, reader: Shell, scope: Scope) -> Trees:
     """List both file trees. reader: a shell with access to the restored files. Raises as `listed`."""
     restored_tree = listed(
-        reader, [Mount(files.folder, str(PurePosixPath("/", files.sub_path)))], "the drill's pod"
+        reader, [Mount(files.folder, str(PurePosixPath("/", files.sub_path)))], "the restore test's pod"
     )
     if restored_tree.unread:
-        raise CannotObserve("the files of the copy", "the drill's pod", "some of them cannot be listed")
+        raise CannotObserve(
+            "the files of the copy", "the restore test's pod", "some of them cannot be listed"
+        )
     original_tree = listed(original.shell, original.mounts, str(original))
     return Trees(original_tree, restored_tree, original.start.seconds, scope)
