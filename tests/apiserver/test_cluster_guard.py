@@ -153,7 +153,7 @@ def test_a_resume_is_refused_until_the_context_is_switched_back(owner, servers, 
         owner.edit(', context = "home"', "")
     also(owner, "bootstrap", "exit 1")
     plan = owner.planned().digest
-    with pytest.raises(Problem, match="the procedure ended with 1"):
+    with pytest.raises(Problem, match="the procedure exited with status 1"):
         owner.rebuild(plan)
     if case == "old journal":
         shell(owner, f"""sed -i '/"what": "contexts"/d' '{journal.unfinished(NAME).folder}/journal.jsonl'""")

@@ -326,7 +326,7 @@ def test_it_is_killed_while_each_command_runs(owner):
     words = ("clusterspec", *REBUILD, owner.plan())
     for point, more in {"before-reset": (), "before-bootstrap": ("--resume",)}.items():
         with owner.held(point, *words, *more):
-            assert "still works" in owner.run(*words, "--resume")[1]
+            assert "is still running" in owner.run(*words, "--resume")[1]
     assert "is not complete" in owner.run(*words)[1]
     status, said = owner.run(*words, "--resume")
     assert (status, owner.runs) == (0, ["reset", "bootstrap"]), said
@@ -336,14 +336,14 @@ def test_the_power_is_cut_while_each_command_runs(owner):
     words = ("clusterspec", *REBUILD, owner.plan())
     with owner.held("before-reset", *words) as group:
         _cut_the_power(group)
-    assert "the destroy command was cut" in owner.run(*words, "--resume")[1]
+    assert "the destroy command was interrupted" in owner.run(*words, "--resume")[1]
 
     # The old cluster is whole, so a new consent may destroy it.
     words = ("clusterspec", *REBUILD, "--resume", owner.plan("clusterspec", *REBUILD, "--resume"))
     assert owner.runs == []
     with owner.held("after-reset", *words) as group:
         _cut_the_power(group)
-    assert "the destroy command was cut" in owner.run(*words)[1]
+    assert "the destroy command was interrupted" in owner.run(*words)[1]
 
     words = ("clusterspec", *REBUILD, "--resume", owner.plan("clusterspec", *REBUILD, "--resume"))
     assert "finish its destroy by hand" in owner.said
@@ -351,7 +351,7 @@ def test_the_power_is_cut_while_each_command_runs(owner):
         owner.shell("tofu -chdir=terraform state rm terraform_data.cluster")
     with owner.held("after-bootstrap", *words) as group:
         _cut_the_power(group)
-    assert "the procedure was cut" in owner.run(*words)[1]
+    assert "the procedure was interrupted" in owner.run(*words)[1]
     status, said = owner.run(*words, "--procedure=skip")
     assert (status, owner.runs) == (1, ["reset", "bootstrap"]), said
-    assert "home was rebuilt, but the procedure was cut" in said
+    assert "home was rebuilt, but the procedure was interrupted" in said

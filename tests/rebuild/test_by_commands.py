@@ -152,7 +152,7 @@ def test_a_cluster_that_is_replaced_just_before_the_command_stays(owner: Owner) 
 @pytest.mark.parametrize(
     ("line", "said"),
     [
-        ("exit 3", "ended with 3"),
+        ("exit 3", "exited with status 3"),
         ("exit 0", f"the API of the cluster {OLD} still answers"),
         ("trap 'exit 0' INT; while :; do sleep 0.1; done", "was interrupted"),
     ],
@@ -174,7 +174,7 @@ def test_a_command_that_has_spared_the_cluster_runs_again_only_by_a_new_consent(
 
 def test_a_command_that_has_failed_after_the_api_was_gone_never_runs_again(owner: Owner) -> None:
     also(owner, "reset", "rm identity; exit 3")
-    with pytest.raises(Problem, match=r"(?s)ended with 3.*may be partly destroyed.*read a new plan"):
+    with pytest.raises(Problem, match=r"(?s)exited with status 3.*may be partly destroyed.*read a new plan"):
         owner.rebuild(owner.planned().digest)
     assert "NOT RUN AGAIN" in resume(owner)
     assert runs(owner) == ["reset", "bootstrap"]
@@ -182,7 +182,7 @@ def test_a_command_that_has_failed_after_the_api_was_gone_never_runs_again(owner
 
 def test_a_new_consent_is_not_used_once_the_cluster_is_gone(owner: Owner) -> None:
     also(owner, "reset", "exit 3")
-    with pytest.raises(Problem, match="ended with 3"):
+    with pytest.raises(Problem, match="exited with status 3"):
         owner.rebuild(owner.planned().digest)
     with start.rebuild(owner.inventory(), Consent(NAME, resume=True), Silence(), lambda _: True) as run:
         (owner.outside / "identity").unlink()
@@ -201,7 +201,7 @@ def test_a_cluster_is_not_gone_because_its_kubeconfig_is(owner: Owner) -> None:
 def test_a_cluster_that_was_built_by_hand_is_judged_and_never_destroyed(owner: Owner) -> None:
     also(owner, "reset", "exit 3")
     plan = owner.planned().digest
-    with pytest.raises(Problem, match="ended with 3"):
+    with pytest.raises(Problem, match="exited with status 3"):
         owner.rebuild(plan)
     (owner.outside / "identity").write_text(OTHER)
     for given in (plan, None):
@@ -219,7 +219,7 @@ def test_a_procedure_that_has_failed_runs_again_and_another_one_takes_a_new_cons
     also(owner, "bootstrap", '[ "$2" ] || exit 4')
     plan = owner.planned().digest
     for again in (False, True):
-        with pytest.raises(Problem, match="the procedure ended with 4"):
+        with pytest.raises(Problem, match="the procedure exited with status 4"):
             owner.rebuild(plan, resume=again)
     owner.edit('"bootstrap"', '"bootstrap", "all"')
     with pytest.raises(Problem, match="commands have changed"):

@@ -38,7 +38,7 @@ def test_the_dry_run_says_what_is_lost_and_what_will_fail(
     said = capsys.readouterr().err
     for part in (
         "unless you restore it:\n  git/claim-repositories",
-        "outside of this cluster:\n  PersistentVolumeClaim git/claim-repositories: no backup",
+        "outside this cluster:\n  PersistentVolumeClaim git/claim-repositories: no backup",
         "NO BACKUP; by agreeing you accept that they are lost:\n  etcd",
         "runs once, by `./enter`\n  `lint` has passed there",
         "LIKELY TO FAIL after the destroy:\n  bootstrap.sh:16: Deployment nowhere/wiki",
@@ -84,7 +84,7 @@ def test_a_draft_is_made_from_the_plans_and_fits_them(
     owner.inventory_file.write_text(without)
     before = [owner.state(number).read_bytes() for number in range(3)]
     words = ["rebuild", f"--inventory={owner.inventory_file}", f"--draft={owner.root}"]
-    for wrong, said in (([], "by --ephemeral=FOLDER"), (["--ephemeral=03"], "03 is not one of these")):
+    for wrong, said in (([], "pass --ephemeral=FOLDER"), (["--ephemeral=03"], "03 is not one of these")):
         assert (main([*words, *wrong]), said in capsys.readouterr().err) == (4, True)
 
     assert main([*words, "--ephemeral=01-infrastructure", "--ephemeral=terraform/02-services/"]) == 0

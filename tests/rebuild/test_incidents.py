@@ -87,7 +87,7 @@ def test_a_cluster_that_runs_after_a_failed_procedure_is_reported_and_kept(owner
         json.dumps(["sh", "-c", "! ./bootstrap.sh"]),
     )
     owner.edit(works, fails)
-    with pytest.raises(Problem, match=r"(?s)ended with 1.*2 of 2 nodes are Ready"):
+    with pytest.raises(Problem, match=r"(?s)exited with status 1.*2 of 2 nodes are Ready"):
         owner.rebuild(plan)
     made = owner.identity
     owner.rebuild(plan, resume=True)

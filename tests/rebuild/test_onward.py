@@ -64,7 +64,7 @@ def test_a_dead_token_and_then_a_script_that_fails_at_its_very_end(owner: Owner,
     assert typed(named(owner)).has(4, "is not complete").command == said.command
 
     owner.edit("refresh = false", "")
-    said = typed(said.command).has(1, "ended with 124 after it had applied every layer", "2 of 2 nodes")
+    said = typed(said.command).has(1, "exited with status 124 after it had applied every layer", "2 of 2 nodes")
     made = owner.identity
     typed(said.has(1, "without running the procedure again").command).has(1, "rebuilt, but", made)
     assert (owner.identity, owner.runs(), journal.unfinished(NAME)) == (made, 1, None)
@@ -80,7 +80,7 @@ def test_more_than_was_agreed_to_and_then_a_layer_that_fails(owner: Owner, typed
     by_hand = ["../../enter", "tofu", "apply", "-auto-approve", "-target=terraform_data.applied"]
     subprocess.run(by_hand, cwd=owner.layer(1), check=True, capture_output=True)
     said = typed(said.command).has(1, "terraform_data.applied was not agreed to", "read a new plan")
-    said = typed(said.command).has(3, "this is left to destroy", "terraform_data.applied")
+    said = typed(said.command).has(3, "resources left to destroy", "terraform_data.applied")
     assert owner.machines() == MACHINES
 
     works = '["./bootstrap.sh"]'
@@ -105,7 +105,7 @@ def test_a_pause_services_that_do_not_start_and_a_layer_that_changes(owner: Owne
     with pytest.MonkeyPatch.context() as patch:
         real = live.settled
         patch.setattr(live, "settled", lambda inventory, _seconds, progress: real(inventory, 0, progress))
-        said = typed(said.command).has(1, "Deployment git/gitea: 0 of 1 ready", "the new cluster is there")
+        said = typed(said.command).has(1, "Deployment git/gitea: 0 of 1 ready", "the new cluster is running")
     (owner.outside / "starting").write_text("x")
     said = typed(said.command).has(1, "would change 01-infrastructure: output ready_at")
     assert journal.absent(NAME) is None, "the next rebuild would be refused"

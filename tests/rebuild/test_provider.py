@@ -64,14 +64,14 @@ def test_a_procedure_that_fails_is_never_repeated_and_its_cluster_is_judged(owne
         chosen.build()
     (owner.outside / "untidy").unlink()
     (owner.outside / "dead-wait").touch()
-    with pytest.raises(Problem, match=r"(?s)not repeated unasked.*state: .*--procedure=repeat"):
+    with pytest.raises(Problem, match=r"(?s)only repeated on request.*state: .*--procedure=repeat"):
         chosen.build()  # as the clean-up of the scenario does
     assert (owner.runs(), chosen.generation()) == (0, "")
 
     owner.seen.clear()
     asked = provider(owner, journal.unfinished(NAME).last("consent")["plan"], resume=True)
-    with pytest.raises(Problem, match="ended with 124"):
+    with pytest.raises(Problem, match="exited with status 124"):
         asked.build()
     assert (owner.runs(), asked.generation(), asked.attach().identity) == (1, owner.identity, owner.identity)
     (failed,) = troubles(bootstrap(owner, asked))
-    assert failed.startswith("procedure failed: the procedure ended with 124")
+    assert failed.startswith("procedure failed: the procedure exited with status 124")

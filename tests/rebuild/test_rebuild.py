@@ -28,9 +28,9 @@ def test_a_rebuild_leaves_the_persistent_layer_and_makes_another_cluster(
     assert owner.state(0).read_bytes() == kept
     assert commit(owner) != head, "the commits of Flux' provider were not followed"
     assert {event.outcome for event in owner.seen} == {"ready"}
-    assert [event.unit for event in owner.seen if "forgotten" in event.detail] == ["terraform_data.volumes"]
+    assert [event.unit for event in owner.seen if "from the state" in event.detail] == ["terraform_data.volumes"]
     assert {event.detail for event in owner.seen if event.unit == "again"} == {
-        "only what is volatile would change"
+        "only volatile resources would change"
     }
     assert {"destroy 02-services", "procedure", "judge", "terraform_data.flux"} <= {
         event.unit for event in owner.seen
@@ -92,9 +92,9 @@ def test_a_procedure_that_fails_is_repaired_and_the_rebuild_goes_on(owner: Owner
     apply = "tofu -chdir=terraform/01-infrastructure apply -auto-approve"
     hides = f"mv ../outside ../away; {apply} | cat; mv ../away ../outside"
     wrong = {
-        "exit 7": "ended with 7",
+        "exit 7": "exited with status 7",
         "exit 0": "did not build",
-        hides: "ended with 0: data.terraform_remote_state",
+        hides: "exited with status 0: data.terraform_remote_state",
     }
     for script, said in wrong.items():
         broken = json.dumps(["sh", "-c", script])

@@ -75,12 +75,12 @@ def unpushed(owner: Owner) -> None:
 
 WRONG: dict[str, tuple[Callable[[Owner], object], str]] = {
     "not committed": (lambda owner: more(owner, "new.txt", ""), "not committed"),
-    "a check that fails": (lambda owner: (owner.outside / "untidy").touch(), "the check `lint` ended with 1"),
+    "a check that fails": (lambda owner: (owner.outside / "untidy").touch(), "the check `lint` exited with status 1"),
     "not in its environment": (
         lambda owner: owner.edit('environment = ["./enter"]', ""),
         "lint cannot start",
     ),
-    "an environment that fails": (lambda owner: owner.edit('"./enter"', '"false"'), "`false` ended with 1"),
+    "an environment that fails": (lambda owner: owner.edit('"./enter"', '"false"'), "`false` exited with status 1"),
     "no procedure": (lambda owner: owner.edit("./bootstrap.sh", "./build.sh"), "is not an executable file"),
     "no interpreter": (
         lambda owner: more(owner, "bootstrap.sh", "#!/usr/bin/env no-such-shell\n"),
@@ -88,7 +88,7 @@ WRONG: dict[str, tuple[Callable[[Owner], object], str]] = {
     ),
     "an old backup": (
         lambda owner: (owner.outside / "backups").write_text("2020-01-01T00:00:00Z"),
-        "is of 2020",
+        "is from 2020",
     ),
     "a backup that was named and is missing": (
         lambda owner: owner.edit("[rebuild]\n", '[backups]\netcd = "a/b"\n\n[rebuild]\n'),

@@ -161,13 +161,13 @@ def test_a_table_that_is_left_out_is_red_unless_that_is_declared(pair):
     assert "tags (2 rows)" in sides.lost(pair.compared(dump, WRITES))
     declared = pair.compared(dump, WRITES, Scope(selection=Selection(tables=("shop.tags",))))
     assert not declared.losses
-    assert "told to exclude" in str(declared.doubts)
+    assert "configured to exclude" in str(declared.doubts)
 
 
 def test_characters_that_the_dump_has_lost(pair):
     dump = option(pair, "--default-character-set=utf8mb3", "| sed 's/🫖/?/'")
     lost = sides.lost(pair.compared(dump, scope=Scope(selection=Selection(dumps=True)), hours=2))
-    assert "has other values than the original already had in 1 of 3 rows of" in lost
+    assert "differs from data that predates the backup in 1 of 3 rows of" in lost
 
 
 def test_a_transaction_that_was_open_during_the_dump_is_no_loss(pair):

@@ -147,7 +147,7 @@ def test_no_table_is_sorted(session):
     server = servers.SERVERS[session.engine](session.shell, "a server")
 
     def needs_sort(query):
-        return "sort" in str(server._ask("shop", f"explain {query}")).lower()
+        return "sort" in str(server._query("shop", f"explain {query}")).lower()
 
     assert needs_sort(f"select * from {session.choose('shop', 'public')}.links order by a, b")
     queries = [server._select(1, name, columns) for name, columns in server.columns("shop").items()]

@@ -79,8 +79,8 @@ OF_FILES = {
         f"{WHOLE}; rm -r copy/cache copy/app.pid", said="2 files are left out as caches"
     ),
     "excepted": Case(NO_PHOTOS, said="2 files are excepted", scope=Scope(("photos",))),
-    "excluded": Case(NO_PHOTOS, said="told to exclude", scope=Scope(selection=TOLD)),
-    "too large": Case(NO_PHOTOS, said="told to exclude", scope=Scope(selection=Selection(largest_bytes=3))),
+    "excluded": Case(NO_PHOTOS, said="configured to exclude", scope=Scope(selection=TOLD)),
+    "too large": Case(NO_PHOTOS, said="configured to exclude", scope=Scope(selection=Selection(largest_bytes=3))),
     "excluded, and wanted": Case(NO_PHOTOS, red="/photos/ (2)", scope=Scope(is_strict=True, selection=TOLD)),
     "a folder is lost": Case(NO_PHOTOS, red="2 files are missing"),
     "lost from a busy original": Case(NO_PHOTOS, BUSY, red="/photos/ (2)"),
@@ -125,7 +125,7 @@ OF_SQLITE = {
     ),
     "migrated": Case("", "alter table notes add column x; alter table tags rename to labels"),
     "sessions": Case("delete from user_sessions", said="caches, locks and sessions user_sessions"),
-    "excepted": Case("delete from tags", said="excepted tags", scope=Scope(("tag*",))),
+    "excepted": Case("delete from tags", said="excepted tables tags", scope=Scope(("tag*",))),
     "no sign of age": Case(
         "delete from settings", WRITES, said="may be newer than the backup: 1 of 1 row of"
     ),
@@ -136,7 +136,7 @@ OF_SQLITE = {
     "the last row": Case("delete from notes where id = 2", WRITES, red="1 of 3 rows of notes"),
     "a table": Case("drop table notes", WRITES, red="the table notes (3 rows)"),
     "other values": Case(
-        "update settings set value = '?'", red="other values than the original already had in"
+        "update settings set value = '?'", red="differs from data that predates the backup in"
     ),
     "cut short": Case("cp -p original/db copy; truncate -s 8192 copy/db", WRITES, red="BackupInconsistent"),
     "no file": Case("cp /dev/null copy/other", red="BackupLacksFiles"),
@@ -208,7 +208,7 @@ def test_the_bytes_of_a_database_are_no_loss_of_files(made):
     original = sides.original(folder / "original", made[0])
     result = files.compare(original, sides.restored(folder / "copy"), original.shell, Scope())
     assert not result.losses
-    assert "only by their rows" in str(result)
+    assert "only be compared by rows" in str(result)
 
 
 def test_a_log_is_read_as_sqlite_reads_it(tmp_path):

@@ -300,5 +300,5 @@ def test_the_copy_keeps_its_confinement_and_starts_no_worker_that_sends(shop):
 
 
 def test_a_recovery_that_only_takes_long_is_no_finding(shop):
-    with pytest.raises(CannotObserve, match='the timeout "restored" has passed'):
+    with pytest.raises(CannotObserve, match='the timeout "restored" expired'):
         Operated(shop, pod=("full-recovery", READY)).cluster()

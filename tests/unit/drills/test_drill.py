@@ -124,7 +124,7 @@ def test_the_copy_has_no_way_out_of_its_pod(shop):
     assert paper.made("NetworkPolicy")[0]["spec"]["policyTypes"] == ["Ingress", "Egress"]
 
 
-@pytest.mark.parametrize(("connects", "words"), [(True, "does not enforce"), (False, "out of reach before")])
+@pytest.mark.parametrize(("connects", "words"), [(True, "does not enforce"), (False, "already unreachable")])
 def test_without_a_witness_the_application_needs_consent(shop, connects, words):
     scripts = []
     answer = restic(connects=lambda: connects)
@@ -142,7 +142,7 @@ def test_an_application_that_ends_is_named(shop):
     paper = Paper(with_restic(shop), restic(), without_isolation=("*",))
     paper.drill.restore("shop/data")
     paper.states["app"] = {"terminated": {"exitCode": 1, "reason": "Error"}}
-    with pytest.raises(Found, match="its container app ended with 1") as raised:
+    with pytest.raises(Found, match="its container app exited with status 1") as raised:
         paper.drill.start()
     assert reason(raised) == [("Deployment shop/web", "NotStartingOnCopy")]
 
@@ -184,7 +184,7 @@ def test_a_file_is_named_as_the_application_sees_it(shop):
 def test_room_is_checked_before_the_restore(shop):
     scripts = []
     paper = Paper(with_restic(shop), lambda script: scripts.append(script) or restic(free_kib=1000)(script))
-    with pytest.raises(Found, match="needs 50 MiB, and 0 MiB") as raised:
+    with pytest.raises(Found, match="needs 50 MiB, but only 0 MiB") as raised:
         paper.drill.restore("shop/data")
     assert reason(raised) == [("StorageClass fast", "NoRoomForRestore")]
     assert not any(" restore " in script for script in scripts)
@@ -205,7 +205,7 @@ def test_a_driver_without_room_gets_no_claim(shop):
         (
             "StorageClass",
             {"parameters": {"pathPattern": "${.PVC.annotations.path}"}},
-            "two claims one folder",
+            "two PVCs the same directory",
         ),
     ],
 )
@@ -263,19 +263,19 @@ def test_k8up_is_read_by_its_backend(shop):
 @pytest.mark.parametrize(
     ("tool", "words"),
     [
-        (objects.longhorn, "Longhorn restores only"),
-        (objects.kopiur, "Kopia's"),
-        (objects.k8up, "no Deployment of K8up"),
+        (objects.longhorn, "a Longhorn restore needs"),
+        (objects.kopiur, "Kopia repository"),
+        (objects.k8up, "no K8up Deployment"),
         (
             lambda site: objects.cron_job(site, "backup", SOURCE, command=["borg", "create"]),
-            "no `restic backup`",
+            "no recognizable `restic backup`",
         ),
     ],
 )
 def test_what_cannot_be_restored_is_refused_and_takes_a_command(shop, tool, words):
     tool(shop)
     paper = Paper(shop, restic())
-    with pytest.raises(CannotDrill, match=f"{words}.*give the command"):
+    with pytest.raises(CannotDrill, match=f"{words}.*specify a restore command"):
         paper.drill.restore("shop/data")
     assert paper.created == []
     assert paper.drill.restore_by("kopia restore", "shop/data", "", "", "kopia:1", secrets=["store"]).files

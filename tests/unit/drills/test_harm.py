@@ -135,7 +135,7 @@ def test_an_eviction_by_the_watch_is_not_blamed_on_the_application(shop, message
     paper = Paper(with_restic(shop), restic(), without_isolation=("*",))
     paper.drill.restore("shop/data")
     paper.site.log = lambda _place: ""
-    paper.site.wait_for_pod = lambda *_arguments: "its container app ended with 0 (Completed)"
+    paper.site.wait_for_pod = lambda *_arguments: "its container app exited with status 0 (Completed)"
     paper.states["clusterspec-reader"] = {"terminated": {"exitCode": 0, "message": message}}
     with pytest.raises(Found, match=found):
         paper.drill.start()
@@ -293,7 +293,7 @@ def test_a_foreign_policy_needs_consent_if_it_allows_the_copy_something(shop, sp
     shop.add("NetworkPolicy", "generated", spec=spec)
     paper = behind_a_policy(shop)
     if adds:
-        with pytest.raises(CannotDrill, match="was given the NetworkPolicy generated"):
+        with pytest.raises(CannotDrill, match="also has the NetworkPolicy generated"):
             paper.drill.start()
     else:
         assert paper.drill.start().is_isolated

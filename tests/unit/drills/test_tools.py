@@ -173,7 +173,7 @@ def test_a_moved_snapshot_is_restored_from_its_upload(uploads):
 @pytest.mark.parametrize(
     ("status", "says"),
     [
-        ({}, "no node agent"),
+        ({}, "no Velero node agent"),
         ({"phase": "InProgress"}, "InProgress"),
         ({"phase": "Canceled"}, "Canceled"),
         ({"phase": "Failed", "message": "error to expose PVR: error to get pod volume path"}, "expose"),
@@ -321,7 +321,7 @@ def test_the_plugins_copy_reads_a_store_of_its_own_and_can_neither_archive_nor_p
 
 def test_the_end_of_the_plugins_container_is_no_failure(archive):
     ended = {"name": "plugin-barman-cloud", "state": {"terminated": {"exitCode": 1}}}
-    with pytest.raises(CannotObserve, match="has passed"):
+    with pytest.raises(CannotObserve, match="expired"):
         recovered(archive, pod=("full-recovery", {"initContainerStatuses": [ended]}))
 
 

@@ -167,8 +167,8 @@ def test_only_one_machine_of_the_given_ids_is_switched(host: Host, ask, name, tw
         ((403, '{"data": null}'), "VM.PowerMgmt"),
         ((302, ""), "HTTP 302"),
         ((502, "<pre>Authorization: TOKEN</pre>"), "HTTP 502"),
-        ((200, "<pre>Authorization: TOKEN</pre>"), "not an answer of Proxmox"),
-        ((200, '{"data": "TOKEN"}'), "not an answer of Proxmox"),
+        ((200, "<pre>Authorization: TOKEN</pre>"), "not a Proxmox response"),
+        ((200, '{"data": "TOKEN"}'), "not a Proxmox response"),
     ],
 )
 def test_a_bad_answer_is_neither_on_nor_off_and_shows_no_token(host: Host, ask, instead, why) -> None:

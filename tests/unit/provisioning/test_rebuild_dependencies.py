@@ -87,7 +87,7 @@ def root(folder, kind, text=None, **settings):
         (folder / "tf/.terraform/terraform.tfstate").write_text(json.dumps(record))
 
 
-INSIDE, DOUBT = "the destroy would take it along", "it may go with the cluster"
+INSIDE, DOUBT = "the destroy would delete it", "it may be destroyed with the cluster"
 
 
 @pytest.mark.parametrize(

@@ -9,9 +9,9 @@ from clusterspec.provisioning.rebuild import live
 @pytest.mark.parametrize(
     ("places", "state", "last"),
     [
-        (["this cluster"], "no backup outside this cluster", "which goes with the cluster"),
+        (["this cluster"], "no backup outside this cluster", "which is destroyed with the cluster"),
         (["same node", "elsewhere"], "backed up", "elsewhere"),
-        ([""], "backed up", "in a place that is not known"),
+        ([""], "backed up", "in an unknown location"),
     ],
 )
 def test_a_copy_is_listed_with_its_place(places, state, last):
