@@ -19,10 +19,11 @@ PLAN_OPTION = "--confirm-plan"
 
 @dataclass(frozen=True, slots=True)
 class Consent:
-    """What the command line says about a rebuild. name: of the cluster; plan: the SHA-256 of what is destroyed.
+    """The command-line confirmation of a rebuild.
 
-    procedure: what `resume` does with a procedure that has run; None: it is repeated unless it has built every layer.
-    inventory: the file, for the commands in messages.
+    name: the cluster name. plan: the SHA-256 of the confirmed plan.
+    procedure: how `resume` handles a procedure that has already run; None repeats it unless it built every layer.
+    inventory: the inventory file, used in suggested commands.
     """
 
     name: str | None
@@ -70,11 +71,14 @@ def require_consent(
             f'if {target.identity} is its identity, set identity = "{target.identity}" in [cluster]',
         )
     try:
-        found = identify(target)
+        actual_identity = identify(target)
     except CannotObserve as error:
         raise Problem(f"the identity of {name} cannot be read: {error}", "repair its API first") from error
-    if found != pinned or found != target.identity:
+    if actual_identity != pinned or actual_identity != target.identity:
         raise Refusal(
-            f"{name_of(target.kubeconfig)} now leads to the cluster {found}, but consent was given for {pinned}",
+            (
+                f"{name_of(target.kubeconfig)} now leads to the cluster {actual_identity}, but consent was "
+                f"given for {pinned}"
+            ),
             "correct the kubeconfig; after a rebuild, update cluster.identity",
         )

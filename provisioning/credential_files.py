@@ -1,4 +1,4 @@
-"""The file of a credential, for programs that need one."""
+"""Provides credentials as files for programs that require a path."""
 
 from __future__ import annotations
 
@@ -16,21 +16,21 @@ from clusterspec.provisioning import credentials
 
 
 def file(inventory: Inventory, api: Api, name: str, stack: ExitStack) -> Path:
-    """Return the file of a credential; one from another source is a file in memory until the stack is closed.
+    """Return a credential's path. Credentials from other sources use an in-memory file until the stack closes.
 
     Raises:
         LeftOut: the inventory has no such credential.
         CannotObserve: it cannot be read.
 
     """
-    kept = inventory.credentials[name].file
+    configured_file = inventory.credentials[name].file
     try:
         secret = credentials.secret(inventory, name, partial(credentials.read_secret, api))
     except Problem as problem:
-        what = f"anything that needs the credential {name}"
-        raise CannotObserve(what, api.vantage.name, str(problem)) from problem
-    if kept:
-        return kept
-    made = memory.File(name, printed.content(secret.reveal()))
-    stack.callback(made.close)
-    return made.path
+        subject = f"anything that needs the credential {name}"
+        raise CannotObserve(subject, api.vantage.name, str(problem)) from problem
+    if configured_file:
+        return configured_file
+    memory_file = memory.File(name, printed.content(secret.reveal()))
+    stack.callback(memory_file.close)
+    return memory_file.path

@@ -1,4 +1,4 @@
-"""The way to the store of a backup: the pod in which its tool works, without the source."""
+"""Derives access to backup storage from the backup tool's pod, without mounting the source PVC."""
 
 from __future__ import annotations
 
@@ -15,25 +15,25 @@ from clusterspec.health.backups.model import CLAIM
 from clusterspec.health.fields import Pods, containers, created, template
 from clusterspec.jsonobjects import JsonObject, part, parts
 
-GIVE_THE_COMMAND = "give the command that restores it in the scenario"
+GIVE_THE_COMMAND = "specify a restore command in the scenario"
 
 
 @dataclass(frozen=True, slots=True)
 class Access:
-    """How a tool reaches its store.
+    """The pod configuration that a backup tool uses to reach its storage.
 
     Attributes:
-        namespace: of the Secrets, ConfigMaps and claims that the spec names.
-        spec: of a pod. Its volumes are not only settings if the store is a folder.
-        container: the one in which the tool runs; it does not mount the source.
-        call: of restic; None for another tool.
-        folder: where the tool sees the source; "" if it does not mount it, and so stores a dump.
-        sub_path: the folder of the claim that it has there, if that is not the whole claim.
-        usual_host: the beginning of the host name in its snapshots, if the call names none.
-        metadata: of the pod.
-        confidential: further variables, whose values come from another namespace.
-        init_container: its name as one, if a tool outside the pod fills the claim only while that runs.
-        claim_annotations: which that tool needs on the claim of the copy.
+        namespace: the namespace of the Secrets, ConfigMaps and PVCs that the spec references.
+        spec: the pod spec. It includes a data volume if backups are stored in a directory.
+        container: the tool's container, without the mount of the source PVC.
+        call: the restic invocation; None for other tools.
+        folder: the mount path of the source PVC; "" if the tool stores a dump instead of mounting it.
+        sub_path: the subPath of that mount, if any.
+        usual_host: the hostname prefix of the snapshots if the invocation sets no hostname.
+        metadata: the pod's metadata.
+        confidential: additional environment variables whose values come from another namespace.
+        init_container: the init container that must be running while an external tool fills the PVC, if any.
+        claim_annotations: the annotations that the external tool needs on the target PVC.
 
     """
 
@@ -51,22 +51,24 @@ class Access:
 
     @property
     def literals(self) -> Mapping[str, str]:
-        """The variables whose values stand in the spec."""
+        """The environment variables that have literal values in the spec."""
         return {env["name"]: env["value"] for env in parts(self.container, "env") if "value" in env}
 
     @property
     def stores(self) -> list[str]:
-        """The folders in which it mounts a claim, a share or a folder of the node."""
-        lasting = {
+        """The mount paths of PVCs, network shares and hostPath volumes."""
+        persistent_volumes = {
             volume["name"] for volume in parts(self.spec, "volumes") if not pods.settings_volume(volume)
         }
         return [
-            mount["mountPath"] for mount in parts(self.container, "volumeMounts") if mount["name"] in lasting
+            mount["mountPath"]
+            for mount in parts(self.container, "volumeMounts")
+            if mount["name"] in persistent_volumes
         ]
 
 
 def of_cron_job(site: Site, origin: Origin) -> Access:
-    """Return the container that calls ``restic backup`` for this data, or else the last one."""
+    """Return the storage access of a CronJob, preferring the container that runs ``restic backup`` for the data."""
     plan = origin.backup.plan
     pod = template(site.live(plan, origin.snapshot))
     spec, metadata = pod["spec"], part(pod, "metadata")
@@ -76,14 +78,14 @@ def of_cron_job(site: Site, origin: Origin) -> Access:
         if Ref(CLAIM, plan.namespace, part(volume, "persistentVolumeClaim").get("claimName", ""))
         in origin.data.claims
     }
-    found: list[Access] = []
-    for member in containers({"spec": spec}):
-        mounts = parts(member, "volumeMounts")
+    candidates: list[Access] = []
+    for container in containers({"spec": spec}):
+        mounts = parts(container, "volumeMounts")
         source = next((mount for mount in mounts if mount["name"] in sources), dict[str, str]())
         folder, part_of_claim = source.get("mountPath", ""), source.get("subPath", "")
-        own = {
-            **member,
-            "env": [_with_namespace(env, plan.namespace) for env in parts(member, "env")],
+        tool_container = {
+            **container,
+            "env": [_with_namespace(env, plan.namespace) for env in parts(container, "env")],
             "volumeMounts": [
                 mount
                 for mount in mounts
@@ -91,17 +93,19 @@ def of_cron_job(site: Site, origin: Origin) -> Access:
                 and not (folder and mount["mountPath"].startswith(f"{folder}/"))
             ],
         }
-        # An image may have the call in its own entry point.
-        is_restic = "restic" in member["image"] or any(
-            env["name"] == "RESTIC_REPOSITORY" for env in own["env"]
+        # The image's entrypoint may run restic.
+        is_restic = "restic" in container["image"] or any(
+            env["name"] == "RESTIC_REPOSITORY" for env in tool_container["env"]
         )
-        calls = _calls(site, plan.namespace, spec, member) or [Call() if is_restic else None]
-        found += (
-            Access(plan.namespace, spec, own, call, folder, part_of_claim, f"{plan.name}-", metadata)
+        calls = _find_restic_calls(site, plan.namespace, spec, container) or [Call() if is_restic else None]
+        candidates += (
+            Access(
+                plan.namespace, spec, tool_container, call, folder, part_of_claim, f"{plan.name}-", metadata
+            )
             for call in calls
         )
-    # One CronJob may back up several claims, each by a call of its own.
-    return max(found, key=lambda access: (bool(access.call), _reads_source(access), bool(access.folder)))
+    # A CronJob may back up several PVCs with separate restic invocations.
+    return max(candidates, key=lambda access: (bool(access.call), _reads_source(access), bool(access.folder)))
 
 
 def _with_namespace(env: JsonObject, namespace: str) -> JsonObject:
@@ -123,9 +127,9 @@ def _reads_source(access: Access) -> bool:
     )
 
 
-def _calls(site: Site, namespace: str, spec: JsonObject, member: JsonObject) -> list[Call]:
-    command: Sequence[str] = [*member.get("command", ()), *member.get("args", ())]
-    mounted = {mount["name"] for mount in parts(member, "volumeMounts")}
+def _find_restic_calls(site: Site, namespace: str, spec: JsonObject, container: JsonObject) -> list[Call]:
+    command: Sequence[str] = [*container.get("command", ()), *container.get("args", ())]
+    mounted = {mount["name"] for mount in parts(container, "volumeMounts")}
     texts = [
         text
         for volume in parts(spec, "volumes")
@@ -133,38 +137,42 @@ def _calls(site: Site, namespace: str, spec: JsonObject, member: JsonObject) -> 
         for key, text in part(site.get(Ref("ConfigMap", namespace, name)) or {}, "data").items()
         if key in " ".join(command) or len(part(volume, "configMap").get("items", ())) == 1
     ]
-    return scripts.calls(command, texts, is_restic="command" not in member and "restic" in member["image"])
+    return scripts.calls(
+        command, texts, is_restic="command" not in container and "restic" in container["image"]
+    )
 
 
 def volumes(site: Site, origin: Origin, access: Access) -> tuple[list[JsonObject], JsonObject]:
-    """Return the volumes of the tool's container for another namespace, and the placement that they demand.
+    """Return the tool's volumes, adapted to another namespace, and the node placement that they require.
 
     Raises:
-        CannotDrill: one of them can be mounted only in its own namespace.
+        CannotDrill: a volume can be mounted only in its own namespace.
 
     """
     mounted = {mount["name"] for mount in parts(access.container, "volumeMounts")}
-    found: list[JsonObject] = []
-    demanded: JsonObject = {}
+    pod_volumes: list[JsonObject] = []
+    placement: JsonObject = {}
     for volume in (volume for volume in parts(access.spec, "volumes") if volume["name"] in mounted):
         if settings := pods.settings_volume(volume):
-            found.append(settings)
+            pod_volumes.append(settings)
         elif "ephemeral" in volume or "cache" in volume["name"]:
-            found.append({"name": volume["name"], "emptyDir": {}})
+            pod_volumes.append({"name": volume["name"], "emptyDir": {}})
         else:
-            source, nodes = _shared(site, origin, access, volume)
-            found.append({"name": volume["name"], **source})
-            demanded |= nodes
-    return found, demanded
+            source, nodes = _resolve_shared_volume(site, origin, access, volume)
+            pod_volumes.append({"name": volume["name"], **source})
+            placement |= nodes
+    return pod_volumes, placement
 
 
-def _shared(site: Site, origin: Origin, access: Access, volume: JsonObject) -> tuple[JsonObject, JsonObject]:
-    """A share or a folder of a node can be mounted without its claim."""
-    spec, what = volume, f"its volume {volume['name']}"
+def _resolve_shared_volume(
+    site: Site, origin: Origin, access: Access, volume: JsonObject
+) -> tuple[JsonObject, JsonObject]:
+    """Return a volume source and node placement that mount an NFS share or host directory without its PVC."""
+    spec, description = volume, f"its volume {volume['name']}"
     if name := part(volume, "persistentVolumeClaim").get("claimName"):
         claim = Ref(CLAIM, access.namespace, name)
         bound = Ref("PersistentVolume", "", part(site.get(claim) or {}, "spec").get("volumeName", ""))
-        spec, what = part(site.get(bound) or {}, "spec") if bound.name else {}, str(claim)
+        spec, description = part(site.get(bound) or {}, "spec") if bound.name else {}, str(claim)
     if share := part(spec, "nfs"):
         return {"nfs": {**share, "readOnly": True}}, {}
     if part(spec, "csi").get("driver") == "nfs.csi.k8s.io":
@@ -172,11 +180,15 @@ def _shared(site: Site, origin: Origin, access: Access, volume: JsonObject) -> t
         path = PurePosixPath("/", attributes.get("share", ""), attributes.get("subdir", "").lstrip("/"))
         return {"nfs": {"server": attributes.get("server"), "path": str(path), "readOnly": True}}, {}
     if folder := part(spec, "hostPath") or part(spec, "local"):
-        return {"hostPath": {"path": folder["path"], "type": "Directory"}}, _node_of(origin, access, spec)
-    raise CannotDrill(f"{origin.backup.plan} needs {what}, which a pod in another namespace cannot mount")
+        return {"hostPath": {"path": folder["path"], "type": "Directory"}}, _get_volume_placement(
+            origin, access, spec
+        )
+    raise CannotDrill(
+        f"{origin.backup.plan} needs {description}, which a pod in another namespace cannot mount"
+    )
 
 
-def _node_of(origin: Origin, access: Access, volume: JsonObject) -> JsonObject:
+def _get_volume_placement(origin: Origin, access: Access, volume: JsonObject) -> JsonObject:
     if terms := part(volume, "nodeAffinity", "required"):
         affinity = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}
         return {**pods.placement(access.spec), "affinity": affinity}

@@ -1,4 +1,4 @@
-"""How each way of storing is read. What a drill cannot read safely is refused, with the reason."""
+"""The restore method for each backup tool. Backups that cannot be read safely are rejected with a reason."""
 
 from __future__ import annotations
 
@@ -20,50 +20,51 @@ ACCESSES: Mapping[str, Callable[[Site, Origin], Access]] = {
     "CronJob": accesses.of_cron_job,
     **movers.BY_TOOL,
 }
-"""By the tool."""
-_OF_WHOLE_NAMESPACES = frozenset({"Velero", "K8up"})
-"""These take whatever claims they find, and complete a run without one."""
+"""Functions that derive storage access, by backup tool."""
+_NAMESPACE_WIDE_TOOLS = frozenset({"Velero", "K8up"})
+"""Tools that back up whole namespaces, and report success even if a run skips a PVC."""
 _REFUSALS: Mapping[str, str] = {
-    "Longhorn": "Longhorn restores only by a Volume in its own namespace, or by a StorageClass for that one backup, "
-    "and a drill creates neither",
-    "VolumeSnapshot": "a VolumeSnapshot serves another namespace only by a ReferenceGrant or a VolumeSnapshotContent, "
-    "and a drill creates neither",
-    "Kopiur": "Kopiur's repository is Kopia's, which a drill cannot read by itself",
+    "Longhorn": "a Longhorn restore needs a Volume in Longhorn's namespace or a StorageClass for the specific backup, "
+    "and a restore test creates neither",
+    "VolumeSnapshot": "restoring a VolumeSnapshot into another namespace needs a ReferenceGrant or a "
+    "VolumeSnapshotContent, "
+    "and a restore test creates neither",
+    "Kopiur": "Kopiur uses a Kopia repository, which a restore test cannot read directly",
 }
 
 
-def _by_access(site: Site, origin: Origin) -> Copy:
+def _restore_with_access(site: Site, origin: Origin) -> Copy:
     access = ACCESSES[origin.backup.tool](site, origin)
     if access.call:
-        return _of_restic(site, origin, access)
+        return _restore_restic_snapshot(site, origin, access)
     if access.stores and not access.folder:
-        return _of_dump_file(site, origin, access)
+        return _restore_dump_file(site, origin, access)
     raise CannotDrill(
-        f"{origin.backup.plan} shows no `restic backup`, and no dump on a volume: {GIVE_THE_COMMAND}"
+        f"{origin.backup.plan} has no recognizable `restic backup` command and no dump on a volume: {GIVE_THE_COMMAND}"
     )
 
 
 RESTORERS: Mapping[str, Restorer] = {
-    **dict.fromkeys(ACCESSES, _by_access),
+    **dict.fromkeys(ACCESSES, _restore_with_access),
     "CloudNativePG": cloudnative_pg.restore,
     "Velero": velero.restore,
 }
-"""By the tool."""
+"""Restore functions by backup tool."""
 
 
 def restore(site: Site, origin: Origin) -> Copy:
     """Restore the newest backup.
 
     Raises:
-        Found: it cannot be restored.
-        CannotDrill: not by a drill.
+        Found: the restore fails.
+        CannotDrill: restore tests do not support this backup.
 
     """
     tool = origin.backup.tool
     if tool not in RESTORERS:
-        why = _REFUSALS.get(tool, f"the drill does not know how {tool} restores")
-        raise CannotDrill(f"{why}; {GIVE_THE_COMMAND}")
-    if tool in _OF_WHOLE_NAMESPACES:
+        reason = _REFUSALS.get(tool, f"restore tests do not support {tool}")
+        raise CannotDrill(f"{reason}; {GIVE_THE_COMMAND}")
+    if tool in _NAMESPACE_WIDE_TOOLS:
         _require_claim_in_run(origin)
     return RESTORERS[tool](site, origin)
 
@@ -71,20 +72,22 @@ def restore(site: Site, origin: Origin) -> Copy:
 def _require_claim_in_run(origin: Origin) -> None:
     plan, data = origin.backup.plan, origin.data.ref
     if data not in origin.data.claims:
-        raise CannotDrill(f"{plan} has only the files of {data}, on which a drill starts no database")
-    # An older copy may be whole, but it is not the one that would be restored.
-    for left in origin.backup.left_out:
-        if left.data == data:
-            message = f"its newest completed run, {left.run.name}, lacks {data}: {left.why}"
-            raise rules.failed(plan, rules.BACKUP_MISSING, message, remediation=left.remediation)
+        raise CannotDrill(
+            f"{plan} has only the files of {data}, and a restore test cannot start a database from them"
+        )
+    # An older backup may be complete, but a real restore would use the newest.
+    for omission in origin.backup.left_out:
+        if omission.data == data:
+            message = f"its newest completed run, {omission.run.name}, lacks {data}: {omission.why}"
+            raise rules.failed(plan, rules.BACKUP_MISSING, message, remediation=omission.remediation)
 
 
-def _of_restic(site: Site, origin: Origin, access: Access) -> Copy:
+def _restore_restic_snapshot(site: Site, origin: Origin, access: Access) -> Copy:
     plan, workshop = origin.backup.plan, Workshop(site, origin, access)
     restic.require_source(plan, access)
     with workshop.without_claim() as shell:
         stored = restic.Repository(plan, access, shell).newest(origin.path)
-    # The claim is mounted where the tree has the data, so that its root gets its owner and mode too.
+    # Mount the PVC at the data's path in the snapshot, so that restic also restores the root's owner and mode.
     folder = PurePosixPath(RESTORED, stored.inside.relative_to("/"))
     files, shell = workshop.with_claim(stored.size_bytes, str(folder), access.sub_path)
     restic.Repository(plan, access, shell).restore(stored, str(PurePosixPath(RESTORED, stored.below)))
@@ -96,23 +99,23 @@ def _of_restic(site: Site, origin: Origin, access: Access) -> Copy:
     return replace(copy, dump=dumps.whole(shell, plan, files.folder, file))
 
 
-def _of_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
+def _restore_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
     plan, workshop, store = origin.backup.plan, Workshop(site, origin, access), access.stores[0]
     with workshop.without_claim() as shell:
         file, seconds, size = dumps.newest(shell, plan, store, origin.path)
         dump = dumps.whole(shell, plan, store, file)
     files, shell = workshop.with_claim(size)
-    done = shell('cp "$1" "$2"', f"{store}/{file}", f"{files.folder}/dump")
-    if done.returncode:
-        raise rules.failed(plan, rules.RESTORE_FAILED, f"its dump {file} was not copied", done.stderr)
+    process = shell('cp "$1" "$2"', f"{store}/{file}", f"{files.folder}/dump")
+    if process.returncode:
+        raise rules.failed(plan, rules.RESTORE_FAILED, f"its dump {file} was not copied", process.stderr)
     taken = datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     return Copy(origin, taken, f"the file {file}", files, replace(dump, file="dump"))
 
 
 def by_command(site: Site, origin: Origin, script: str, image: str = "", secrets: Sequence[str] = ()) -> Copy:
-    """Restore by the owner's script, which fills the folder $TARGET. Raises as `restore`.
+    """Restore with a user-provided script that fills the directory $TARGET. Raises as `restore`.
 
-    It runs in the backup's own container, or in an image with the variables of these Secrets of the data's namespace.
+    The script runs in the backup's container, or in `image` with variables from `secrets` in the data's namespace.
     """
     plan, namespace = origin.backup.plan, origin.data.ref.namespace
     if image:
@@ -121,20 +124,24 @@ def by_command(site: Site, origin: Origin, script: str, image: str = "", secrets
     elif origin.backup.tool == "CronJob":
         access = accesses.of_cron_job(site, origin)
     else:
-        raise ValueError(f'{plan} has no container of its own: add `in the image "IMAGE"` to the sentence')
+        raise ValueError(f'{plan} has no container of its own: add `in the image "IMAGE"` to the step')
     workshop = Workshop(site, origin, access)
-    # What it restores is not known before, so it is taken to be as large as the source.
+    # The restored size is unknown in advance, so assume the size of the source.
     capacity, used = sizes.of_claim(origin), sizes.of_files(site, origin)
     files, shell = workshop.with_claim(
         capacity if used is None else used, size_bytes=capacity, is_assumed=used is None
     )
-    done = shell(
+    process = shell(
         'export TARGET="$1"; script=$(cat); sh -ec "$script" </dev/null 1>&2', files.folder, stdin=script
     )
-    if done.returncode:
-        ended = "lacks a program" if done.returncode == NO_PROGRAM else f"ended with {done.returncode}"
-        raise rules.failed(plan, rules.RESTORE_FAILED, f"the command that restores it {ended}", done.stderr)
-    workshop.require_data(files, "what the command has restored")
+    if process.returncode:
+        outcome = (
+            "calls a missing program"
+            if process.returncode == NO_PROGRAM
+            else f"exited with status {process.returncode}"
+        )
+        raise rules.failed(plan, rules.RESTORE_FAILED, f"the restore command {outcome}", process.stderr)
+    workshop.require_data(files, "the restore command's target directory")
     copy = Copy(origin, files=files)
     if not origin.path:
         return copy
@@ -143,14 +150,14 @@ def by_command(site: Site, origin: Origin, script: str, image: str = "", secrets
 
 
 def in_place(site: Site, origin: Origin, variables: Mapping[str, str]) -> Copy:
-    """Replace the files of the source by those of its newest snapshot. This is no drill: it destroys data.
+    """Overwrite the source PVC with its newest snapshot. Unlike a restore test, this destroys data.
 
-    variables: instead of the backup's own, such as the repository of an earlier cluster. Raises as `restore`.
+    variables: overrides for the backup's environment, such as a previous cluster's repository. Raises as `restore`.
     """
     plan, tool = origin.backup.plan, origin.backup.tool
     access = ACCESSES[tool](site, origin) if tool in ACCESSES else None
     if not (access and access.call and access.folder):
-        raise CannotDrill(f"{plan} does not store the files of a claim by restic")
+        raise CannotDrill(f"{plan} does not back up a PVC's files with restic")
     access = replace(access, call=replace(access.call, variables={**access.call.variables, **variables}))
     restic.require_source(plan, access)
     with Workshop(site, origin, access).without_claim() as shell:

@@ -1,4 +1,4 @@
-"""What the command of a container says about its call of ``restic backup``. Nothing is run."""
+"""Statically parses the ``restic backup`` invocations in a container's command and scripts."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ _VARIABLE = re.compile(r"\$(?:\{(\w+)(?::?[-?][^{}$]*)?\}|(\w+))")
 _READS_A_FILE = re.compile(r"\$\(\s*(?:cat\s+|<\s*)[\"']?(/[\w./-]+)[\"']?\s*\)")
 _SUBSTITUTION = re.compile(r"\$\([^()]*\)|`[^`]*`")
 _FILE = re.compile("\x01([^\x01]*)\x01")
-"""Stands for the content of the file that it names."""
+"""Placeholder for the content of the named file."""
 _VARIABLE_OR_FILE = re.compile(r"(\$\{\w+(?::?[-?][^{}$]*)?\}|\$\w+|\x01[^\x01]*\x01)")
 UNKNOWN = "\x00"
-"""Stands for what only a run of the script would tell."""
+"""Placeholder for a value that is only known at run time."""
 _CONNECTION = {
     *("-r", "--repo", "--repository-file", "-p", "--password-file", "--key-hint", "-o", "--option"),
     *("--cacert", "--tls-client-cert", "--password-command"),
@@ -49,10 +49,10 @@ _OTHER_WITH_VALUE = {
 
 @dataclass(frozen=True, slots=True)
 class Call:
-    """One ``restic backup``. Words may have the variables of the container, and `UNKNOWN`.
+    """A ``restic backup`` invocation. Values may contain environment variable references and `UNKNOWN`.
 
-    variables: what the script has assigned before. connection: the options that lead to the repository.
-    paths: as they are written; the name of the file for standard input. exclusions: each option, and its value.
+    variables: the script's earlier assignments. connection: the repository access options.
+    paths: the paths as written, or the file name for stdin. exclusions: pairs of option and value.
     """
 
     variables: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
@@ -70,13 +70,13 @@ def calls(command: Sequence[str], scripts: Sequence[str] = (), *, is_restic: boo
     """
     # Kubernetes expands $(NAME) in a command.
     words = [re.sub(r"\$\(([A-Z_][A-Z0-9_]*)\)", r"${\1}", word) for word in command]
-    found = [*_calls([["restic", *words] if is_restic else words])]
+    restic_calls = [*_parse_calls([["restic", *words] if is_restic else words])]
     for script in (*(word for word in words if " " in word), *scripts):
-        found += _calls(_commands(script))
-    return found
+        restic_calls += _parse_calls(_split_commands(script))
+    return restic_calls
 
 
-def _commands(script: str) -> Iterator[list[str]]:
+def _split_commands(script: str) -> Iterator[list[str]]:
     text = _READS_A_FILE.sub("\x01\\1\x01", script.replace("\\\n", " "))
     while _SUBSTITUTION.search(text):
         text = _SUBSTITUTION.sub(UNKNOWN, text)
@@ -95,15 +95,15 @@ def _commands(script: str) -> Iterator[list[str]]:
                     words = []
                 else:
                     words.append(word)
-        except ValueError:  # a quotation goes on in the next line
+        except ValueError:  # a quoted string continues on the next line
             continue
         yield words
 
 
-def _calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterator[Call]:
+def _parse_calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterator[Call]:
     variables: dict[str, str] = {}
-    for written in commands:
-        words = [expanded(word, variables) for word in written]
+    for raw_words in commands:
+        words = [expanded(word, variables) for word in raw_words]
         for word in words[1:] if words[:1] in (["export"], ["local"], ["readonly"]) else words:
             if not (assignment := _ASSIGNMENT.fullmatch(word)):
                 break
@@ -111,11 +111,11 @@ def _calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterator[Call
         if words[:1] == ["for"] and words[1:]:
             variables[words[1]] = UNKNOWN
         programs = [PurePosixPath(word).name for word in words]
-        if "restic" in programs and (call := _call(words[programs.index("restic") + 1 :], variables)):
+        if "restic" in programs and (call := _parse_call(words[programs.index("restic") + 1 :], variables)):
             yield call
 
 
-def _call(words: Sequence[str], variables: Mapping[str, str]) -> Call | None:
+def _parse_call(words: Sequence[str], variables: Mapping[str, str]) -> Call | None:
     options: list[tuple[str, str]] = []
     positional: list[str] = []
     rest = iter(words)
@@ -131,17 +131,19 @@ def _call(words: Sequence[str], variables: Mapping[str, str]) -> Call | None:
             positional.append(word)
     if positional[:1] != ["backup"]:
         return None
-    given = dict(options)
-    is_stream = given.keys() & {"--stdin", "--stdin-from-command"}
+    option_values = dict(options)
+    is_stream = option_values.keys() & {"--stdin", "--stdin-from-command"}
     return Call(
         dict(variables),
         (
             *(word for option in options if option[0] in _CONNECTION for word in option),
-            *(name for name in given if name in _CONNECTION_FLAGS),
+            *(name for name in option_values if name in _CONNECTION_FLAGS),
         ),
-        next((given[name] for name in ("--host", "-H", "--hostname") if name in given), ""),
+        next((option_values[name] for name in ("--host", "-H", "--hostname") if name in option_values), ""),
         tuple(tag for name, tags in options if name == "--tag" for tag in tags.split(",")),
-        (f"/{given.get('--stdin-filename', 'stdin').lstrip('/')}",) if is_stream else tuple(positional[1:]),
+        (f"/{option_values.get('--stdin-filename', 'stdin').lstrip('/')}",)
+        if is_stream
+        else tuple(positional[1:]),
         tuple(
             ("--exclude" if name == "-e" else name, value)
             for name, value in options
@@ -151,12 +153,12 @@ def _call(words: Sequence[str], variables: Mapping[str, str]) -> Call | None:
 
 
 def expanded(word: str, variables: Mapping[str, str]) -> str:
-    """Return a word with the values of these variables; others stay."""
-    return _VARIABLE.sub(lambda found: variables.get(found[1] or found[2], found[0]), word)
+    """Expand the given variables in a shell word, leaving other references unchanged."""
+    return _VARIABLE.sub(lambda match: variables.get(match[1] or match[2], match[0]), word)
 
 
 def pattern(word: str, variables: Mapping[str, str]) -> str:
-    """Return what a word may stand for, as a pattern of `fnmatch`."""
+    """Return an `fnmatch` pattern for all possible values of a shell word."""
     return _FILE.sub("*", _VARIABLE.sub("*", expanded(word, variables))).replace(UNKNOWN, "*")
 
 
@@ -164,11 +166,12 @@ def for_shell(word: str) -> str:
     """Return a word without `UNKNOWN` as shell code that only expands its variables and reads its files."""
     pieces = _VARIABLE_OR_FILE.split(word)
     return "".join(
-        shlex.quote(piece) if number % 2 == 0 else _live_piece(piece) for number, piece in enumerate(pieces)
+        shlex.quote(piece) if number % 2 == 0 else _quote_expansion(piece)
+        for number, piece in enumerate(pieces)
     )
 
 
-def _live_piece(piece: str) -> str:
+def _quote_expansion(piece: str) -> str:
     if file := _FILE.fullmatch(piece):
         return f'"$(cat {shlex.quote(file[1])})"'
     return '"' + re.sub(r'["`\\]', "", piece) + '"'

@@ -1,4 +1,4 @@
-"""The namespace of a drill: what is created there, and the programs that run there."""
+"""Creates objects and runs commands in a restore test's namespace."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts
 
 T = TypeVar("T")
 NO_PROGRAM = 125
-"""The exit status of a script that lacks a program."""
+"""The exit status of a script that calls a missing program."""
 _CONFIDENTIAL_KEY = re.compile(r"pass|pwd|secret|token|key|credential", re.IGNORECASE)
 _SHORTEST_HIDDEN, _SHORTEST_LITERAL = 4, 8
 _NEVER_STARTS = frozenset(
@@ -41,23 +41,23 @@ class Scratch(Protocol):
     namespace: str
 
     def create(self, document: dict[str, Any]) -> None:
-        """Create an object in it."""
+        """Create an object in the namespace."""
 
     def create_in(self, namespace: str, document: dict[str, Any]) -> None:
-        """Create an object elsewhere, which is deleted with it."""
+        """Create an object in another namespace, to be deleted with this one."""
 
     def delete(self, kind: str, name: str) -> None:
         """Delete an object that was created."""
 
     def discard_volumes(self) -> None:
-        """Let the volumes of its claims be deleted with them."""
+        """Ensure that volumes are deleted along with the namespace's PVCs."""
 
 
 class Shell(Protocol):
     """Runs a script by `sh`, with arguments, in one container."""
 
     def __call__(self, script: str, *arguments: str, stdin: str = "") -> Completed:
-        """Return how it has ended. Raises CannotObserve."""
+        """Run the script and return its status and output. Raises CannotObserve."""
         ...
 
 
@@ -65,8 +65,8 @@ class Site:
     """Reads the whole cluster, and changes one namespace.
 
     Attributes:
-        nodes: where the copies of each workload's claims are; a volume may serve only one node.
-        watches: the containers that may have stopped a copy (`watch.py`).
+        nodes: the node of each workload's restored PVCs, because volumes may be node-local.
+        watches: the disk watchdog containers that may have stopped a copy (`watch.py`).
 
     """
 
@@ -87,24 +87,24 @@ class Site:
         self._owners: list[JsonObject] = []
 
     def moved_to(self, namespace: str) -> Site:
-        """Return the same for another namespace. What it creates there is deleted with the drill's own."""
+        """Return a Site for another namespace. Objects created there are deleted with the test namespace."""
         other = copy.copy(self)
         other.namespace = namespace
         return other
 
     def owned_by(self, owner: JsonObject) -> Site:
-        """Return the same, but Kubernetes deletes what it creates with this object of its namespace."""
+        """Return a Site whose new objects have an owner reference to this object."""
         other, metadata = copy.copy(self), owner["metadata"]
         reference = {key: owner[key] for key in ("apiVersion", "kind")}
         other._owners = [{**reference, "name": metadata["name"], "uid": metadata.get("uid")}]  # noqa: SLF001
         return other
 
     def new_name(self, role: str) -> str:
-        """Return a name that no other object has, also in other namespaces."""
+        """Return a name that is unique across namespaces."""
         return f"{role}-{self.scratch.namespace.removeprefix('clusterspec-')}-{next(self._numbers)}"
 
     def create(self, document: JsonObject) -> None:
-        """Create an object that no backup takes. Raises CannotObserve."""
+        """Create an object that is excluded from backups. Raises CannotObserve."""
         is_claim = document["kind"] == "PersistentVolumeClaim"
         document["metadata"] = exclusions.marked(document["metadata"], is_claim=is_claim)
         if self._owners:
@@ -115,16 +115,16 @@ class Site:
             self.scratch.create_in(self.namespace, document)
 
     def get(self, ref: Ref, version: str = "v1") -> JsonObject | None:
-        """Return an object as the API has it, unlike a snapshot with its commands and values."""
+        """Fetch an object from the API, including the commands and values that snapshots omit."""
         base = f"/apis/{version}" if "/" in version else f"/api/{version}"
-        place = f"/namespaces/{ref.namespace}" if ref.namespace else ""
+        namespace_path = f"/namespaces/{ref.namespace}" if ref.namespace else ""
         plural = f"{ref.kind.partition('.')[0].lower()}s"
-        return self.api.get(str(ref), f"{base}{place}/{plural}/{ref.name}", optional=True)
+        return self.api.get(str(ref), f"{base}{namespace_path}/{plural}/{ref.name}", optional=True)
 
     def live(self, ref: Ref, snapshot: Snapshot) -> JsonObject:
         """As `get`, for an object of a snapshot. Raises CannotObserve if it is gone."""
-        if found := self.get(ref, snapshot.get(ref).get("apiVersion", "v1")):
-            return found
+        if manifest := self.get(ref, snapshot.get(ref).get("apiVersion", "v1")):
+            return manifest
         raise CannotObserve(str(ref), self.api.vantage.name, "it has just been deleted")
 
     def copy_of(
@@ -133,79 +133,87 @@ class Site:
         """Copy a Secret or a ConfigMap, or only these keys of it; return the name of the copy.
 
         Raises:
-            Found: it does not exist, and is not optional.
-            CannotDrill: it is the token of a service account.
+            Found: the object does not exist, and is not optional.
+            CannotDrill: the Secret is a ServiceAccount token.
 
         """
-        source, own = Ref(kind, namespace, name), self.new_name(kind.lower())
-        found = self.get(source)
-        if found is None:
+        source, object_name = Ref(kind, namespace, name), self.new_name(kind.lower())
+        manifest = self.get(source)
+        if manifest is None:
             if optional:
-                return own
+                return object_name
             raise rules.failed(source, NOT_FOUND, "it does not exist, and the restore needs it")
-        if found.get("type") == _TOKEN:
-            raise CannotDrill(f"{source} is the token of a service account, which a copy must not have")
+        if manifest.get("type") == _TOKEN:
+            raise CannotDrill(
+                f"{source} is a ServiceAccount token, which a restored application must not have"
+            )
         content: JsonObject = {
-            field: {key: value for key, value in part(found, field).items() if not keys or key in keys}
+            field: {key: value for key, value in part(manifest, field).items() if not keys or key in keys}
             for field in ("data", "binaryData")
-            if field in found
+            if field in manifest
         }
         if kind == "Secret":
             for key, value in part(content, "data").items():
                 self.hide(f"{key} of {source}", base64.b64decode(value).decode(errors="replace"), key)
-            content["type"] = "Opaque" if keys else found.get("type", "Opaque")
-        self.create({"apiVersion": "v1", "kind": kind, "metadata": {"name": own}, **content})
-        return own
+            content["type"] = "Opaque" if keys else manifest.get("type", "Opaque")
+        self.create({"apiVersion": "v1", "kind": kind, "metadata": {"name": object_name}, **content})
+        return object_name
 
     def variables(self, values: Mapping[str, str]) -> list[JsonObject]:
         """Put confidential values into a Secret; return them as the variables of a container."""
         if not values:
             return []
-        own = self.new_name("secret")
+        object_name = self.new_name("secret")
         for name, value in values.items():
             self.hide(name, value, name)
         data = {name: base64.b64encode(value.encode()).decode() for name, value in values.items()}
-        self.create({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": own}, "data": data})
-        return [{"name": name, "valueFrom": {"secretKeyRef": {"name": own, "key": name}}} for name in values]
+        self.create({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": object_name}, "data": data})
+        return [
+            {"name": name, "valueFrom": {"secretKeyRef": {"name": object_name, "key": name}}}
+            for name in values
+        ]
 
     def hide(self, name: str, value: str, key: str) -> None:
-        """Keep a value out of what programs print. One like a user's name would blot the whole report."""
+        """Redact a value from command output.
+
+        Only secret-looking keys are redacted everywhere: a username would garble the report.
+        """
         self._hidden.add(value.strip())
         if _CONFIDENTIAL_KEY.search(key) and value.strip():
             sent.announce(name, value.strip())
 
     def hide_variables(self, variables: Mapping[str, str]) -> None:
-        """The same for those variables of a spec or a script whose names say that they are secret."""
+        """Redact the values of variables whose names suggest a secret."""
         for name, value in variables.items():
             # A path or a reference only says where the secret is.
             if _CONFIDENTIAL_KEY.search(name) and len(value) >= _SHORTEST_LITERAL and value[0] not in "/$":
                 self.hide(name, value, name)
 
     def without_secrets(self, output: str) -> str:
-        """Return what a program has printed, without the values of the copied Secrets."""
+        """Redact the values of copied Secrets from command output."""
         for value in sorted(self._hidden, key=len, reverse=True):
             output = output.replace(value, "[redacted]") if len(value) >= _SHORTEST_HIDDEN else output
         return output
 
     def shell(self, place: Place) -> Shell:
-        """Return the shell of a container. A script has as long as the timeout "restored"."""
+        """Return a shell in a container. Scripts are limited by the "restored" timeout."""
         vantage = self._in_pod(self.namespace, place.pod, place.container)
 
         def run(script: str, *arguments: str, stdin: str = "") -> Completed:
-            # Its own exit status must not look like a shell that could not be started.
+            # Remap 126 and 127, which would otherwise look like a failure to start the shell.
             guarded = (
                 f"({script}\n); status=$?; case $status in 126|127) exit {NO_PROGRAM};; esac; exit $status"
             )
             seconds = self.inventory.timeouts["restored"].within
             try:
-                done = vantage.run(
+                process = vantage.run(
                     ("sh", "-c", guarded, "sh", *arguments), timeout=seconds, stdin=stdin.encode()
                 )
             except CannotObserve as error:
                 raise CannotObserve(
                     "the restore", vantage.name, self.without_secrets(error.because)
                 ) from None
-            return replace(done, argv=("sh",), stderr=self.without_secrets(done.stderr))
+            return replace(process, argv=("sh",), stderr=self.without_secrets(process.stderr))
 
         return run
 
@@ -222,36 +230,38 @@ class Site:
             timeouts = Timeouts(self.inventory.timeouts[timeouts].within)
         last: list[T] = []
 
-        def look() -> T:
+        def poll() -> T:
             last[:] = [observe()]
             return last[0]
 
         try:
             return eventually(
-                look, until, expected=expected, timeouts=timeouts, abort_if=abort_if, progress=self._progress
+                poll, until, expected=expected, timeouts=timeouts, abort_if=abort_if, progress=self._progress
             )
         except NeverHappened:
             return last[0]
 
     def pod(self, name: str) -> JsonObject:
-        """Return one of its pods; empty if there is none."""
+        """Return a pod in the namespace; empty if it does not exist."""
         return self.get(Ref("Pod", self.namespace, name)) or {}
 
     def wait_for_pod(
         self, name: str, until: Callable[[JsonObject], bool], expected: str, timeouts: str | Timeouts
     ) -> str:
-        """Wait for a condition of a pod; return "" if it is met, and otherwise what holds up the pod."""
+        """Wait for a pod to meet a condition; return "" on success, or the reason that the pod is blocked."""
         latest: JsonObject = {}
 
-        def look() -> str:
+        def poll_pod() -> str:
             nonlocal latest
             latest = self.pod(name)
             return "" if until(latest) and not has_failed(latest) else obstacle(latest)
 
-        return self.wait(look, not_, expected, timeouts, lambda why: why if has_failed(latest) else None)
+        return self.wait(
+            poll_pod, not_, expected, timeouts, lambda reason: reason if has_failed(latest) else None
+        )
 
     def remove_pod(self, name: str) -> None:
-        """Delete a pod, and wait until it has let go of its volumes."""
+        """Delete a pod and wait until it has released its volumes."""
         self.scratch.delete("Pod", name)
         self.wait(lambda: bool(self.pod(name)), lambda exists: not exists, f"{name} is gone", "pod_ready")
 
@@ -263,9 +273,9 @@ class Site:
         return self.without_secrets(getattr(reply, "data", b"").decode(errors="replace")) if is_log else ""
 
     def warnings(self) -> str:
-        """Return the warnings among the events of its namespace, one a line."""
+        """Return the namespace's warning events, one per line."""
         path = f"/api/v1/namespaces/{self.namespace}/events"
-        events = self.api.list("the events of the drill", path, fieldSelector="type=Warning")
+        events = self.api.list("the events of the restore test", path, fieldSelector="type=Warning")
         return self.without_secrets(
             "\n".join(f"{event.get('reason')}: {event.get('message')}" for event in events)
         )
@@ -277,7 +287,7 @@ def statuses(pod: JsonObject) -> list[JsonObject]:
 
 
 def is_running(container: str) -> Callable[[JsonObject], bool]:
-    """Return the condition that this container of a pod runs."""
+    """Return a predicate that tests whether this container of a pod is running."""
     return lambda pod: any(
         status["name"] == container and "running" in part(status, "state") for status in statuses(pod)
     )
@@ -286,9 +296,9 @@ def is_running(container: str) -> Callable[[JsonObject], bool]:
 def broken_container(pod: JsonObject) -> JsonObject:
     """Return the status of the first container that has ended too early, or cannot start; empty if there is none."""
     for status in statuses(pod):
-        ended = part(status, "state", "terminated")
+        terminated = part(status, "state", "terminated")
         is_main = status in parts(pod, "status", "containerStatuses")
-        if (ended and (is_main or ended.get("exitCode"))) or (
+        if (terminated and (is_main or terminated.get("exitCode"))) or (
             part(status, "state", "waiting").get("reason") in _NEVER_STARTS
         ):
             return status
@@ -296,19 +306,24 @@ def broken_container(pod: JsonObject) -> JsonObject:
 
 
 def has_failed(pod: JsonObject) -> bool:
-    """Whether a pod of a drill will never be ready. None is restarted."""
+    """Whether a restore test pod has failed permanently. These pods are never restarted."""
     return part(pod, "status").get("phase") == "Failed" or bool(broken_container(pod))
 
 
 def obstacle(pod: JsonObject) -> str:
-    """Return why a pod is not ready, in words."""
+    """Describe why a pod is not ready."""
     if broken := broken_container(pod):
-        if ended := part(broken, "state", "terminated"):
+        if terminated := part(broken, "state", "terminated"):
             return (
-                f"its container {broken['name']} ended with {ended.get('exitCode')} ({ended.get('reason')})"
+                f"its container {broken['name']} exited with status {terminated.get('exitCode')} "
+                f"({terminated.get('reason')})"
             )
         waiting = part(broken, "state", "waiting")
         return f"its container {broken['name']} cannot start: {waiting.get('message') or waiting['reason']}"
-    unmet = [said for said in parts(pod, "status", "conditions") if said.get("status") == "False"]
-    messages = (said["message"] for said in (part(pod, "status"), *unmet) if said.get("message"))
+    unmet = [
+        condition for condition in parts(pod, "status", "conditions") if condition.get("status") == "False"
+    ]
+    messages = (
+        condition["message"] for condition in (part(pod, "status"), *unmet) if condition.get("message")
+    )
     return next(messages, "it is not ready")

@@ -1,4 +1,4 @@
-"""The pods that read a store: the backup's own container, idle, with copies of its credentials."""
+"""Starts the pods that read backup storage: idle copies of the backup's container, with copied credentials."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ RESTORED = "/clusterspec/restored"
 _CONTAINER = "restorer"
 _CLAIM = "clusterspec-claim"
 _WHOLE_CLAIM = f"{watch.VOLUMES}/{_CLAIM}"
-_OF_A_USER = ("runAsUser", "runAsGroup", "runAsNonRoot", "fsGroup", "supplementalGroups")
+_USER_FIELDS = ("runAsUser", "runAsGroup", "runAsNonRoot", "fsGroup", "supplementalGroups")
 _ANY_FILE = 'cd "$1" && find . -type f {} ! -path "./lost+found/*" | head -n 1'
 
 
@@ -36,7 +36,7 @@ class Workshop:
 
     @cached_property
     def _application(self) -> JsonObject:
-        """The spec of the pod that will need the claim."""
+        """The pod spec of the application that will use the restored PVC."""
         users, snapshot = self._origin.applications, self._origin.snapshot
         return part(template(self._site.live(users[0], snapshot)), "spec") if users else {}
 
@@ -44,7 +44,7 @@ class Workshop:
     def _spec(self) -> JsonObject:
         access, site = self._access, self._site
         site.hide_variables(access.call.variables if access.call else {})
-        volumes, demanded = accesses.volumes(site, self._origin, access)
+        volumes, required_placement = accesses.volumes(site, self._origin, access)
         empty = {volume["name"] for volume in volumes if "emptyDir" in volume}
         mounts = [
             mount | {"readOnly": mount["name"] not in empty or mount.get("readOnly", False)}
@@ -61,11 +61,11 @@ class Workshop:
         if self._is_root:
             container["securityContext"] |= pods.AS_ROOT
             context = confined["securityContext"]
-            confined["securityContext"] = {key: context[key] for key in context if key not in _OF_A_USER}
+            confined["securityContext"] = {key: context[key] for key in context if key not in _USER_FIELDS}
         node = next((site.nodes[user] for user in self._origin.applications if user in site.nodes), "")
         spec = {
             **confined,
-            **(demanded or self._placement or pods.on_node(self._application, node)),
+            **(required_placement or self._placement or pods.on_node(self._application, node)),
             "containers": [container],
             "volumes": volumes,
             "imagePullSecrets": pods.pull_secrets(site, access.namespace, access.spec),
@@ -89,22 +89,22 @@ class Workshop:
 
     @property
     def _is_root(self) -> bool:
-        """The store may admit only the backup's own user, as a share or ssh does."""
+        """Whether to restore as root. A non-root user is kept because NFS or SSH storage may accept only that user."""
         return not self._context.get("runAsUser", self._context.get("runAsNonRoot"))
 
-    def _user(self) -> int:
-        """Return the user who restores. A backup that only forbids root has that of its image."""
+    def _get_restore_uid(self) -> int:
+        """Return the UID for the restore. If the backup only sets `runAsNonRoot`, use the image's user."""
         if self._is_root or "runAsUser" in self._context:
             return self._context.get("runAsUser", 0)
         if self._user_of_image is None:
             with self.without_claim() as shell:
-                done = shell("id -u")
-            if not done.stdout.strip().isdigit():
-                raise CannotObserve("the user of the backup's image", "the drill's pod", str(done))
-            self._user_of_image = int(done.stdout)
+                process = shell("id -u")
+            if not process.stdout.strip().isdigit():
+                raise CannotObserve("the user of the backup's image", "the restore test's pod", str(process))
+            self._user_of_image = int(process.stdout)
         return self._user_of_image
 
-    def _start(
+    def _start_pod(
         self, claim: str = "", folder: str = "", sub_path: str = "", *, is_copy: bool = False
     ) -> Place:
         site, spec = self._site, self._spec
@@ -117,7 +117,7 @@ class Workshop:
                 mounts.insert(0, {"name": "clusterspec-tree", "mountPath": RESTORED})
                 spec["volumes"].append({"name": "clusterspec-tree", "emptyDir": {}})
             container["volumeMounts"] = [*container["volumeMounts"], *mounts]
-            if user := self._user():
+            if user := self._get_restore_uid():
                 # A new volume belongs to root, and restic sets the mode of each folder on the way to it.
                 command = ["sh", "-c", f"chown -R {user} {RESTORED}; true"]
                 owner = {
@@ -130,7 +130,7 @@ class Workshop:
         if is_copy:
             watch.add(spec, container, armed=False)
         if self._access.init_container:
-            # It ends only with its pod, so the container that a pod must have is never started.
+            # The init container runs until the pod is deleted, so the mandatory main container never starts.
             container["name"] = self._access.init_container
             spec["initContainers"] = [*parts(spec, "initContainers"), container]
             spec["containers"] = [{**self._image, "name": _CONTAINER, "command": ["true"]}]
@@ -148,7 +148,7 @@ class Workshop:
             for status in statuses(site.pod(name))
         ):
             raise CannotDrill(f"no shell runs in the image {container['image']}: {obstacle}")
-        why = f"the pod for the restore does not start: {obstacle}"
+        reason = f"the pod for the restore does not start: {obstacle}"
         if (
             claim
             and part(site.get(Ref("PersistentVolumeClaim", site.namespace, claim)) or {}, "status").get(
@@ -156,20 +156,22 @@ class Workshop:
             )
             != "Bound"
         ):
-            why = f"the claim for the copy gets no volume: {obstacle}"
-        raise CannotObserve("the backup", "the drill's namespace", f"{why}\n{site.warnings()}".strip())
+            reason = f"the PVC for the restore is not bound: {obstacle}"
+        raise CannotObserve(
+            "the backup", "the restore test's namespace", f"{reason}\n{site.warnings()}".strip()
+        )
 
     @contextlib.contextmanager
     def without_claim(self) -> Generator[Shell]:
-        """Provide a shell in which the store can be looked at, before any volume is made."""
-        place = self._start()
+        """Provide a shell for inspecting backup storage before any volume is created."""
+        place = self._start_pod()
         yield self._site.shell(place)
         self._site.scratch.delete("Pod", place.pod)
 
     @contextlib.contextmanager
     def with_source(self, folder: str) -> Generator[Shell]:
-        """Provide a shell that can write the source itself; the site must be that of its namespace."""
-        place = self._start(self._origin.data.ref.name, folder, self._access.sub_path)
+        """Provide a shell with write access to the source PVC. The Site must use the PVC's namespace."""
+        place = self._start_pod(self._origin.data.ref.name, folder, self._access.sub_path)
         yield self._site.shell(place)
         self._site.remove_pod(place.pod)
 
@@ -182,13 +184,13 @@ class Workshop:
         *,
         is_assumed: bool = False,
     ) -> tuple[Files, Shell]:
-        """Return a new claim with room for so many bytes, and a shell that has it in ``folder``.
+        """Create a PVC with enough free space, and return it with a shell that mounts it at ``folder``.
 
-        is_assumed: the bytes are only those that the source could hold.
+        is_assumed: `needed_bytes` is the source PVC's capacity rather than a measured size.
 
         Raises:
-            Found: there is no room.
-            CannotDrill: no empty volume is to be had.
+            Found: there is not enough free space.
+            CannotDrill: no empty volume is available.
 
         """
         site, origin = self._site, self._origin
@@ -196,7 +198,7 @@ class Workshop:
         class_name = claims.storage_class(site, source.get("storageClassName", ""))
         size_bytes = size_bytes or claims.size_for(needed_bytes)
         claim = claims.create(site, class_name, size_bytes, self._access.claim_annotations)
-        place = self._start(claim, folder, sub_path, is_copy=True)
+        place = self._start_pod(claim, folder, sub_path, is_copy=True)
         shell = site.shell(place)
         if (files := shell(_ANY_FILE.format(""), _WHOLE_CLAIM)).stdout:
             raise CannotDrill(f"a new volume of the StorageClass {class_name} has files already")
@@ -205,7 +207,7 @@ class Workshop:
                 f"the image {self._image['image']} cannot list a volume: {files.stderr.strip()}"
             )
         dedicated = claims.is_dedicated(shell, _WHOLE_CLAIM, size_bytes)
-        note = "; that is the size of the source's claim, whose files were not measured" * is_assumed
+        note = "; that is the size of the source PVC, whose files were not measured" * is_assumed
         if not (dedicated and is_assumed):
             claims.require_room(shell, folder, class_name, needed_bytes, dedicated=dedicated, note=note)
         watch.arm(site, Watched(place, Ref("StorageClass", "", class_name)), [_WHOLE_CLAIM] * dedicated)
@@ -214,7 +216,7 @@ class Workshop:
         site.nodes |= dict.fromkeys(origin.applications, node)
         placement = pods.on_node(self._spec, node)
         return Files(
-            claim, place, folder, tools, placement, sub_path, self._user(), class_name, dedicated
+            claim, place, folder, tools, placement, sub_path, self._get_restore_uid(), class_name, dedicated
         ), shell
 
     def require_data(self, files: Files, what: str) -> None:

@@ -1,4 +1,4 @@
-"""The layers of the image, from the one that changes least: Debian's programs, Python packages, this checkout."""
+"""The image layers, from least to most frequently changed: Debian packages, Python packages, this checkout."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ class Layer:
 
 
 def debian() -> Layer:
-    """Debian's programs, in the versions that its mirrors have now. Problem if they do not answer."""
+    """Return the layer with current Debian packages. Raises Problem if the mirrors are unreachable."""
     argv = (
         # In namespaces of its own, so that nothing stays mounted if it is killed.
         *("unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"),
@@ -87,12 +87,12 @@ def debian() -> Layer:
         *(f"--dpkgopt=path-include={pattern}" for pattern in _DEBIAN_WITH),
     )
     command = system.command(tools.system(), argv)
-    done = subprocess.run(
+    process = subprocess.run(
         [*command, "--simulate", _SUITE, "/dev/null"], capture_output=True, text=True, check=False
     )
-    versions = sorted(set(_INSTALLED.findall(done.stdout + done.stderr)))
-    if done.returncode or not versions:
-        raise Problem(f"Debian's packages cannot be determined:\n{done.stderr[-1000:]}", "try it again")
+    versions = sorted(set(_INSTALLED.findall(process.stdout + process.stderr)))
+    if process.returncode or not versions:
+        raise Problem(f"Debian's packages cannot be determined:\n{process.stderr[-1000:]}", "try it again")
 
     def fill(root: Path, log: Path, task: Task) -> None:
         processes.run(
@@ -120,7 +120,7 @@ def packages(lock: str) -> Layer:
         file.unlink()
         programs = root / "usr/local/bin"
         programs.mkdir()
-        # The other programs start with the path of the Python that has installed them.
+        # The installed scripts have shebangs that point to the build machine's Python.
         shutil.rmtree(installed / "bin")
         conda.install(["kubectl"], programs)
         (programs / "python").symlink_to("/usr/bin/python3.11")
@@ -136,42 +136,44 @@ def packages(lock: str) -> Layer:
 
 def without(lock: str, left_out: Collection[str]) -> str:
     """Return a lock without these packages, and without those that only they need."""
-    found = {each[1]: each[0] for each in _REQUIREMENT.finditer(lock)}
-    if unknown := left_out - found.keys():
+    entries = {match[1]: match[0] for match in _REQUIREMENT.finditer(lock)}
+    if unknown := left_out - entries.keys():
         raise Problem(f"requirements.lock has no {', '.join(sorted(unknown))}", "correct the list")
-    gone = set(left_out)
-    while more := {
-        name for name, text in found.items() if name not in gone and gone.issuperset(_NEEDED_BY.findall(text))
+    removed = set(left_out)
+    while orphans := {
+        name
+        for name, text in entries.items()
+        if name not in removed and removed.issuperset(_NEEDED_BY.findall(text))
     }:
-        gone |= more
-    return "".join(text for name, text in found.items() if name not in gone)
+        removed |= orphans
+    return "".join(text for name, text in entries.items() if name not in removed)
 
 
 def checkout(image: definitions.Image, folder: Path) -> Layer:
-    """The files of a checkout that Git tracks, as they are now, and those of the definition.
+    """Return the layer with the checkout's tracked files and the image definition's files.
 
-    Others are left out: they may be an owner's inventories or credentials.
+    Untracked files are omitted because they may be the user's inventories or credentials.
     """
 
-    def tracked(*patterns: str) -> set[str]:
+    def list_tracked(*patterns: str) -> set[str]:
         printed = processes.output(["git", "-C", str(folder), "ls-files", "-z", "--", *patterns])
         return set(filter(None, printed.split("\0")))
 
-    files = tracked(".", *(f":(exclude){each}" for each in _CHECKOUT_WITHOUT))
-    contents = {each: (folder / each).read_bytes() for each in files if (folder / each).is_file()}
+    files = list_tracked(".", *(f":(exclude){pattern}" for pattern in _CHECKOUT_WITHOUT))
+    contents = {name: (folder / name).read_bytes() for name in files if (folder / name).is_file()}
     links = {
-        each: (folder / each).readlink()
-        for each in sorted(files - contents.keys())
-        if (folder / each).is_symlink()
+        name: (folder / name).readlink()
+        for name in sorted(files - contents.keys())
+        if (folder / name).is_symlink()
     }
 
     def fill(root: Path, log: Path, task: Task) -> None:
         staging.stage(image, (), root)
         for file, content in contents.items():
-            to = root / CHECKOUT / file
-            to.parent.mkdir(parents=True, exist_ok=True)
-            to.write_bytes(content)
-            to.chmod((folder / file).stat().st_mode & 0o755)
+            destination = root / CHECKOUT / file
+            destination.parent.mkdir(parents=True, exist_ok=True)
+            destination.write_bytes(content)
+            destination.chmod((folder / file).stat().st_mode & 0o755)
         for link, target in links.items():
             (root / CHECKOUT / link).parent.mkdir(parents=True, exist_ok=True)
             (root / CHECKOUT / link).symlink_to(target)

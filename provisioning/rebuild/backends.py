@@ -1,7 +1,7 @@
-"""Where the Terraform roots of a checkout keep their states. Nothing here runs a command; only hosts leave it.
+"""Finds the state backends of a checkout's Terraform roots. Runs no commands, and reports only hostnames.
 
-`init` records a root's backend, with the values of `-backend-config`, in `.terraform/terraform.tfstate`. What is not
-there comes from the environment: https://opentofu.org/docs/language/settings/backends/configuration/.
+`init` records a root's backend, with the values of `-backend-config`, in `.terraform/terraform.tfstate`. Other settings
+come from the environment: https://opentofu.org/docs/language/settings/backends/configuration/.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ _HOST = re.compile(r"[a-z0-9_][a-z0-9_.-]*|[0-9a-f:]+")
 
 @dataclass(frozen=True, slots=True)
 class Backend:
-    """That of one root. folder: below the checkout. hosts: "" among them for an address that cannot be read."""
+    """A Terraform root's backend. folder: relative to the checkout. hosts: includes "" for an unparsable address."""
 
     folder: str
     type: str
@@ -56,33 +56,35 @@ class Backend:
 
 
 def every(rebuild: Rebuild, environment: Mapping[str, str]) -> list[Backend]:
-    """Those of the roots that the two commands may use. Raises Refusal for one that is not known."""
+    """Return the backends that the rebuild commands may use. Raises Refusal if one cannot be determined."""
     root = rebuild.root.resolve()
-    folders = _folders(root) if rebuild.states is None else [root / name for name in rebuild.states]
-    found: list[Backend] = []
+    folders = (
+        _find_terraform_folders(root) if rebuild.states is None else [root / name for name in rebuild.states]
+    )
+    backends: list[Backend] = []
     for folder in folders:
         name = folder.relative_to(root).as_posix()
         try:
-            if backend := _of(folder, name, environment):
-                found.append(backend)
+            if backend := _read_backend(folder, name, environment):
+                backends.append(backend)
             elif rebuild.states is not None:
-                raise Refusal(f"{name} is no Terraform root with a state", "correct rebuild.states")
+                raise Refusal(f"{name} is not a Terraform root with a state", "correct rebuild.states")
         except (OSError, ValueError, AttributeError):
-            # Not the error itself, which may quote a secret.
+            # Omit the original error, which may quote a secret.
             raise Refusal(
                 f"the backend of {name} cannot be read", "run `init` there, or correct rebuild.states"
             ) from None
-    return found
+    return backends
 
 
-def _folders(root: Path) -> Iterator[Path]:
-    for folder, inner, files in os.walk(root):
-        if ".terraform" in inner or any(name.endswith(_SOURCES) for name in files):
+def _find_terraform_folders(root: Path) -> Iterator[Path]:
+    for folder, subfolders, files in os.walk(root):
+        if ".terraform" in subfolders or any(name.endswith(_SOURCES) for name in files):
             yield Path(folder)
-        inner[:] = sorted(set(inner) - _SKIPPED)
+        subfolders[:] = sorted(set(subfolders) - _SKIPPED)
 
 
-def _of(folder: Path, name: str, environment: Mapping[str, str]) -> Backend | None:
+def _read_backend(folder: Path, name: str, environment: Mapping[str, str]) -> Backend | None:
     sources = (file for file in sorted(folder.iterdir()) if file.name.endswith(_SOURCES))
     texts = (_COMMENT.sub("", file.read_text("utf-8-sig", "replace")) for file in sources)
     blocks = [block for text in texts for block in _BLOCK.finditer(text)]
@@ -93,13 +95,15 @@ def _of(folder: Path, name: str, environment: Mapping[str, str]) -> Backend | No
     kind = record.get("type", "local")
     if declared and kind not in declared:
         raise Refusal(
-            f"{name} is not initialised for its backend {min(declared)}, so the place of its state is not known",
-            "run `init` there; or name in rebuild.states the roots that the two commands use",
+            f"{name} is not initialised for its backend {min(declared)}, so the location of its state is unknown",
+            "run `init` there, or list the roots that the two commands use in rebuild.states",
         )
     if not (record or declared or any(folder.glob("terraform.tfstate*"))):
         return None
     settings = table(record, "config")
-    recorded = (each.get(key) for each in (settings, table(settings, "endpoints")) for key in _ADDRESSES)
+    recorded = (
+        section.get(key) for section in (settings, table(settings, "endpoints")) for key in _ADDRESSES
+    )
     # A command may run `init -reconfigure` first, so what the files and the variables say counts too.
     addresses = (
         *(value for value in recorded if isinstance(value, str)),
@@ -107,12 +111,15 @@ def _of(folder: Path, name: str, environment: Mapping[str, str]) -> Backend | No
         *(environment.get(variable, "") for variable in _VARIABLES.get(kind, ())),
     )
     hosts = [
-        host for each in addresses if each for host in (_of_postgres if kind == "pg" else hosts_in)(each)
+        host
+        for address in addresses
+        if address
+        for host in (_parse_postgres_hosts if kind == "pg" else hosts_in)(address)
     ]
     if kind == "pg" and not hosts:
-        hosts = _listed(environment.get("PGHOSTADDR") or environment.get("PGHOST") or "localhost")
-    chosen = folder / ".terraform/environment"
-    workspace = chosen.read_text("utf-8").strip() if chosen.exists() else "default"
+        hosts = _parse_host_list(environment.get("PGHOSTADDR") or environment.get("PGHOST") or "localhost")
+    workspace_file = folder / ".terraform/environment"
+    workspace = workspace_file.read_text("utf-8").strip() if workspace_file.exists() else "default"
     return Backend(name, kind, workspace, tuple(dict.fromkeys(hosts)), settings)
 
 
@@ -125,23 +132,26 @@ def hosts_in(address: str) -> list[str]:
     # A password with a slash would be taken for the host.
     if "@" in url.path + url.query + url.fragment:
         return [""]
-    return _listed(unquote(url.netloc.rpartition("@")[2]))
+    return _parse_host_list(unquote(url.netloc.rpartition("@")[2]))
 
 
-def _of_postgres(address: str) -> list[str]:
-    """Without a host, the environment has it: https://www.postgresql.org/docs/current/libpq-connect.html."""
+def _parse_postgres_hosts(address: str) -> list[str]:
+    """Return the hosts in a libpq connection string; if there are none, the environment provides the host.
+
+    See https://www.postgresql.org/docs/current/libpq-connect.html.
+    """
     if "://" in address:
         settings = parse_qsl(address.partition("?")[2])
         hosts = [] if re.search(r"://(?:[^/@]*@)?(?:[/?]|$)", address) else hosts_in(address)
     else:
         settings, hosts = _SETTING.findall(address), []
     named = (value.strip("'") for key, value in settings if key in {"host", "hostaddr"})
-    return [*hosts, *(host for value in named for host in _listed(value))]
+    return [*hosts, *(host for value in named for host in _parse_host_list(value))]
 
 
-def _listed(hosts: str) -> list[str]:
+def _parse_host_list(hosts: str) -> list[str]:
     bare = (
-        each[1:].partition("]")[0] if each.startswith("[") else each.partition(":")[0]
-        for each in hosts.lower().split(",")
+        host[1:].partition("]")[0] if host.startswith("[") else host.partition(":")[0]
+        for host in hosts.lower().split(",")
     )
-    return [each.rstrip(".") if _HOST.fullmatch(each) else "" for each in bare]
+    return [host.rstrip(".") if _HOST.fullmatch(host) else "" for host in bare]

@@ -1,4 +1,4 @@
-"""Run one of the owner's two commands, so that the journal knows of it whenever this process is killed."""
+"""Runs a destroy or build command so that the journal records it even if this process is killed."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.watch import Ended, Limits
 
-# It begins only after a line from the pipe $1, outlives an interrupt and this process, and writes the status to $0.
+# This wrapper waits for a line on the pipe $1, survives interrupts and this process, and writes the exit status to
+# $0.
 _GATED = (
     'read -r _ < "$1" || exit; shift; trap : INT; "$@"; status=$?; umask 77; '
     'echo $status > "$0.new"; mv "$0.new" "$0"; exit $status'
@@ -29,49 +30,49 @@ def run(
     limits: Limits,
     begins: Callable[[], None] = lambda: None,
 ) -> Ended:
-    """Run it with its output in the log. begins: is called just before. Raises WrongCluster, or as `watch.run`."""
+    """Run a command with output to the log. begins: called just before. Raises WrongCluster, or as `watch.run`."""
     file = log.with_suffix(".status")
-    reading, writing = os.pipe()
+    read_fd, write_fd = os.pipe()
 
     def started(group: int) -> None:
         journal.write("process", group=group, status=file.name, boot=watch.boot())
         begins()
-        os.write(writing, b"\n")
+        os.write(write_fd, b"\n")
 
     try:
         with site.guard(journal).protect(command, builds=command == site.rebuild.procedure) as environment:
             ended = watch.run(
-                ("sh", "-c", _GATED, str(file), f"/dev/fd/{reading}", *command),
+                ("sh", "-c", _GATED, str(file), f"/dev/fd/{read_fd}", *command),
                 site.rebuild.root,
                 environment,
                 log,
                 limits,
                 started=started,
-                files=(reading,),
+                files=(read_fd,),
             )
     finally:
-        os.close(reading)
-        os.close(writing)
+        os.close(read_fd)
+        os.close(write_fd)
     if group := journal.working:  # only the shell around it was killed
         raise Problem(
-            f"the process group {group} of this rebuild still works",
-            "wait until it has ended; do not kill it",
+            f"the process group {group} of this rebuild is still running",
+            "wait until it has finished; do not kill it",
         )
     return ended
 
 
 def status(log: Path) -> int | None:
-    """That of the command with this log; None if it never ended."""
+    """Return the exit status of the command with this log; None if it never finished."""
     file = log.with_suffix(".status")
-    written = file.read_text().strip() if file.exists() else ""
-    return int(written) if written.isdecimal() else None
+    status_text = file.read_text().strip() if file.exists() else ""
+    return int(status_text) if status_text.isdecimal() else None
 
 
 def fingerprint(site: Site, salt: str) -> str:
-    """Of all that decides what the two commands do, and what is checked before and after them."""
+    """Hash all settings that determine the two commands and the checks around them."""
     rebuild = site.rebuild
-    said = (
+    settings = (
         *(salt, str(site.checkout.root), rebuild.destroy, rebuild.procedure, rebuild.environment),
         *(rebuild.states, rebuild.outside, sorted(rebuild.sentinels)),
     )
-    return hashlib.sha256(json.dumps(said).encode()).hexdigest()
+    return hashlib.sha256(json.dumps(settings).encode()).hexdigest()

@@ -1,4 +1,4 @@
-"""What a rebuild has done, on disk before the next thing begins, so that another process can continue it."""
+"""The rebuild journal. Each step is on disk before the next begins, so that another process can resume."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from clusterspec.state.formats import Format
 Entry = Mapping[str, Any]
 _PRIVATE_FOLDER = 0o700
 FORMAT = Format("journal of a rebuild")
-"""Its version is in its first entry."""
+"""The format version is stored in the first entry."""
 COMPLETE = "complete"
 UNDONE = "undone"
-"""The entry by which a phase that was done has to be done again."""
+"""The entry that marks a completed phase for repetition."""
 APPLIES = "applies "
-"""Begins the entry before a destroy plan is applied, and the layer's name follows; or before the destroy command."""
+"""Prefix of the entry written before a layer's destroy plan or the destroy command runs."""
 
 
 def home(cluster: str) -> Path:
@@ -34,7 +34,7 @@ def home(cluster: str) -> Path:
 
 
 def private_home(cluster: str) -> Path:
-    """Create that folder, which only its owner can read."""
+    """Create the cluster's journal folder, readable only by its owner."""
     home(cluster).mkdir(parents=True, exist_ok=True)
     home(cluster).chmod(_PRIVATE_FOLDER)
     return home(cluster)
@@ -70,7 +70,9 @@ class Journal:
         complete = (folder / "journal.jsonl").read_text(encoding="utf-8").rpartition("\n")[0]
         entries: list[Entry] = []
         for line in complete.splitlines():
-            with contextlib.suppress(json.JSONDecodeError):  # the same, and a later process has written on
+            with contextlib.suppress(
+                json.JSONDecodeError
+            ):  # a truncated line that a later process appended to
                 entries.append(cast("Entry", json.loads(line)))
         with refusing_unreadable():
             FORMAT.current(entries[0] if entries else {}, folder / "journal.jsonl")
@@ -85,7 +87,7 @@ class Journal:
     def working(self) -> int:
         """The process group of a command that still runs, even if its rebuild was killed; else 0."""
         entry = self.last("process") or {"group": 0}
-        # What a command that has ended leaves in its group is a server; after a boot, the number is another's.
+        # Processes left by a finished command are daemons. After a reboot, the group ID belongs to another process.
         ended = "status" in entry and (self.folder / entry["status"]).exists()
         if ended or entry.get("boot", watch.boot()) != watch.boot():
             return 0
@@ -96,29 +98,29 @@ class Journal:
         version = {} if self.entries else FORMAT.versioned({})
         entry = {**version, "what": what, "at": datetime.now(UTC).isoformat(), **more}
         path = self.folder / "journal.jsonl"
-        torn = path.exists() and not path.read_bytes().endswith(b"\n")
+        is_truncated = path.exists() and not path.read_bytes().endswith(b"\n")
         with watch.private(path) as file:
-            os.write(file, b"\n" * torn + json.dumps(entry).encode() + b"\n")
+            os.write(file, b"\n" * is_truncated + json.dumps(entry).encode() + b"\n")
             os.fsync(file)
         self.entries.append(entry)
 
     def last(self, what: str) -> Entry | None:
         """The last entry of this kind."""
-        return next((each for each in reversed(self.entries) if each["what"] == what), None)
+        return next((entry for entry in reversed(self.entries) if entry["what"] == what), None)
 
     def done(self, phase: str) -> bool:
-        """Whether a phase has ended well."""
-        said = [each["what"] for each in self.entries if each.get("phase") == phase]
-        return [what for what in said if what in {"done", UNDONE}][-1:] == ["done"]
+        """Whether a phase has completed successfully."""
+        entry_types = [entry["what"] for entry in self.entries if entry.get("phase") == phase]
+        return [what for what in entry_types if what in {"done", UNDONE}][-1:] == ["done"]
 
     def begun(self, phase: str) -> bool:
         """Whether a phase was begun."""
-        return any(each["what"] == "begins" and each["phase"] == phase for each in self.entries)
+        return any(entry["what"] == "begins" and entry["phase"] == phase for entry in self.entries)
 
     @property
     def applied(self) -> bool:
         """Whether a plan was applied: something may be destroyed."""
-        return any(each["what"].startswith(APPLIES) for each in self.entries)
+        return any(entry["what"].startswith(APPLIES) for entry in self.entries)
 
     @property
     def incomplete(self) -> bool:
@@ -132,36 +134,36 @@ class Journal:
 
     @property
     def seconds(self) -> Mapping[str, float]:
-        """The duration of each phase that ended well, over all attempts."""
-        return {each["phase"]: each["seconds"] for each in self.entries if each["what"] == "done"}
+        """The duration of each successful phase, across all attempts."""
+        return {entry["phase"]: entry["seconds"] for entry in self.entries if entry["what"] == "done"}
 
 
 def unfinished(cluster: str) -> Journal | None:
     """The last rebuild, if it can be resumed."""
-    newest = next((each for each in reversed(Journal.all(cluster)) if each.applied), None)
+    newest = next((journal for journal in reversed(Journal.all(cluster)) if journal.applied), None)
     return newest if newest and newest.incomplete else None
 
 
 def absent(cluster: str) -> Journal | None:
-    """The rebuild that has destroyed the cluster, as long as the new one is not there with all its nodes."""
-    cut = unfinished(cluster)
-    return None if cut is None or cut.done("converge") else cut
+    """Return the rebuild that destroyed the cluster, if the new cluster's nodes are not all ready yet."""
+    interrupted = unfinished(cluster)
+    return None if interrupted is None or interrupted.done("converge") else interrupted
 
 
 def server(cluster: str) -> str:
     """The URL of the API server when the last rebuild began; "" if there was none."""
-    entries = (each.last("consent") or {} for each in reversed(Journal.all(cluster)))
-    return next((each["server"] for each in entries if "server" in each), "")
+    entries = (journal.last("consent") or {} for journal in reversed(Journal.all(cluster)))
+    return next((entry["server"] for entry in entries if "server" in entry), "")
 
 
 @contextlib.contextmanager
 def alone(root: Path) -> Generator[None]:
-    """Hold the lock on the owner's checkout; the kernel releases it with this process. Raises Problem."""
+    """Hold the lock on the user's checkout; the kernel releases it with this process. Raises Problem."""
     folder = os.open(root, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
     try:
         fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
         yield
     except BlockingIOError:
-        raise Problem(f"another rebuild uses {root}", "wait until it has ended") from None
+        raise Problem(f"another rebuild uses {root}", "wait until it has finished") from None
     finally:
         os.close(folder)

@@ -1,4 +1,4 @@
-"""After a failure: the state of the cluster, and the one command that goes on."""
+"""Explains a failed rebuild: the state of the cluster and the command to continue with."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from clusterspec.provisioning.rebuild.watch import Ended
 
 
 class Outdated(Problem):
-    """What was agreed to no longer fits; it takes a new plan."""
+    """The confirmed plan no longer applies, so a new plan is needed."""
 
 
 def command(site: Site, file: Path | None, plan: str | None, *options: str) -> str:
@@ -30,35 +30,38 @@ def command(site: Site, file: Path | None, plan: str | None, *options: str) -> s
 
 
 def explained(problem: Problem | CannotObserve, site: Site, journal: Journal, file: Path | None) -> Problem:
-    """Return the problem with the state of the cluster, and the command that goes on."""
-    says, cure = (
-        (problem.says, problem.change) if isinstance(problem, Problem) else (str(problem), "repair that")
+    """Add the cluster's state and the command to continue with to a problem."""
+    message, advice = (
+        (problem.says, problem.change) if isinstance(problem, Problem) else (str(problem), "fix this error")
     )
     try:
-        state, onward = _state(site, journal), _onward(problem, site, journal, file)
+        state, next_step = _describe_state(site, journal), _suggest_next_step(problem, site, journal, file)
     except Problem as unreadable:
         state = f"not known, since {unreadable.says}"
-        onward = f"go on by:\n    {command(site, file, _agreed(journal), *['--resume'] * journal.applied)}"
-    return Problem(f"{says}\n  state: {state}", "; then ".join(filter(None, (cure, onward))))
+        next_step = (
+            "continue with:\n    "
+            f"{command(site, file, _get_confirmed_plan(journal), *['--resume'] * journal.applied)}"
+        )
+    return Problem(f"{message}\n  state: {state}", "; then ".join(filter(None, (advice, next_step))))
 
 
-def _agreed(journal: Journal) -> str | None:
+def _get_confirmed_plan(journal: Journal) -> str | None:
     """The plan that was agreed to; None if a newer one has replaced it."""
     plan = (journal.last("consent") or {}).get("plan")
     return plan if plan and plan == agreement.of(journal).digest else None
 
 
-def _state(site: Site, journal: Journal) -> str:
+def _describe_state(site: Site, journal: Journal) -> str:
     if site.by_commands:
         return f"{_stage_of_commands(journal)}; {live.state(site.inventory)}"
     sizes = ", ".join(f"{layer.name} has {layer.state().size}" for layer in reversed(site.doomed))
     if not journal.applied:
         stage = "nothing was destroyed"
     elif journal.begun("procedure"):
-        stage = "the new cluster is there" if journal.done("converge") else "the old cluster is destroyed"
+        stage = "the new cluster is running" if journal.done("converge") else "the old cluster is destroyed"
     else:
-        whole = all(layer.state().empty for layer in site.doomed)
-        stage = f"the cluster is {'destroyed' if whole else 'partly destroyed'}"
+        is_destroyed = all(layer.state().empty for layer in site.doomed)
+        stage = f"the cluster is {'destroyed' if is_destroyed else 'partly destroyed'}"
     return f"{stage}; resources: {sizes}; {live.state(site.inventory)}"
 
 
@@ -66,37 +69,41 @@ def _stage_of_commands(journal: Journal) -> str:
     if not journal.applied:
         return "nothing was destroyed"
     if journal.done("converge"):
-        return "the new cluster is there"
+        return "the new cluster is running"
     return (
         "the old cluster is destroyed" if journal.done("residue") else "the cluster may be partly destroyed"
     )
 
 
-def _onward(problem: Exception, site: Site, journal: Journal, file: Path | None) -> str:
-    plan = _agreed(journal)
-    if not journal.applied and journal.begun("procedure"):  # a second bootstrap: no rebuild is left to go on
-        judge = shlex.join(("clusterspec", "run", f"--inventory={file or 'FILE'}"))
-        return f"update cluster.identity, and judge the cluster:\n    {judge}"
+def _suggest_next_step(problem: Exception, site: Site, journal: Journal, file: Path | None) -> str:
+    plan = _get_confirmed_plan(journal)
+    if not journal.applied and journal.begun("procedure"):  # a second bootstrap: no rebuild is left to resume
+        run_command = shlex.join(("clusterspec", "run", f"--inventory={file or 'FILE'}"))
+        return f"update cluster.identity, and test the cluster:\n    {run_command}"
     resume = ["--resume"] * journal.applied
     if plan is None or isinstance(problem, Outdated | Refused):
         return f"read a new plan, which destroys nothing:\n    {command(site, file, None, *resume)}"
     attempt = None if journal.done("procedure") else procedure.last(site, journal)
     if attempt and attempt.built:
-        how = "go on without running the procedure again"
+        action = "continue without running the procedure again"
     elif attempt and not journal.working:
-        how, resume = "run the procedure again, on what it has built", [*resume, "--procedure=repeat"]
+        action, resume = "run the procedure again, on what it has built", [*resume, "--procedure=repeat"]
     else:
-        how = "go on"
-    return f"{how}:\n    {command(site, file, plan, *resume)}"
+        action = "continue"
+    return f"{action}:\n    {command(site, file, plan, *resume)}"
 
 
-def stopped(journal: Journal, ended: Ended, what: str, said: Sequence[Stream]) -> None:
+def stopped(journal: Journal, ended: Ended, what: str, event_streams: Sequence[Stream]) -> None:
     """Record that a command has ended. Raises Problem if it was interrupted."""
     if (journal.last("process") or {}).get("group"):
         journal.write("process", group=0)
     if ended.stopped:
         journal.write("stopped", why=ended.stopped)
-        waits = "".join(f"\n  it waited for {each}" for one in said for each in streams.unfinished(one))
+        waits = "".join(
+            f"\n  it waited for {address}"
+            for stream in event_streams
+            for address in streams.unfinished(stream)
+        )
         raise Problem(
             f"{what} was interrupted: {ended.stopped}{waits}", f"read the output in {journal.folder}"
         )

@@ -1,4 +1,4 @@
-"""What a rebuild acts on, and every reason not to begin one."""
+"""The resources that a rebuild operates on, and its preflight checks."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.tool import Tool, environment
 
-_FREE = 2**30
-"""Bytes that must be free: a tool that cannot save its state forgets what it made."""
+_MIN_FREE_BYTES = 2**30
+"""Minimum free bytes. If Terraform cannot save its state, it loses track of the resources that it created."""
 _ERRORED = "errored.tfstate"
 
 
 @dataclass(frozen=True, slots=True)
 class Site:
-    """The inventory, its `[rebuild]`, and what that names on this machine."""
+    """The inventory's `[rebuild]` settings, resolved to local layers, tools and the checkout."""
 
     inventory: Inventory
     rebuild: Rebuild
@@ -39,12 +39,12 @@ class Site:
 
     @classmethod
     def of(cls, inventory: Inventory) -> Site:
-        """Find everything. Raises Problem; nothing is contacted."""
+        """Resolve the inventory's rebuild settings without contacting any server. Raises Problem."""
         rebuild = inventory.rebuild
         if rebuild is None:
-            raise Problem("the inventory has no [rebuild]", "write it: docs/rebuild.md")
+            raise Problem("the inventory has no [rebuild]", "add the section; see docs/rebuild.md")
         variables = shell.variables(rebuild)
-        if rebuild.destroy:  # it is never run, and need not exist
+        if rebuild.destroy:  # Terraform is never run, and need not exist
             tool = Tool(Path(rebuild.binary), environment(variables), streams=False)
         else:
             tool = Tool.find(rebuild.binary, variables)
@@ -63,12 +63,12 @@ class Site:
 
     @property
     def kept(self) -> tuple[Layer, ...]:
-        """The persistent layers. No command ever runs in their folders, except by the owner's procedure."""
+        """The persistent layers. No command ever runs in their folders, except by the user's procedure."""
         return tuple(layer for layer in self.layers if layer.spec.lifecycle == "persistent")
 
     @property
     def by_commands(self) -> bool:
-        """Whether a command destroys it. It then has no layers."""
+        """Whether this is a two-command rebuild, which has no layers."""
         return bool(self.rebuild.destroy)
 
     def guard(self, record: Journal | None = None) -> ClusterGuard:
@@ -82,7 +82,7 @@ class Site:
             yield replace(self.tool, environment=variables)
 
     def rules(self, layer: Layer) -> Rules:
-        """What a plan of this layer may delete."""
+        """Return the rules for this layer's destroy plan."""
         return Rules(layer.spec, self.rebuild.protected, states.held(self.layers), self.rebuild.machines)
 
     def resting(self) -> None:
@@ -91,7 +91,7 @@ class Site:
             if layer.busy():
                 raise Problem(
                     f"a process holds the lock of the state of {layer.name}",
-                    "wait until it has ended; do not kill it, and do not unlock the state by force",
+                    "wait until it has finished; do not kill it, and do not unlock the state by force",
                 )
             if (layer.folder / _ERRORED).exists():
                 raise Problem(
@@ -103,31 +103,31 @@ class Site:
         """Return the fingerprints of the persistent layers.
 
         Raises:
-            Problem: one is empty, so that the procedure would make it anew; or it differs from `before`.
+            Problem: a layer is empty, so the procedure would recreate it, or a layer differs from `before`.
 
         """
-        found: dict[str, dict[str, object]] = {}
+        fingerprints: dict[str, dict[str, object]] = {}
         for layer in self.kept:
             state = layer.state()
             if state.empty:
                 raise Problem(
                     f"the state of the persistent layer {layer.name} has no resources",
-                    f"restore {layer.state_file} from a backup: the procedure would make the layer anew",
+                    f"restore {layer.state_file} from a backup: the procedure would recreate the layer",
                 )
             if before is not None and (changes := state.changes(before[layer.name])):
                 raise Problem(
                     f"the persistent layer {layer.name} has changed during the rebuild: {', '.join(changes)}",
                     f"compare {layer.state_file} with its backup; nothing more was done",
                 )
-            found[layer.name] = state.recorded()
-        return found
+            fingerprints[layer.name] = state.recorded()
+        return fingerprints
 
 
 def refuse(site: Site, confirmed: str | None) -> str:
     """Return the cluster's identity, or raise Problem with every reason not to destroy it."""
     identity = live.identified(site.inventory, confirmed)
     site.guard().check()
-    reasons = list(_reasons(site))
+    reasons = list(_find_blockers(site))
     if reasons:
         first, *others = reasons
         more = "".join(f"\n{other}" for other in others)
@@ -135,11 +135,11 @@ def refuse(site: Site, confirmed: str | None) -> str:
     return identity
 
 
-def _reasons(site: Site) -> Iterator[Problem]:
-    yield from _risks(site)
+def _find_blockers(site: Site) -> Iterator[Problem]:
+    yield from _find_risks(site)
     log = journal.private_home(site.name) / "check.log"
     can_begin = partial(_run_check, site, log)
-    # The checkout last: the owner's check may be a formatter, which changes files.
+    # The checkout last: the user's check may be a formatter, which changes files.
     checks: tuple[Callable[[], object], ...] = (site.resting, site.intact, can_begin, site.checkout.published)
     for check in checks:
         try:
@@ -148,10 +148,11 @@ def _reasons(site: Site) -> Iterator[Problem]:
             yield problem
     if old := live.old_drill(site.rebuild):
         yield old
-    for place in (site.rebuild.root, log.parent):
-        if shutil.disk_usage(place).free < _FREE:
+    for directory in (site.rebuild.root, log.parent):
+        if shutil.disk_usage(directory).free < _MIN_FREE_BYTES:
             yield Problem(
-                f"less than 1 GiB is free at {place}", "free some: states and plans are written there"
+                f"less than 1 GiB is free at {directory}",
+                "free up disk space: states and plans are written there",
             )
 
 
@@ -160,11 +161,11 @@ def _run_check(site: Site, log: Path) -> None:
         shell.check(site.rebuild, variables, log)
 
 
-def _risks(site: Site) -> Iterator[Problem]:
+def _find_risks(site: Site) -> Iterator[Problem]:
     builds = [
-        datetime.fromisoformat(each.entries[-1]["at"])
-        for each in Journal.all(site.name)
-        if each.begun("procedure")
+        datetime.fromisoformat(record.entries[-1]["at"])
+        for record in Journal.all(site.name)
+        if record.begun("procedure")
     ]
     try:
         yield from live.risks(site.inventory, site.rebuild, builds)

@@ -1,4 +1,4 @@
-"""Destroy a cluster by the owner's command. One consent runs it once, and only while the agreed cluster answers."""
+"""Runs the user's destroy command: once per confirmation, and only while the confirmed cluster is reachable."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ from clusterspec.provisioning.rebuild.watch import Limits
 PHASE = "destroy"
 BEGUN = f"{APPLIES}the command"
 """The entry before the command begins, with the plan that allows it. No layer can have this name."""
-_OF_AN_API = frozenset({HTTPStatus.OK, HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
+_API_STATUSES = frozenset({HTTPStatus.OK, HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
 
 
 def once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str:
-    """Run the command, unless this consent has been used. Raises Problem unless it has ended with 0."""
+    """Run the command, unless this consent has been used. Raises Problem unless it has exited with status 0."""
     if not agreed.content["destroys"]:
         return "the command is not run again"
     if may_run(journal, agreed):
@@ -41,19 +41,21 @@ def once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str
         ended = commands.run(site, journal, site.rebuild.destroy or (), log, limits, begins)
         if ended.stopped:
             journal.write("interrupted", log=log.name, why=ended.stopped)
-    if why := failure(journal):
-        raise Outdated(f"{why}; this consent does not run it again", "read that, and repair the cause")
-    return "it ended with 0"
+    if reason := failure(journal):
+        raise Outdated(
+            f"{reason}; running it again requires a new confirmation", "read the log, and repair the cause"
+        )
+    return "it exited with status 0"
 
 
 def may_run(journal: Journal, agreed: Agreement) -> bool:
     """Whether this agreement allows the command, and has not been used. After a build has begun, none does."""
-    used = any(each["what"] == BEGUN and each["plan"] == agreed.digest for each in journal.entries)
+    used = any(entry["what"] == BEGUN and entry["plan"] == agreed.digest for entry in journal.entries)
     return agreed.content["destroys"] and not used and not journal.begun("procedure")
 
 
 def failure(journal: Journal) -> str:
-    """How the last run of the command has failed, with its log; "" if it has ended with 0."""
+    """Describe the destroy command's last failure, with its log; return "" if it succeeded."""
     log = journal.folder / (journal.last(BEGUN) or {"log": "none"})["log"]
     interrupt, code = journal.last("interrupted"), commands.status(log)
     # A script may end with 0 after an interrupt.
@@ -61,30 +63,32 @@ def failure(journal: Journal) -> str:
         return f"the destroy command was interrupted: {interrupt['why']} ({log})"
     if code == 0:
         return ""
-    return f"the destroy command {'was cut' if code is None else f'ended with {code}'} ({log})"
+    return (
+        f"the destroy command {'was interrupted' if code is None else f'exited with status {code}'} ({log})"
+    )
 
 
 def await_silence(site: Site) -> None:
-    """A command may end while its machines still shut down. What answers after the wait is residue."""
+    """Wait until the old cluster stops responding, because machines may shut down after the command exits."""
     with suppress(NeverHappened, CannotObserve):
         eventually(
             lambda: [*answering(site), *live.still_there(site.inventory)],
-            lambda left: not left,
-            expected="the old cluster is silent",
+            lambda leftovers: not leftovers,
+            expected="the old cluster stops responding",
             timeouts=site.inventory.patience["node_ready"],
             abort_unseen=str,
         )
 
 
 def answering(site: Site) -> list[str]:
-    """What shows that the API server is still there."""
+    """Return evidence that the API server is still running."""
     if identity := live.identity(site.inventory):
         return [f"the API of the cluster {identity} still answers"]
     server = former_server(site.name)
     with suppress(CannotObserve):
         if live.api(site.inventory).server == server:
             return []
-    # The command has removed the kubeconfig, which says nothing of the cluster. No credential is sent.
-    answer = http.get(vantages.open_all(site.inventory)["workstation"], f"{server}/version", verify=False)
-    is_there = isinstance(answer, http.Response) and answer.status in _OF_AN_API
-    return ["the old cluster's API server still answers"] * is_there
+    # The kubeconfig is gone, but the cluster may still exist. Probe the old URL without credentials.
+    response = http.get(vantages.open_all(site.inventory)["workstation"], f"{server}/version", verify=False)
+    is_reachable = isinstance(response, http.Response) and response.status in _API_STATUSES
+    return ["the old cluster's API server still answers"] * is_reachable

@@ -1,7 +1,7 @@
-"""Which resources of Terraform are machines, disks, databases and keys, whatever their provider.
+"""Classifies Terraform resources of any provider as machines, disks, databases or keys.
 
-A type is named PROVIDER_QUALIFIERS_NOUN, so its last noun says what it is: `hcloud_server` is a machine, and
-`hcloud_server_network` is none. Where the name says nothing, the attributes do.
+Types are named PROVIDER_QUALIFIERS_NOUN, so the last word decides: `hcloud_server` is a machine, but
+`hcloud_server_network` is not. If the name is inconclusive, the attributes decide.
 """
 
 from __future__ import annotations
@@ -12,8 +12,8 @@ from collections.abc import Mapping
 MACHINE, DISK, DATABASE, KEY = "machine", "disk", "database", "key"
 
 _NOUNS = {
-    noun: what
-    for what, nouns in {
+    noun: category
+    for category, nouns in {
         MACHINE: "baremetal cluster device droplet guest instance instances lxc machine metal node nodepool "
         "qemu server vapp vm vps",
         DISK: "bucket dataset disk filesystem pvc storage volume zvol",
@@ -23,22 +23,22 @@ _NOUNS = {
     for noun in nouns.split()
 }
 _ENDINGS = {
-    ending: what
-    for what, endings in {
+    ending: category
+    for category, endings in {
         MACHINE: "autoscaling_group environment_container instance_group instance_pool libvirt_domain node_group "
         "node_pool scale_set server_install_task server_reinstall_task",
         DISK: "file_system storage_account storage_box volume_claim",
         DATABASE: "dynamodb_table",
         KEY: "age_secret_key key_ring key_vault random_bytes vault_mount",
-        # Made anew from the configuration without a loss: public halves, entries and installation media.
+        # These can be recreated from the configuration without loss: public keys, records and installation media.
         "": "cloudinit_disk cloud_init_disk deploy_key gpg_key pre_auth_key public_key ssh_key tailnet_key "
         "dns_server tailscale_device_key consul_node netbox_device netbox_virtual_machine",
     }.items()
     for ending in endings.split()
 }
-"""Endings of several words, which go before the noun."""
+"""Multi-word suffixes, which take precedence over the last word."""
 _VERSION = re.compile(r"(?:_v?\d+|_beta\d*)+$|(?<=_vm)\d+$")
-_PROCESSORS = frozenset({"cores", "cpu", "cpus", "num_cpus", "vcpu", "vcpus"})
+_CPU_ATTRIBUTES = frozenset({"cores", "cpu", "cpus", "num_cpus", "vcpu", "vcpus"})
 _MEMORY = frozenset({"memory", "memory_mb", "memory_size", "ram"})
 _MACHINE_TYPES = frozenset({"flavor_name", "machine_type", "server_type", "vm_size"})
 _DISK_SIZES = frozenset({"disk_size_gb", "size_gb", "size_in_gb", "size_in_gbs"})
@@ -50,14 +50,18 @@ _DERIVED = re.compile(r"(?:template|config|configuration|cert|certificate|reques
 def what(resource_type: str, attributes: Mapping[str, object]) -> str:
     """Return MACHINE, DISK, DATABASE or KEY; "" for anything else."""
     name = without_version(resource_type)
-    for ending, found in _ENDINGS.items():
+    for ending, category in _ENDINGS.items():
         if f"_{name}".endswith(f"_{ending}"):
-            return found
+            return category
     *qualifiers, noun = name.split("_")
-    if found := _NOUNS.get(noun):
-        is_database = found == MACHINE and not {"database", "db", "rds", "sql"}.isdisjoint(qualifiers)
-        return DATABASE if is_database else found
-    return "" if _DERIVED.search(name) else _by_attributes({key for key in attributes if attributes[key]})
+    if category := _NOUNS.get(noun):
+        is_database = category == MACHINE and not {"database", "db", "rds", "sql"}.isdisjoint(qualifiers)
+        return DATABASE if is_database else category
+    return (
+        ""
+        if _DERIVED.search(name)
+        else _classify_by_attributes({key for key in attributes if attributes[key]})
+    )
 
 
 def without_version(resource_type: str) -> str:
@@ -66,12 +70,12 @@ def without_version(resource_type: str) -> str:
 
 
 def is_replaceable(name: str) -> bool:
-    """Whether a type is named like a valuable, and is known to be none."""
-    return any(f"_{name}".endswith(f"_{ending}") for ending, found in _ENDINGS.items() if not found)
+    """Whether a type's name suggests a valuable resource although it can be recreated without loss."""
+    return any(f"_{name}".endswith(f"_{ending}") for ending, category in _ENDINGS.items() if not category)
 
 
-def _by_attributes(names: set[str]) -> str:
-    if names & _MACHINE_TYPES or (names & _PROCESSORS and names & _MEMORY):
+def _classify_by_attributes(names: set[str]) -> str:
+    if names & _MACHINE_TYPES or (names & _CPU_ATTRIBUTES and names & _MEMORY):
         return MACHINE
     if names & _DISK_SIZES:
         return DISK

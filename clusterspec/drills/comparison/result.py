@@ -1,4 +1,4 @@
-"""What a sentence asks to compare, and what has come of it: counts and names, never content."""
+"""The scope and result of a comparison. Results contain counts and names, never the data itself."""
 
 from __future__ import annotations
 
@@ -17,9 +17,10 @@ from clusterspec.text import clean, counted
 
 @dataclass(frozen=True, slots=True)
 class Scope:
-    """What need not be in the copy.
+    """The data that may be absent from the copy.
 
-    excepted: the scenario's patterns. is_strict: only these count. selection: what the backup is told to leave out.
+    excepted: the scenario's exception patterns. is_strict: allow only those exceptions.
+    selection: the backup's configured exclusions.
     """
 
     excepted: tuple[str, ...] = ()
@@ -29,16 +30,16 @@ class Scope:
 
 @dataclass(slots=True)
 class Comparison:
-    """The result of one sentence.
+    """The result of one comparison step.
 
     Attributes:
-        noun: what it counts.
-        start: of the backup, in words.
-        same: how many the copy has.
-        later: how many the original has gained or changed since.
-        losses: each with the words for what is missing.
-        doubts: what may be missing, or could not be compared; a warning.
-        notes: what was left out on purpose.
+        noun: the kind of item compared, such as "files".
+        start: a description of the backup's start time.
+        same: the number of items present in the copy.
+        later: the number of items added or changed after the backup.
+        losses: the rule and message for each data loss.
+        doubts: warnings about data that may be missing or could not be compared.
+        notes: messages about data that was skipped on purpose.
 
     """
 
@@ -54,13 +55,13 @@ class Comparison:
         counts = (
             f"{self.noun} of the original: {self.same:,} in the copy, {self.later:,} newer than the backup"
         )
-        losses = (words for _, words in self.losses)
+        losses = (description for _, description in self.losses)
         return clean(
             "; ".join((counts, f"the backup began {self.start}", *losses, *self.doubts, *self.notes))
         )
 
     def findings(self, drill: Drill) -> list[Finding]:
-        """Return them as findings of the backup. Raises CannotObserve if there are nothing but doubts."""
+        """Convert the result to findings about the backup. Raises CannotObserve if nothing could be verified."""
         copy = drill.copy
         plan, where = copy.origin.backup.plan, f"the copy of {copy.origin.data.ref}"
         if self.losses:
@@ -68,21 +69,25 @@ class Comparison:
             if stopped := watch.stopped(drill.site):
                 return [*stopped.findings]
         elif self.doubts and not self.same:
-            raise CannotObserve(f"the {self.noun} of {where}", "the drill", clean("; ".join(self.doubts)))
+            raise CannotObserve(
+                f"the {self.noun} of {where}", "the restore test", clean("; ".join(self.doubts))
+            )
         by_rule = defaultdict[Rule, list[str]](list)
-        for rule, words in self.losses:
-            by_rule[rule].append(words)
+        for rule, description in self.losses:
+            by_rule[rule].append(description)
         source = f"in {where} from {copy.name or 'its newest backup'}"
         evidence = f"the backup began {self.start}"
-        found = [
-            Finding.of(rule, plan, clean(f"{source}, {'; '.join(words)}"), evidence)
-            for rule, words in by_rule.items()
+        findings = [
+            Finding.of(rule, plan, clean(f"{source}, {'; '.join(description)}"), evidence)
+            for rule, description in by_rule.items()
         ]
         if self.doubts:
-            found.append(Finding.of(rules.NOT_COMPARED, plan, clean(f"in {where}, {'; '.join(self.doubts)}")))
-        return found
+            findings.append(
+                Finding.of(rules.NOT_COMPARED, plan, clean(f"in {where}, {'; '.join(self.doubts)}"))
+            )
+        return findings
 
 
 def are(count: int, noun: str) -> str:
-    """``1 file is``, ``2 files are``."""
+    """Format a count with its verb: ``1 file is``, ``2 files are``."""
     return f"{counted(count, noun)} {'is' if count == 1 else 'are'}"

@@ -1,6 +1,6 @@
 """Reads the tables of MariaDB, MySQL and PostgreSQL in a read-only session.
 
-Of a row only checksums leave the server, with its serial number and its date. Names travel in hexadecimal.
+Only each row's checksums, serial number and date leave the server. Identifiers are transferred hex-encoded.
 """
 
 from __future__ import annotations
@@ -35,7 +35,11 @@ _DEFERRED = "deferred"
 
 
 class Column(NamedTuple):
-    """is_counted: a counter gives its values. key_position: in the primary index, from 1; 0 if it gives no order."""
+    """A table column.
+
+    is_counted: the column auto-increments. key_position: 1-based position in the primary index; 0 if unusable for
+    ordering.
+    """
 
     name: str
     type: str
@@ -45,24 +49,24 @@ class Column(NamedTuple):
 
 
 class _Selected(NamedTuple):
-    """count: None if the table could not be read. writers: the transaction of each row, by its key."""
+    """The rows read from a table. count: None if unreadable. writers: each row's transaction ID, by key."""
 
     rows: dict[str, Row]
     count: int | None
     writers: dict[str, int]
 
 
-def _text(hexadecimal: str) -> str:
+def _decode_hex(hexadecimal: str) -> str:
     return bytes.fromhex(hexadecimal).decode(errors="replace")
 
 
-def _number(word: str) -> int | None:
+def _parse_int(word: str) -> int | None:
     return int(word) if word.removeprefix("-").isdigit() else None
 
 
 @dataclass(frozen=True)
 class Server(ABC):
-    """The server of one container. whose: it in messages."""
+    """The database server in a container. whose: the name to use in messages."""
 
     shell: Shell = field(repr=False)
     whose: str
@@ -72,8 +76,8 @@ class Server(ABC):
     _COLUMNS: ClassVar[str]
     _INDEX_HINT: ClassVar[str] = ""
 
-    def _ask(self, database: str, statements: str, *, may_fail: bool = False) -> list[list[str]]:
-        done = sessions.run_limited(
+    def _query(self, database: str, statements: str, *, may_fail: bool = False) -> list[list[str]]:
+        process = sessions.run_limited(
             self.shell,
             self.engine,
             database,
@@ -81,47 +85,55 @@ class Server(ABC):
             f"{statements};\nselect 'end';\n",
             may_fail=may_fail,
         )
-        if done.returncode == NO_PROGRAM:
+        if process.returncode == NO_PROGRAM:
             raise CannotDrill(f"the image of {self.whose} has no client for its database")
-        lines = done.stdout.splitlines()
+        lines = process.stdout.splitlines()
         if lines[-1:] != ["end"]:
             raise CannotObserve(
-                "the tables", self.whose, first_line(done.stderr) or "the answer is cut short"
+                "the tables", self.whose, first_line(process.stderr) or "the response is truncated"
             )
         return [line.split("\t") for line in lines[:-1]]
 
     def databases(self) -> list[str]:
-        """Return those of its users. Raises CannotDrill without a client, and CannotObserve; so do the others."""
-        return sorted(_text(name) for (name,) in self._ask("", self._DATABASES))
+        """List the user databases. Like all queries, raises CannotObserve, or CannotDrill if there is no client."""
+        return sorted(_decode_hex(name) for (name,) in self._query("", self._DATABASES))
 
     def columns(self, database: str) -> dict[str, list[Column]]:
-        """Return those of each table."""
-        found = defaultdict[str, list[Column]](list)
-        for table, name, kind, is_key, is_counted, position in self._ask(database, self._COLUMNS):
-            found[_text(table)].append(
-                Column(_text(name), _text(kind), is_key == "1", is_counted == "1", _number(position) or 0)
+        """Return the columns of each table."""
+        by_table = defaultdict[str, list[Column]](list)
+        for table, name, kind, is_key, is_counted, position in self._query(database, self._COLUMNS):
+            by_table[_decode_hex(table)].append(
+                Column(
+                    _decode_hex(name),
+                    _decode_hex(kind),
+                    is_key == "1",
+                    is_counted == "1",
+                    _parse_int(position) or 0,
+                )
             )
-        return found
+        return by_table
 
     def tables(self, database: str, start: float, excepted: Sequence[str] = ()) -> dict[str, Table]:
-        """Return the tables; of the excepted ones nothing is read. start: of the backup, in seconds."""
+        """Read the tables, skipping the rows of excepted ones. start: the backup's start as a Unix timestamp."""
         columns = self.columns(database)
         lines = self._read_rows(
             database, {name: columns[name] for name in columns if not tables.fits(name, excepted)}
         )
-        selected = {name: _selected(lines.get(name, ())) for name in columns}
-        found = {
+        selected = {name: _parse_rows(lines.get(name, ())) for name in columns}
+        by_table = {
             name: Table(
-                tuple(f"{column.name} {column.type}" for column in own),
-                tuple(column.name for column in own if column.is_key),
+                tuple(f"{column.name} {column.type}" for column in table_columns),
+                tuple(column.name for column in table_columns if column.is_key),
                 selected[name].rows,
                 selected[name].count,
-                is_sample=(selected[name].count or 0) > MOST_ROWS and not _list_index_columns(own),
+                is_sample=(selected[name].count or 0) > MOST_ROWS and not _list_index_columns(table_columns),
             )
-            for name, own in columns.items()
+            for name, table_columns in columns.items()
         }
-        # After the rows, so that it covers what has changed while they were read.
-        return self._with_ages(database, found, {name: own.writers for name, own in selected.items()}, start)
+        # Read modification times last, so that they include changes made while the rows were read.
+        return self._with_ages(
+            database, by_table, {name: selection.writers for name, selection in selected.items()}, start
+        )
 
     def _read_rows(
         self, database: str, columns: Mapping[str, Sequence[Column]]
@@ -134,11 +146,11 @@ class Server(ABC):
                 self._select(number, name, columns[name]) for number, name in enumerate(pending)
             )
             deferred: list[str] = []
-            for number, *words in self._ask(database, selects, may_fail=True):
-                if words[1] == _DEFERRED:
+            for number, *fields in self._query(database, selects, may_fail=True):
+                if fields[1] == _DEFERRED:
                     deferred.append(pending[int(number)])
                 else:
-                    lines[pending[int(number)]].append(words)
+                    lines[pending[int(number)]].append(fields)
             pending = deferred
         return lines
 
@@ -153,7 +165,7 @@ class Server(ABC):
             next((self._as_text(column) for column in columns if column.name == dated), "''"),
             self._writer(),
         )
-        index_columns = ", ".join(f"t.{self._quoted(name)}" for name in _list_index_columns(columns))
+        index_columns = ", ".join(f"t.{self._quote_name(name)}" for name in _list_index_columns(columns))
         hint, order = (self._INDEX_HINT, f"order by {index_columns}") if index_columns else ("", "")
         source = self._source(table)
         # Every batch reads at least its first table.
@@ -169,7 +181,7 @@ class Server(ABC):
         return "''"
 
     @abstractmethod
-    def _quoted(self, name: str) -> str: ...
+    def _quote_name(self, name: str) -> str: ...
     @abstractmethod
     def _source(self, table: str) -> str: ...
     @abstractmethod
@@ -178,9 +190,13 @@ class Server(ABC):
     def _as_text(self, column: Column) -> str: ...
     @abstractmethod
     def _with_ages(
-        self, database: str, found: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
+        self,
+        database: str,
+        by_table: dict[str, Table],
+        writers: Mapping[str, Mapping[str, int]],
+        start: float,
     ) -> dict[str, Table]:
-        """Add the counters, and what the engine knows to be older than the start."""
+        """Add auto-increment counters, and mark the data that the engine knows to predate the backup."""
 
 
 def _list_index_columns(columns: Sequence[Column]) -> list[str]:
@@ -189,9 +205,9 @@ def _list_index_columns(columns: Sequence[Column]) -> list[str]:
     return [names[position] for position in itertools.takewhile(names.__contains__, itertools.count(1))]
 
 
-def _selected(lines: Sequence[Sequence[str]]) -> _Selected:
+def _parse_rows(lines: Sequence[Sequence[str]]) -> _Selected:
     rows = {
-        key: Row(content, _number(number), tables.date_of(date))
+        key: Row(content, _parse_int(number), tables.date_of(date))
         for key, content, number, date, _ in lines
         if key
     }
@@ -200,7 +216,7 @@ def _selected(lines: Sequence[Sequence[str]]) -> _Selected:
 
 
 class MariaDB(Server):
-    """Also MySQL, which otherwise keeps the times of its tables for a day."""
+    """Reads MariaDB and MySQL. The session disables MySQL's one-day cache of table timestamps."""
 
     engine = "mariadb"
     _INDEX_HINT = "force index (primary)"
@@ -228,40 +244,46 @@ select hex(table_name), auto_increment - 1, unix_timestamp(create_time), unix_ti
   engine = 'InnoDB' and create_options not like '%partitioned%'
 from information_schema.tables where table_schema = database()"""
 
-    def _quoted(self, name: str) -> str:
+    def _quote_name(self, name: str) -> str:
         return "`" + name.replace("`", "``") + "`"
 
     def _source(self, table: str) -> str:
-        return self._quoted(table)
+        return self._quote_name(table)
 
     def _checksum(self, columns: Sequence[Column]) -> str:
-        each = (f"ifnull(sha1(cast(t.{self._quoted(column.name)} as binary)), '')" for column in columns)
-        return f"left(sha1(concat_ws(',', {', '.join(each)})), 16)"
+        expressions = (
+            f"ifnull(sha1(cast(t.{self._quote_name(column.name)} as binary)), '')" for column in columns
+        )
+        return f"left(sha1(concat_ws(',', {', '.join(expressions)})), 16)"
 
     def _as_text(self, column: Column) -> str:
-        name = f"t.{self._quoted(column.name)}"
+        name = f"t.{self._quote_name(column.name)}"
         value = f"unix_timestamp({name})" if column.type == "timestamp" else name
         return f"left(cast({value} as char), 40)"
 
     def _with_ages(
-        self, database: str, found: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
+        self,
+        database: str,
+        by_table: dict[str, Table],
+        writers: Mapping[str, Mapping[str, int]],
+        start: float,
     ) -> dict[str, Table]:
         del writers
-        (_, uptime), (now, keeps_all), *ages = self._ask(database, self._AGES)
+        (_, uptime), (now, keeps_all), *ages = self._query(database, self._AGES)
         remembers = keeps_all == "1" and int(now) - int(uptime) < start
         for name, counter, created, updated, is_innodb in ages:
-            if table := found.get(_text(name)):
-                existed, changed = (_number(created) or start) < start, _number(updated)
+            if table := by_table.get(_decode_hex(name)):
+                existed, changed = (_parse_int(created) or start) < start, _parse_int(updated)
                 is_known = existed and is_innodb == "1" and (changed is not None or remembers)
-                found[_text(name)] = replace(
+                by_table[_decode_hex(name)] = replace(
                     table,
-                    counter=_number(counter) or 0,
+                    counter=_parse_int(counter) or 0,
                     existed=existed,
                     # MariaDB notes when the transaction began (trx_t::commit_tables).
                     is_unchanged=is_known and (changed or 0) < start - LONG_TRANSACTION_SECONDS,
                     seems_unchanged=is_known and (changed or 0) < start,
                 )
-        return found
+        return by_table
 
 
 _TABLE = "encode(convert_to(n.nspname || '.' || c.relname, 'UTF8'), 'hex')"
@@ -269,11 +291,11 @@ _OWN_TABLES = """
 from pg_class c join pg_namespace n on n.oid = c.relnamespace {}
 where c.relkind = 'r' and c.relpersistence <> 't' and n.nspname not in ('pg_catalog', 'information_schema')
   and not exists (select from pg_depend where classid = c.tableoid and objid = c.oid and deptype = 'e')"""
-"""An extension fills its own tables."""
+"""Selects user tables. Extension tables are skipped because the extension populates them."""
 
 
 class PostgreSQL(Server):
-    """Each row has the number of the transaction that wrote it, and these grow with time."""
+    """Reads PostgreSQL, and dates rows by their transaction IDs (`xmin`), which increase over time."""
 
     engine = "postgresql"
     _SESSION = """
@@ -307,31 +329,33 @@ select 'file', {
     }, extract(epoch from (pg_stat_file(pg_relation_filepath(c.oid), true)).modification)::bigint
 {_OWN_TABLES.format("")} and c.relpersistence = 'p' and pg_relation_size(c.oid) < 2^30"""
 
-    def _quoted(self, name: str) -> str:
+    def _quote_name(self, name: str) -> str:
         return '"' + name.replace('"', '""') + '"'
 
     def _source(self, table: str) -> str:
-        return "only " + ".".join(map(self._quoted, table.split(".", 1)))
+        return "only " + ".".join(map(self._quote_name, table.split(".", 1)))
 
     def _checksum(self, columns: Sequence[Column]) -> str:
-        return (
-            f"left(md5(row({', '.join(f't.{self._quoted(column.name)}' for column in columns)})::text), 16)"
-        )
+        return f"left(md5(row({', '.join(f't.{self._quote_name(column.name)}' for column in columns)})::text), 16)"
 
     def _as_text(self, column: Column) -> str:
-        return f"left(regexp_replace(t.{self._quoted(column.name)}::text, '[^ -~]', '', 'g'), 40)"
+        return f"left(regexp_replace(t.{self._quote_name(column.name)}::text, '[^ -~]', '', 'g'), 40)"
 
     def _writer(self) -> str:
         return "t.xmin::text"
 
     def _with_ages(
-        self, database: str, found: dict[str, Table], writers: Mapping[str, Mapping[str, int]], start: float
+        self,
+        database: str,
+        by_table: dict[str, Table],
+        writers: Mapping[str, Mapping[str, int]],
+        start: float,
     ) -> dict[str, Table]:
-        said = defaultdict[str, dict[str, list[str]]](dict)
-        for kind, first, *words in self._ask(database, self._AGES, may_fail=True):
-            said[kind][first if kind == "checkpoint" else _text(first)] = words
-        written = {name: int(seconds) for name, (seconds,) in said["file"].items() if seconds}
-        flushed, horizon = _checkpoint(said["checkpoint"], start)
+        records = defaultdict[str, dict[str, list[str]]](dict)
+        for kind, first, *fields in self._query(database, self._AGES, may_fail=True):
+            records[kind][first if kind == "checkpoint" else _decode_hex(first)] = fields
+        written = {name: int(seconds) for name, (seconds,) in records["file"].items() if seconds}
+        flushed, horizon = _parse_checkpoint(records["checkpoint"], start)
 
         def newest_on_disk(name: str, before: float) -> int:
             """Return the first transaction after those that wrote a table's file before a time."""
@@ -341,29 +365,34 @@ select 'file', {
                 * is_quiet
             )
 
-        horizon = max((horizon, *(newest_on_disk(name, start - LONG_TRANSACTION_SECONDS) for name in found)))
-        for name, table in found.items():
-            if name not in said["table"]:
+        horizon = max(
+            (horizon, *(newest_on_disk(name, start - LONG_TRANSACTION_SECONDS) for name in by_table))
+        )
+        for name, table in by_table.items():
+            if name not in records["table"]:
                 continue
-            position, creator, persistence = said["table"][name]
-            own = max(horizon, newest_on_disk(name, start))
-            found[name] = replace(
+            position, creator, persistence = records["table"][name]
+            table_horizon = max(horizon, newest_on_disk(name, start))
+            by_table[name] = replace(
                 table,
-                rows={key: row._replace(is_old=writers[name][key] < own) for key, row in table.rows.items()},
-                counter=_number(said["counter"].get(name, [""])[0]) or 0,
+                rows={
+                    key: row._replace(is_old=writers[name][key] < table_horizon)
+                    for key, row in table.rows.items()
+                },
+                counter=_parse_int(records["counter"].get(name, [""])[0]) or 0,
                 position=int(position),
-                existed=int(creator) < own,
-                # No copy of the files has the rows of an unlogged table.
+                existed=int(creator) < table_horizon,
+                # A physical backup never contains the rows of an unlogged table.
                 is_excluded=persistence == "u",
             )
-        return found
+        return by_table
 
 
-def _checkpoint(said: Mapping[str, Sequence[str]], start: float) -> tuple[int, int]:
-    """Return the transactions below which all have ended and are on disk: by now, and by the start; 0 if unknown."""
-    for following, (oldest_open, seconds) in said.items():
-        epoch, _, number = following.partition(":")
-        # Later the numbers have begun anew.
+def _parse_checkpoint(records: Mapping[str, Sequence[str]], start: float) -> tuple[int, int]:
+    """Return the transaction IDs below which all are finished and flushed: now, and at backup start; 0 if unknown."""
+    for next_xid, (oldest_open, seconds) in records.items():
+        epoch, _, number = next_xid.partition(":")
+        # In later epochs, transaction IDs have wrapped around.
         if epoch == "0":
             flushed = int(oldest_open) or int(number)
             return flushed, flushed if int(seconds) < start else 0

@@ -1,15 +1,15 @@
-"""Which rows a copy has lost, whatever the engine.
+"""Determines which rows a backup has lost, for any database engine.
 
-Few rows tell their age for certain. A missing one is lost if its engine knows that it is old, or by two of these signs,
-each of which alone has a harmless cause:
+The age of a row is rarely certain. A missing row counts as lost if the engine knows that it predates the backup,
+or if two of these indicators apply. Each indicator alone has a harmless explanation:
 
-* its own date is before the backup; but an import brings old dates
-* the copy had already counted its number; but a transaction may have been open
-* the copy's table is empty; but the first row may be new. With a date this is no second sign: see the import
-* the table's last transaction began before the backup; but it may have ended after it
-* the copy was last written before the backup, and before that date; but an idle database is too
+* the row is dated before the backup (imported rows have old dates)
+* the restored auto-increment counter is past the row's ID (a transaction may have been open)
+* the restored table is empty (the first row may be new); because of imports, an old date does not confirm this
+* the table's last transaction began before the backup (it may have committed afterwards)
+* the copy was last written before both the backup and the row's date (the database may have been idle)
 
-A missing row without any sign of its age is newer than the backup if it refers to a row that is.
+A missing row of unknown age counts as newer than the backup if it references a newer row.
 """
 
 from __future__ import annotations
@@ -26,11 +26,11 @@ from clusterspec.drills.comparison.result import Comparison, Scope
 from clusterspec.text import counted, listed
 
 MOST_ROWS = 50_000
-"""Of each table, by the order of its key."""
+"""Maximum number of rows read per table, in primary key order."""
 MAX_COUNTED_ROWS = 1_000_000
 """A database server stops counting a table here."""
 LONG_TRANSACTION_SECONDS = 3600
-_PASSING = re.compile(r"(?:^|[_.])(?:session|cache|lock|nonce)s?(?:_|$)", re.IGNORECASE)
+_EPHEMERAL_TABLE = re.compile(r"(?:^|[_.])(?:session|cache|lock|nonce)s?(?:_|$)", re.IGNORECASE)
 _DATES = tuple(
     re.compile(rf"(?:date_?|time_?)?(?:{verbs})(?:_?(?:at|on|unix|ts|time|timestamp|date))?", re.IGNORECASE)
     for verbs in ("created?|creation|inserted|added", "updated?|modified")
@@ -41,9 +41,10 @@ _WESTMOST_SECONDS = 12 * 3600
 
 
 class Row(NamedTuple):
-    """content: a checksum. number: its key, if a counter gives that. is_old: the engine knows it to be.
+    """A row's fingerprint.
 
-    parents: the table and the number of each row that it refers to.
+    content: a checksum. number: the auto-increment key, if any. is_old: the engine knows that the row predates the
+    backup. parents: the table and ID of each referenced row.
     """
 
     content: str
@@ -55,19 +56,19 @@ class Row(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """What was read of one.
+    """The schema and row fingerprints of a table.
 
     Attributes:
-        columns: their names and types.
-        key: the columns of its primary key.
-        rows: by a checksum of their key, or else of their content.
-        count: of its rows, on a server at most `MAX_COUNTED_ROWS`; None if it could not be read.
-        counter: the last number that it has given.
-        position: grows with each table that is created.
-        existed: the engine knows that it is older than the backup.
-        is_unchanged: likewise all its rows.
-        seems_unchanged: likewise, unless its last transaction was still open when the backup began.
-        is_excluded: the backup is told to leave out its rows.
+        columns: the column names and types.
+        key: the primary key columns.
+        rows: the rows, indexed by a checksum of their key, or of their content if there is no key.
+        count: the row count, capped at `MAX_COUNTED_ROWS` on a server; None if the table is unreadable.
+        counter: the last auto-increment value.
+        position: increases in the order of table creation.
+        existed: the engine knows that the table predates the backup.
+        is_unchanged: the engine knows that all rows predate the backup.
+        seems_unchanged: all rows predate the backup, unless a transaction was open when the backup began.
+        is_excluded: the backup is configured to exclude the rows.
         is_sample: the rows are an arbitrary subset, because the table is large and no primary index orders it.
 
     """
@@ -87,14 +88,14 @@ class Table:
 
 @dataclass(frozen=True, slots=True)
 class Databases:
-    """The tables of both sides, by their names.
+    """The tables of an original database and its copy, by name.
 
     Attributes:
-        name: in messages.
-        start: of the backup, in seconds.
-        stale_since: when the copy was last written, if that was before and may be wrong; otherwise 0.
-        has_one_writer: a number is never given before a lower one is committed, and a counter is part of the copy.
-        hint: what may explain a loss.
+        name: the name to use in messages.
+        start: the backup's start as a Unix timestamp.
+        stale_since: the copy's last write time if it is suspiciously earlier than the backup; otherwise 0.
+        has_one_writer: IDs are committed in ascending order, and the copy includes the counters.
+        hint: a possible cause of data loss.
 
     """
 
@@ -108,21 +109,25 @@ class Databases:
 
 
 def date_column(columns: Iterable[str]) -> str:
-    """Return the one that tells when a row was created, or else changed; "" if none does."""
+    """Return the column with a row's creation time, or else its modification time; "" if there is neither."""
     names = [*columns]
     return next((name for pattern in _DATES for name in names if pattern.fullmatch(name)), "")
 
 
 def date_of(value: object) -> float | None:
-    """Return the latest time, in seconds, that a value may stand for; None if it is no time."""
+    """Return the latest Unix timestamp that a value could represent; None if it is not a time."""
     try:
         number = float(str(value))
     except ValueError:
         try:
-            read = datetime.fromisoformat(str(value))
+            parsed_time = datetime.fromisoformat(str(value))
         except ValueError:
             return None
-        number = read.timestamp() if read.tzinfo else read.replace(tzinfo=UTC).timestamp() + _WESTMOST_SECONDS
+        number = (
+            parsed_time.timestamp()
+            if parsed_time.tzinfo
+            else parsed_time.replace(tzinfo=UTC).timestamp() + _WESTMOST_SECONDS
+        )
     scaled = (number / per_second for per_second in (1, 10**3, 10**6, 10**9))
     return next((seconds for seconds in scaled if _FIRST_DATE < seconds < _LAST_DATE), None)
 
@@ -137,7 +142,7 @@ def fits(table: str, patterns: Iterable[str]) -> bool:
 
 @dataclass(slots=True)
 class _Verdict:
-    """What has become of the rows of one table. is_lost: the table itself."""
+    """A table's row counts by outcome. is_lost: the whole table is missing."""
 
     same: int = 0
     later: int = 0
@@ -147,55 +152,61 @@ class _Verdict:
     is_lost: bool = False
 
 
-def compare(both: Databases, scope: Scope, result: Comparison) -> None:
+def compare(databases: Databases, scope: Scope, result: Comparison) -> None:
     """Add one database to a result."""
-    said: dict[str, list[str]] = {}
-    for name, table in sorted(both.original.items(), key=lambda named: (-(named[1].count or 0), named[0])):
-        copied = both.copy.get(name)
+    names_by_kind: dict[str, list[str]] = {}
+    for name, table in sorted(
+        databases.original.items(), key=lambda named: (-(named[1].count or 0), named[0])
+    ):
+        copied = databases.copy.get(name)
         if fits(name, scope.excepted):
-            said.setdefault("excepted", []).append(name)
+            names_by_kind.setdefault("excepted", []).append(name)
             continue
         if (copied and not _are_comparable(table, copied)) or table.count is None:
-            said.setdefault("unread", []).append(name)
+            names_by_kind.setdefault("unread", []).append(name)
             continue
-        verdict = _of_rows(both, table, copied) if copied else _of_absent(both, table)
+        verdict = (
+            _compare_rows(databases, table, copied) if copied else _classify_missing_table(databases, table)
+        )
         if table.is_sample or (copied and copied.is_sample):
-            said.setdefault("passing" if _PASSING.search(name) else "sampled", []).append(name)
+            names_by_kind.setdefault("passing" if _EPHEMERAL_TABLE.search(name) else "sampled", []).append(
+                name
+            )
         result.same += verdict.same
         result.later += verdict.later
-        for kind, words in _in_words(name, table, verdict, scope):
-            said.setdefault(kind, []).append(words)
-    for kind, names in said.items():
-        words = f"{both.name} {_WORDS[kind]} {listed([*dict.fromkeys(names)], 8)}"
+        for kind, description in _describe_verdict(name, table, verdict, scope):
+            names_by_kind.setdefault(kind, []).append(description)
+    for kind, names in names_by_kind.items():
+        description = f"{databases.name} {_DESCRIPTIONS[kind]} {listed([*dict.fromkeys(names)], 8)}"
         if kind in {"lost", "different"}:
-            result.losses.append((rules.BACKUP_LACKS_ROWS, words))
+            result.losses.append((rules.BACKUP_LACKS_ROWS, description))
         else:
-            (result.notes if kind in {"excepted", "passing", "cut"} else result.doubts).append(words)
-    if both.hint and said.keys() & {"lost", "different"}:
-        result.losses.append((rules.BACKUP_LACKS_ROWS, both.hint))
+            (result.notes if kind in {"excepted", "passing", "cut"} else result.doubts).append(description)
+    if databases.hint and names_by_kind.keys() & {"lost", "different"}:
+        result.losses.append((rules.BACKUP_LACKS_ROWS, databases.hint))
 
 
-_WORDS = {
-    "lost": "lacks what the original already had:",
-    "different": "has other values than the original already had in",
+_DESCRIPTIONS = {
+    "lost": "lacks data that predates the backup:",
+    "different": "differs from data that predates the backup in",
     "undecided": "has missing or different rows that may be newer than the backup:",
-    "excluded": "lacks what the backup is told to exclude:",
+    "excluded": "lacks data that the backup is configured to exclude:",
     "unread": "is not compared in tables that cannot be read within the query limits, or have another key now:",
     "sampled": f"is not fully compared in tables with more than {MOST_ROWS:,} rows and no usable primary key:",
-    "excepted": "is not compared in the excepted",
+    "excepted": "is not compared in the excepted tables",
     "passing": "is not compared in the caches, locks and sessions",
     "cut": f"is compared in only the first {MOST_ROWS:,} rows of",
 }
 
 
-def _in_words(name: str, table: Table, verdict: _Verdict, scope: Scope) -> Iterable[tuple[str, str]]:
+def _describe_verdict(name: str, table: Table, verdict: _Verdict, scope: Scope) -> Iterable[tuple[str, str]]:
     total = table.count or 0
     row_count = f"{'at least ' if total == MAX_COUNTED_ROWS else ''}{counted(total, 'row')}"
     if total > len(table.rows) >= MOST_ROWS and not table.is_sample:
         yield "cut", name
     if not (verdict.is_lost or verdict.lost or verdict.different or verdict.undecided):
         return
-    if _PASSING.search(name):
+    if _EPHEMERAL_TABLE.search(name):
         yield "passing", name
     elif table.is_excluded and not scope.is_strict:
         yield "excluded", name
@@ -219,34 +230,42 @@ def _is_dated_before(row: Row, seconds: float) -> bool:
     return row.date is not None and row.date < seconds
 
 
-def _is_stale(both: Databases, missing: Sequence[Row]) -> bool:
-    """A date from before the copy was written shows that this table's dates are not those of its inserts."""
-    before = both.stale_since - LONG_TRANSACTION_SECONDS
-    return bool(both.stale_since) and not any(_is_dated_before(row, before) for row in missing)
+def _is_stale(databases: Databases, missing: Sequence[Row]) -> bool:
+    """Whether a stale copy explains the missing rows. Dates before its last write cannot be insertion times."""
+    before = databases.stale_since - LONG_TRANSACTION_SECONDS
+    return bool(databases.stale_since) and not any(_is_dated_before(row, before) for row in missing)
 
 
-def _of_absent(both: Databases, table: Table) -> _Verdict:
+def _classify_missing_table(databases: Databases, table: Table) -> _Verdict:
     rows, total = [*table.rows.values()], table.count or 0
-    if any(other.columns == table.columns for name, other in both.copy.items() if name not in both.original):
+    if any(
+        other.columns == table.columns
+        for name, other in databases.copy.items()
+        if name not in databases.original
+    ):
         return _Verdict(later=total)  # it was renamed
-    is_dated = any(_is_dated_before(row, both.start) for row in rows)
+    is_dated = any(_is_dated_before(row, databases.start) for row in rows)
     has_successor = any(
-        other.position > table.position and name in both.copy and both.copy[name].columns == other.columns
-        for name, other in both.original.items()
+        other.position > table.position
+        and name in databases.copy
+        and databases.copy[name].columns == other.columns
+        for name, other in databases.original.items()
     )
-    if table.existed or (is_dated and (has_successor or not both.copy or _is_stale(both, rows))):
+    if table.existed or (is_dated and (has_successor or not databases.copy or _is_stale(databases, rows))):
         return _Verdict(is_lost=True)
-    later = sum(row.date is not None and row.date >= both.start for row in rows)
+    later = sum(row.date is not None and row.date >= databases.start for row in rows)
     return _Verdict(later=later, undecided=len(rows) - later)
 
 
-def _of_rows(both: Databases, table: Table, copied: Table) -> _Verdict:
-    verdict, highest = _Verdict(), _highest(copied)
-    is_cut = (copied.count or 0) > len(copied.rows) >= MOST_ROWS
+def _compare_rows(databases: Databases, table: Table, copied: Table) -> _Verdict:
+    verdict, highest = _Verdict(), _get_highest_id(copied)
+    is_truncated = (copied.count or 0) > len(copied.rows) >= MOST_ROWS
     missing: list[Row] = []
     for key, row in table.rows.items():
         if (other := copied.rows.get(key)) is None:
-            if not copied.is_sample and (not is_cut or (row.number is not None and row.number < highest)):
+            if not copied.is_sample and (
+                not is_truncated or (row.number is not None and row.number < highest)
+            ):
                 missing.append(row)
         elif other.content == row.content or table.columns != copied.columns:
             verdict.same += 1
@@ -256,32 +275,34 @@ def _of_rows(both: Databases, table: Table, copied: Table) -> _Verdict:
             verdict.undecided += 1
         else:
             verdict.later += 1
-    _judge_missing(both, table, copied, missing, verdict)
+    _classify_missing_rows(databases, table, copied, missing, verdict)
     if table.is_unchanged:
         verdict.lost = max(verdict.lost, (table.count or 0) - (copied.count or 0))
     return verdict
 
 
-def _highest(table: Table) -> int:
+def _get_highest_id(table: Table) -> int:
     return max((row.number or 0 for row in table.rows.values()), default=0)
 
 
-def _judge_missing(
-    both: Databases, table: Table, copied: Table, missing: Sequence[Row], verdict: _Verdict
+def _classify_missing_rows(
+    databases: Databases, table: Table, copied: Table, missing: Sequence[Row], verdict: _Verdict
 ) -> None:
-    if table.counter < copied.counter:  # it has begun anew, as after TRUNCATE
+    if table.counter < copied.counter:  # the counter was reset, as after TRUNCATE
         missing = [row._replace(number=None) for row in missing]
-    highest = _highest(copied)
-    is_stale, counter = _is_stale(both, missing), max(copied.counter, highest)
+    highest = _get_highest_id(copied)
+    is_stale, counter = _is_stale(databases, missing), max(copied.counter, highest)
     # A server's dump reads its counters after its rows, while further rows are added.
     committed, settled = (
-        (counter, both.start) if both.has_one_writer else (highest, both.start - LONG_TRANSACTION_SECONDS)
+        (counter, databases.start)
+        if databases.has_one_writer
+        else (highest, databases.start - LONG_TRANSACTION_SECONDS)
     )
     # A dump of the schema has no counters.
-    has_counted = counter > 0 or both.has_one_writer
+    has_counted = counter > 0 or databases.has_one_writer
     undecided: list[Row] = []
     for row in missing:
-        is_dated, number = _is_dated_before(row, both.start), row.number
+        is_dated, number = _is_dated_before(row, databases.start), row.number
         if row.is_old or table.is_unchanged:
             verdict.lost += 1
         elif row.date is not None and not is_dated:
@@ -297,24 +318,24 @@ def _judge_missing(
             number is not None
             and number > counter
             and has_counted
-            and not (is_dated or both.stale_since or table.seems_unchanged)
+            and not (is_dated or databases.stale_since or table.seems_unchanged)
         ):
             verdict.later += 1
         else:
             undecided.append(row)
-    newer = _count_children_of_new_rows(both, undecided)
+    newer = _count_children_of_new_rows(databases, undecided)
     verdict.later += newer
     verdict.undecided += len(undecided) - newer
 
 
-def _count_children_of_new_rows(both: Databases, rows: Sequence[Row]) -> int:
+def _count_children_of_new_rows(databases: Databases, rows: Sequence[Row]) -> int:
     """Count the undated rows with a parent that is newer than the backup by both its number and its date."""
     new_parents = {
         (name, parent.number)
         for name in {name for row in rows for name, _ in row.parents}
-        & both.original.keys()
-        & both.copy.keys()
-        for parent in both.original[name].rows.values()
-        if (parent.number or 0) > both.copy[name].counter and (parent.date or 0) >= both.start
+        & databases.original.keys()
+        & databases.copy.keys()
+        for parent in databases.original[name].rows.values()
+        if (parent.number or 0) > databases.copy[name].counter and (parent.date or 0) >= databases.start
     }
     return sum(row.date is None and not new_parents.isdisjoint(row.parents) for row in rows)
