@@ -1,6 +1,6 @@
-"""What the sentences of `features/` mean: one module a feature, and one or two lines over a probe a sentence.
+"""Step definitions for `features/`: one module per feature, in which each step is a short call to a probe.
 
-PYTEST_DONT_REWRITE: it has no assertion, and the catalogue of rules may import it before pytest runs.
+PYTEST_DONT_REWRITE: this module has no assertions, and the rule catalogue may import it before pytest runs.
 """
 
 from clusterspec.compat import imports

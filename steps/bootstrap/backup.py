@@ -69,7 +69,7 @@ def _ended(api: Api, namespace: str, name: str, eventually: Wait) -> backups.Job
         return eventually(
             lambda: backups.job(api, namespace, name),
             lambda job: bool(job.succeeded or job.over),
-            expected="the Job of the backup has ended",
+            expected="the backup Job has finished",
             timeouts="snapshot_taken",
         )
 

@@ -24,6 +24,7 @@ from clusterspec.steps.bootstrap.rules import (
     TEST_OBJECT_NOT_CREATED,
 )
 from clusterspec.steps.vocabulary import sealed
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.persistent_auth import Layer00, has_layer_00
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
@@ -37,7 +38,7 @@ NAMESPACE = "default"
 
 @dataclass(frozen=True, slots=True)
 class OldCluster:
-    """The cluster before the destroy. opened: the Secret of each SealedSecret, by its name."""
+    """The cluster's state before it is destroyed. `opened` maps each SealedSecret to its decrypted Secret."""
 
     identity: str
     config_map: str
@@ -54,7 +55,7 @@ class OldCluster:
 def built_again(provider: Provider) -> Iterator[None]:
     """Bootstrap the platform for the next scenario, whatever the result of this one.
 
-    The provider of an owner's cluster refuses to run the procedure a second time, and says how to go on.
+    The provider of a user's own cluster refuses to run the procedure twice, and explains how to continue.
     """
     yield
     if not provider.generation():
@@ -129,9 +130,9 @@ def another_cluster(rebuilt: Api, before: OldCluster, record: Recorder) -> None:
         Ref("ConfigMap", NAMESPACE, "kube-root-ca.crt"),
         "Read the log of the controller manager, which creates it.",
     ):
-        assert names != []
+        assert (names != []), (f"the new cluster has no ConfigMaps in the {NAMESPACE} namespace")
     with blaming(DESTROY_INCOMPLETE, CLUSTER):
-        assert (identity == before.identity, before.config_map in names) == (False, False)
+        assert ((identity == before.identity, before.config_map in names) == (False, False)), (f"the old cluster was not replaced: its ID was {before.identity} and is now {identity}, and the ConfigMaps are {format_value(names)}; expected a new ID and no {before.config_map}")
 
 
 def _config_maps(api: Api) -> list[str]:
@@ -149,7 +150,7 @@ def sealed_secrets_open(rebuilt: Api, before: OldCluster, eventually: Wait, inve
         SEALED_SECRET_NOT_OPENED,
         first_named("SealedSecret", (name for name, secret in before.opened.items() if secret is None)),
     ):
-        assert None not in before.opened.values(), before.opened
+        assert (None not in before.opened.values()), (f"a SealedSecret had no Secret in the old cluster: {format_value(before.opened)}")
     with blaming_last(
         SEALED_SECRET_NOT_OPENED, lambda now: first_differing("SealedSecret", now, before.opened)
     ):

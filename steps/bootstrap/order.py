@@ -16,6 +16,7 @@ from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.workloads import restarts
 from clusterspec.steps.bootstrap.rules import START_NOT_CLEAN, UNIT_OUT_OF_ORDER
 from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS, WORKLOAD_INCOMPLETE
 from clusterspec.steps.vocabulary.services import NamespacesOf
@@ -34,14 +35,14 @@ def needs_came_first(bootstrap: Bootstrap, record: Recorder) -> None:
     with blaming(UNIT_OUT_OF_ORDER, BOOTSTRAP):
         assert pairs, "no unit of the plan needs another one"
     with blaming(UNIT_OUT_OF_ORDER, _unit(early := _too_early(bootstrap, pairs, record))):
-        assert early == []
+        assert early == [], _describe_early_starts(early)
 
 
 @then(parsers.parse("these units started in order: {units}"))
 def started_in_order(bootstrap: Bootstrap, record: Recorder, units: str) -> None:
     early = _too_early(bootstrap, list(pairwise(units.split(", "))), record)
     with blaming(UNIT_OUT_OF_ORDER, _unit(early)):
-        assert early == []
+        assert early == [], _describe_early_starts(early)
 
 
 @then(parsers.parse("the unit of every application with single sign-on started after {earlier}"))
@@ -52,11 +53,11 @@ def applications_started_after(
         "the units of applications", [unit for unit, needs in bootstrap.needs.items() if earlier in needs]
     )
     with blaming(UNIT_OUT_OF_ORDER, Ref("Unit", "", earlier)):
-        assert len(units) == len(inventory.relying_parties), f"{units} are not those of the relying parties"
+        assert (len(units) == len(inventory.relying_parties)), (f"the units that depend on {earlier} are {format_value(units)}; expected one for each of the {len(inventory.relying_parties)} relying parties")
     with blaming(
         UNIT_OUT_OF_ORDER, _unit(early := _too_early(bootstrap, [(earlier, unit) for unit in units], record))
     ):
-        assert early == []
+        assert early == [], _describe_early_starts(early)
 
 
 def _too_early(bootstrap: Bootstrap, pairs: list[tuple[str, str]], record: Recorder) -> list[tuple[str, str]]:
@@ -67,6 +68,9 @@ def _too_early(bootstrap: Bootstrap, pairs: list[tuple[str, str]], record: Recor
     }
     return [pair for pair, seconds in record("seconds between", waited).items() if seconds < -TICK]
 
+
+def _describe_early_starts(early: list[tuple[str, str]]) -> str:
+    return "; ".join(f"unit {unit} did not start after {dependency} was ready" for dependency, unit in early)
 
 def _unit(early: list[tuple[str, str]]) -> Ref:
     return next((Ref("Unit", "", unit) for _, unit in early), BOOTSTRAP)
@@ -85,11 +89,11 @@ def nothing_was_missing(api: Api, inventory: Planned, namespaces_of: NamespacesO
         "what pods lacked", {namespace: restarts.waited_for(api, namespace) for namespace in namespaces}
     )
     with blaming(START_NOT_CLEAN, first_named("Namespace", (name for name in waited if waited[name]))):
-        assert waited == dict.fromkeys(namespaces, ())
+        assert (waited == dict.fromkeys(namespaces, ())), (describe_mismatch("pods waited for a Secret or ConfigMap, by namespace", waited, dict.fromkeys(namespaces, ())))
 
 
 def _with_pods(api: Api, namespaces: set[str]) -> list[str]:
-    """The witness: a pod that was never created lacks nothing."""
+    """Return the namespaces, and fail if one has no pods: an empty namespace would pass the check trivially."""
     empty = namespaces - {pod.namespace for pod in kubernetes.pods(api)}
     with blaming(WORKLOAD_INCOMPLETE, first_named("Namespace", sorted(empty))):
         assert not empty, f"no pod has started in {', '.join(sorted(empty))}"
@@ -107,16 +111,16 @@ def no_container_restarted(api: Api, record: Recorder) -> None:
             "Pod", (f"{container.namespace}/{container.pod}" for container in found if container.restarts)
         ),
     ):
-        assert [str(container) for container in found if container.restarts] == []
+        assert ((restarted := [str(container) for container in found if container.restarts]) == []), (f"containers have restarted: {format_value(restarted)}")
 
 
 @then("no pod has failed or had a BackOff event")
 def no_pod_failed(api: Api, bootstrap: Bootstrap, record: Recorder) -> None:
     begun = datetime.fromtimestamp(min(phase.started for phase in bootstrap.phases), UTC)
     with blaming(START_NOT_CLEAN, BOOTSTRAP):
-        assert record("BackOff events since the bootstrap began", restarts.backed_off(api, begun)) == ()
+        assert ((events := record("BackOff events since the bootstrap began", restarts.backed_off(api, begun))) == ()), (f"pods had BackOff events during the bootstrap: {format_value(events)}")
     with blaming(START_NOT_CLEAN, first("Pod", failed := _failed(api, record))):
-        assert [str(pod) for pod in failed] == []
+        assert ([str(pod) for pod in failed] == []), (f"pods have failed: {format_value(failed)}")
 
 
 def _failed(api: Api, record: Recorder) -> list[Pod]:

@@ -16,6 +16,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn
 from clusterspec.probes.oidc.walk import Walker, host_of
 from clusterspec.steps.bootstrap.rules import DATA_NOT_REBUILT
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, IdentityData, Pushed
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, SignIn
@@ -38,9 +39,10 @@ def user_is_unknown(
     identity_data: IdentityData, gitea_data: GiteaData, pushed: Pushed, inventory: Planned, record: Recorder
 ) -> None:
     with blaming(DATA_NOT_REBUILT, _provider(inventory)):
-        assert record("the user's subject before the restore", identity_data.subject(pushed.username)) is None
+        subject = (record("the user's subject before the restore", identity_data.subject(pushed.username)))
+        assert (subject is None), (f"the identity provider already has user {pushed.username} before the restore, with subject {format_value(subject)}")
     with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(pushed.url))):
-        assert not record("the new Gitea has the user's account", gitea_data.has_account(pushed.username))
+        assert (not record("the new Gitea has the user's account", gitea_data.has_account(pushed.username))), (f"Gitea already has the account {pushed.username} before the restore")
 
 
 def _provider(inventory: Planned) -> Ref:
@@ -76,7 +78,7 @@ def user_is_back(
 ) -> None:
     person, before = identity_data.backed_up()
     with blaming(DATA_NOT_REBUILT, _provider(inventory)):
-        assert record("the user's subject", identity_data.subject(person.username)) == before
+        assert ((subject := record("the user's subject", identity_data.subject(person.username))) == before), (f"the restored user's OIDC subject is {format_value(subject)}; expected {format_value(before)}")
     with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(gitea_data.backed_up().url))):
         eventually(
             lambda: gitea_data.has_account(person.username),
@@ -107,11 +109,12 @@ def user_signs_in(
 ) -> Walker:
     attempt = sign_in(relying_party("Gitea"), identity_data.backed_up()[0])
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
-        assert record("the login to Gitea", attempt.returns()) == SignedIn(pushed.username)
+        assert ((outcome := record("the login to Gitea", attempt.returns())) == SignedIn(pushed.username)), (f"the login to Gitea ended with: {format_value(outcome)}; expected: {format_value(SignedIn(pushed.username))}")
     return attempt.visitor
 
 
 @then("the user's clone of the private repository has the same commit")
 def clone_has_same_commit(gitea_data: GiteaData, visitor: Walker, pushed: Pushed, record: Recorder) -> None:
     with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(pushed.url))):
-        assert record("the cloned commit", gitea_data.clone(visitor, pushed.url)) == pushed.commit
+        commit = (record("the cloned commit", gitea_data.clone(visitor, pushed.url)))
+        assert (commit == pushed.commit), (f"the restored repository is at commit {format_value(commit)}; expected {format_value(pushed.commit)}")

@@ -1,4 +1,4 @@
-"""The ways in which the scenarios about bootstrap, destroy and rebuild fail."""
+"""Rules reported by the bootstrap, destroy and rebuild steps."""
 
 from __future__ import annotations
 
@@ -6,13 +6,12 @@ from clusterspec.findings.rule import Rule
 
 UNIT_NOT_READY = Rule(
     "UnitNotReady",
-    summary="A unit of a bootstrap has failed, ran twice, never ran or was not planned.",
-    remediation="Read the log of that unit in the bootstrap, and mend the first one that failed.",
+    summary="A bootstrap unit failed, ran twice, never ran, or is not in the plan.",
+    remediation="Read the unit's bootstrap log, and fix the first unit that failed.",
 )
 UNIT_OUT_OF_ORDER = Rule(
     "UnitOutOfOrder",
-    summary="A unit or a layer of a bootstrap started before one that it needs was ready, or the plan lacks "
-    "that dependency.",
+    summary="A bootstrap unit or layer started before its dependency was ready, or the plan lacks that dependency.",
     remediation="Compare the dependencies of the units with the times in the report, and declare the one that is "
     "missing.",
 )
@@ -25,10 +24,8 @@ BOOTSTRAP_TOO_SLOW = Rule(
 )
 START_NOT_CLEAN = Rule(
     "StartNotClean",
-    summary="During a bootstrap a pod failed, restarted or lacked a Secret or ConfigMap, or a service of a node"
-    " died.",
-    remediation="Read its earlier log and its Events. If it started before something that it needs, declare that "
-    "dependency.",
+    summary="During a bootstrap, a pod failed, restarted or was missing a Secret or ConfigMap, or a node service crashed.",
+    remediation="Read the previous log and the Events of the pod or service. If it started before one of its dependencies, declare that dependency.",
 )
 FLUX_NOT_SETTLED = Rule(
     "FluxNotSettled",
@@ -39,21 +36,21 @@ SECOND_BOOTSTRAP_CHANGES = Rule(
     "SecondBootstrapChanges",
     summary="A second bootstrap creates, changes, replaces or deletes an object, or restarts a service of a "
     "node.",
-    remediation="Find the unit that manages it, and the value that differs from one run to the next.",
+    remediation="Find the unit that manages the object, and look for a value that changes between runs.",
 )
 DESTROY_INCOMPLETE = Rule(
     "DestroyIncomplete",
-    summary="Something of the old cluster, other than layer 00, is left after a destroy.",
-    remediation="Read the log of the destroy, and find out which layer has created what is left.",
+    summary="Resources of the old cluster, other than the persistent layer 00, remain after a destroy.",
+    remediation="Read the destroy log, and find the layer that created the remaining resources.",
 )
 TEST_OBJECT_NOT_CREATED = Rule(
     "TestObjectNotCreated",
     summary="kubectl cannot create an object for a scenario.",
-    remediation="Read kubectl's error in the report, and check the rights of the kubeconfig.",
+    remediation="Read kubectl's error in the report, and check the kubeconfig's RBAC permissions.",
 )
 SEALED_SECRET_NOT_OPENED = Rule(
     "SealedSecretNotOpened",
-    summary="A SealedSecret has no Secret, or after a rebuild one with other values.",
+    summary="A SealedSecret has no Secret, or its Secret has different values after a rebuild.",
     remediation="Read the log of the Sealed Secrets controller, and check that it was given the key pair of layer "
     "00.",
 )

@@ -21,6 +21,7 @@ from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.waiting import SYSTEM
 from clusterspec.steps.bootstrap.rules import SECOND_BOOTSTRAP_CHANGES, UNIT_NOT_READY
 from clusterspec.steps.vocabulary.bootstraps import troubled_unit, troubles
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.persistent_auth import Layer00
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import TEST_OBJECTS_REMAIN
@@ -30,12 +31,12 @@ from clusterspec.steps.wiring import BeingRemoved, Bootstrap, Provider, Services
 scenarios("bootstrap/second_run.feature")
 
 CLOCK = 5.0
-"""Seconds by which two readings of one start time may differ: the init reports whole seconds."""
+"""Tolerance, in seconds, between two readings of a start time. The init system reports whole seconds."""
 
 
 @dataclass(frozen=True, slots=True)
 class Platform:
-    """The platform at one moment. services: by node. seconds: how long it took to read them."""
+    """A snapshot of the platform. `services` is keyed by node, and `seconds` is the time taken to read them."""
 
     objects: Mapping[str, Object]
     services: Mapping[str, tuple[NodeService, ...]]
@@ -60,7 +61,7 @@ def state_of_the_platform(
         eventually(
             being_removed,
             lambda left: not left,
-            expected="what earlier scenarios have created is gone",
+            expected="the objects created by earlier scenarios are deleted",
             timeouts="pod_ready",
         )
     return record("the platform", _platform(api, inventory, services_on, layer_00_before.pair))
@@ -74,7 +75,7 @@ def _platform(api: Api, inventory: Planned, services_on: ServicesOn, pair: Pair 
 
 
 def _of_the_platform(api: Api) -> Mapping[str, Object]:
-    """What a scenario has put into another namespace is collected some time after its own is gone."""
+    """List all objects except test objects, which can outlive their scenario's namespace for a while."""
     return {key: item for key, item in objects.everything(api).items() if RUN not in item.labels}
 
 
@@ -89,7 +90,7 @@ def every_unit_is_ready(bootstrap_runs: Sequence[Bootstrap], record: Recorder) -
     second = bootstrap_runs[-1]
     record("the units", sorted((phase.unit, str(phase.outcome)) for phase in second.phases))
     with blaming(UNIT_NOT_READY, troubled_unit(second)):
-        assert (second.from_nothing, troubles(second)) == (False, [])
+        assert ((second.from_nothing, troubles(second)) == (False, [])), (f"the second bootstrap {'started from scratch' if second.from_nothing else 'failed'}; unit problems: {format_value(troubles(second))}")
 
 
 @then("no object was created, changed, replaced or deleted")
@@ -97,7 +98,7 @@ def no_object_has_changed(before: Platform, api: Api, record: Recorder) -> None:
     after = _of_the_platform(api)
     changes = record("the objects of the cluster", objects.changes(before.objects, after))
     with blaming(SECOND_BOOTSTRAP_CHANGES, _changed(changes, {**before.objects, **after})):
-        assert changes == Changes()
+        assert (changes == Changes()), (f"the second bootstrap modified the cluster: {format_value(changes)}")
 
 
 def _changed(changes: Changes, known: Mapping[str, Object]) -> Ref:
@@ -109,14 +110,14 @@ def _changed(changes: Changes, known: Mapping[str, Object]) -> Ref:
 def no_service_was_restarted(before: Platform, services_on: ServicesOn, record: Recorder) -> None:
     after = record("the nodes' services", {name: services_on(name) for name in before.services})
     with blaming(SECOND_BOOTSTRAP_CHANGES, first_differing("Node", after, before.services)):
-        assert after == before.services
+        assert (after == before.services), (describe_mismatch("node services changed during the second bootstrap", after, before.services))
     with blaming(
         SECOND_BOOTSTRAP_CHANGES,
         first_named("Node", (name for name in after if _younger(before, name, after[name]))),
     ):
-        assert {name: _younger(before, name, found) for name, found in after.items()} == {
+        assert ((restarted := {name: _younger(before, name, found) for name, found in after.items()}) == (expected := {
             name: [] for name in after
-        }
+        })), (describe_mismatch("the second bootstrap restarted node services", restarted, expected))
 
 
 def _younger(before: Platform, node: str, after: tuple[NodeService, ...]) -> list[str]:

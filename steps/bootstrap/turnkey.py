@@ -26,6 +26,7 @@ from clusterspec.steps.bootstrap.rules import (
     UNIT_OUT_OF_ORDER,
 )
 from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP, troubled_unit, troubles
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.people import People
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
@@ -45,7 +46,8 @@ scenarios("bootstrap/turnkey.feature")
 def layers_completed(bootstrap: Bootstrap, record: Recorder, layers: str) -> None:
     completed = record("seconds until each layer was complete", _completed(bootstrap))
     with blaming(UNIT_OUT_OF_ORDER, BOOTSTRAP):
-        assert sorted(completed, key=lambda layer: completed[layer]) == layers.split(", ")
+        order = (sorted(completed, key=lambda layer: completed[layer]))
+        assert (order == layers.split(", ")), (f"the layers completed in the order {format_value(order)}; expected {layers}")
 
 
 def _completed(bootstrap: Bootstrap) -> Mapping[str, float]:
@@ -100,7 +102,7 @@ def new_user_signs_in(
 
 
 def _reachable(party: Party, eventually: Wait) -> Party:
-    """A new cluster gets its names and certificates after Flux has finished."""
+    """Wait until a login can start. A new cluster gets DNS records and certificates after Flux has finished."""
     with blaming(LOGIN_NOT_STARTED, party.ref):
         eventually(
             lambda: party.begin(party.visitor()),
@@ -120,7 +122,7 @@ def no_service_died(inventory: Planned, services_on: ServicesOn, record: Recorde
         for name, found in services.items()
     }
     with blaming(START_NOT_CLEAN, first_named("Node", (name for name in died if died[name]))):
-        assert died == {name: [] for name in services}
+        assert (died == (expected := {name: [] for name in services})), (describe_mismatch("node services restarted or are unhealthy", died, expected))
 
 
 @then("no container has restarted")
@@ -129,17 +131,17 @@ def no_container_restarted(api: Api, record: Recorder) -> None:
     with blaming(NONE_EXISTS, Ref("Pod", "", "")):
         assert pods, "there is no pod"
     with blaming(START_NOT_CLEAN, first("Pod", (pod for pod in pods if pod.restarts))):
-        assert [str(pod) for pod in pods if pod.restarts] == []
+        assert ((restarted := [str(pod) for pod in pods if pod.restarts]) == []), (f"pods have restarted containers: {format_value(restarted)}")
 
 
 @pytest.fixture
 def minutes(inventory: Planned) -> float:
-    """How long a bootstrap may take."""
+    """The bootstrap time limit, in minutes."""
     return inventory.timeouts["bootstrap"].within / 60
 
 
 def _has_explicit_limit(inventory: Planned, minutes: float) -> bool:
-    """By identity: a user who writes the default's value into the inventory has set a limit too."""
+    """Return whether the user set a limit. Comparing by identity also detects one that equals the default."""
     default = DEFAULTS["bootstrap"]
     return inventory.timeouts["bootstrap"] is not default or minutes != default.within / 60
 

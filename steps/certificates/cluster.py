@@ -18,6 +18,7 @@ from clusterspec.probes.pki import expiry
 from clusterspec.probes.pki.expiry import Validity
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.certificates.rules import CLUSTER_CERTIFICATE_NOT_VALID
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, Some
 from clusterspec.steps.wiring import SayUnsupported
 
@@ -30,7 +31,7 @@ CertificatesOf = Callable[[str], "tuple[Validity | NetworkFailure, ...]"]
 def certificates_of(
     api: Api, workstation: Vantage, inventory: Planned, unsupported: SayUnsupported
 ) -> CertificatesOf:
-    """``certificates_of("etcd")``: until when the certificates of an owner are valid."""
+    """Return a function that reads a component's certificate expiry dates: ``certificates_of("etcd")``."""
     leading = {node.name: str(node.address) for node in inventory.controlplanes}
     nodes = {node.name: str(node.address) for node in inventory.nodes}
     known: dict[str, Callable[[], tuple[Validity | NetworkFailure, ...]]] = {
@@ -53,6 +54,6 @@ def certificates_are_valid(
     found = some(f"certificate of {owner}", record(f"the certificates of {owner}", certificates_of(owner)))
     least = inventory.cluster.days_left
     with blaming(CLUSTER_CERTIFICATE_NOT_VALID, Ref("Certificates", "", f"of {owner}")):
-        assert [
+        assert ((invalid := [
             str(validity) for validity in found if not isinstance(validity, Validity) or validity.days < least
-        ] == []
+        ]) == []), (f"certificates of {owner} are unreadable or expire within {least} days: {format_value(invalid)}")

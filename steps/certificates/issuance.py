@@ -29,6 +29,7 @@ from clusterspec.steps.vocabulary.certificates import (
     shown_at,
     verified,
 )
+from clusterspec.steps.vocabulary.messages import describe_mismatch, describe_set_mismatch, format_value
 from clusterspec.steps.vocabulary.name_rules import CERTIFICATE_NOT_ISSUED
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
@@ -53,7 +54,7 @@ def handshakes_with(
     unsupported: SayUnsupported,
     record: Recorder,
 ) -> HandshakesWith:
-    """``handshakes_with(environment)``: of each website at the ingress VIP, verified with its roots."""
+    """Return a function that connects to each website at the ingress VIP, trusting an ACME environment's roots."""
 
     def handshakes(environment: AcmeEnvironment) -> Shown:
         roots = roots_of(acme, environment, unsupported)
@@ -70,7 +71,7 @@ def chains_verify(handshakes_with: HandshakesWith, acme: Acme) -> None:
         host: str(handshake) for host, handshake in shown.items() if not _is_from(handshake, acme.chosen)
     }
     with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", wrong)):
-        assert wrong == {}
+        assert (wrong == {}), (f"certificates do not verify against the selected ACME environment: {format_value(wrong)}")
 
 
 def _is_from(shown: Handshake | NetworkFailure, environment: AcmeEnvironment) -> bool:
@@ -86,12 +87,14 @@ def chains_do_not_verify_elsewhere(handshakes_with: HandshakesWith, acme: Acme) 
         UNEXPECTED_CERTIFICATE,
         subjects.first_named("Host", (host for host in shown if not isinstance(shown[host], Handshake))),
     ):
-        assert [host for host, handshake in shown.items() if isinstance(handshake, Handshake)] == list(shown)
+        assert not (
+            failures := {host: outcome for host, outcome in shown.items() if not isinstance(outcome, Handshake)}
+        ), f"TLS handshakes failed: {format_value(failures)}"
     with blaming(
         UNEXPECTED_CERTIFICATE,
         subjects.first_named("Host", (host for host in shown if verified(shown[host]))),
     ):
-        assert {host: str(handshake) for host, handshake in shown.items() if verified(handshake)} == {}
+        assert ((trusted := {host: str(handshake) for host, handshake in shown.items() if verified(handshake)}) == {}), (f"certificates verify against the ACME environment that is not selected: {format_value(trusted)}")
 
 
 @then("every certificate names its host and is valid for the planned days")
@@ -103,7 +106,7 @@ def certificates_are_valid(handshakes_with: HandshakesWith, acme: Acme) -> None:
         if not _is_valid(shown, host, until)
     }
     with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", wrong)):
-        assert wrong == {}
+        assert (wrong == {}), (f"certificates are missing, do not cover their host, or expire within {acme.days_left} days: {format_value(wrong)}")
 
 
 def _is_valid(shown: object, host: str, until: datetime) -> bool:
@@ -117,13 +120,11 @@ def bundles_fit_environment(
     own, staging = inventory.internal_ca, _staging_roots(acme, unsupported)
     found = record("the trust bundles", cert_manager.bundles(api, own.bundle, own.bundle_key))
     with blaming(TRUST_BUNDLE_DIFFERS, Ref("Bundle", "", own.bundle)):
-        assert {
+        assert ((has_staging_root := {
             name: bool(staging & {root.fingerprint for root in bundle}) for name, bundle in found.items()
-        } == (
-            dict.fromkeys(
+        }) == (expected := dict.fromkeys(
                 {inventory.services["cert-manager"].namespace, *found}, acme.environment == "staging"
-            )
-        )
+            ))), (describe_mismatch("staging root CA in the trust bundle, by namespace", has_staging_root, expected))
 
 
 def _staging_roots(acme: Acme, unsupported: SayUnsupported) -> set[str]:
@@ -136,7 +137,7 @@ def _staging_roots(acme: Acme, unsupported: SayUnsupported) -> set[str]:
 def issuers_are_ready(api: Api, record: Recorder) -> tuple[Issuer, ...]:
     issuers = existing("issuer", record("the issuers", cert_manager.issuers(api)))
     with blaming(ISSUER_NOT_READY, _first_issuer(issuer for issuer in issuers if not issuer.ready)):
-        assert [str(issuer) for issuer in issuers if not issuer.ready] == []
+        assert ((unready := [str(issuer) for issuer in issuers if not issuer.ready]) == []), (f"issuers are not Ready: {format_value(unready)}")
     return issuers
 
 
@@ -171,7 +172,7 @@ def certificates_are_ready(
 def _not_issued(
     resources: Iterable[CertificateResource], issuers: tuple[Issuer, ...]
 ) -> list[CertificateResource]:
-    """Return those that are not Ready or lack their issuer; the latter first, as they end the wait."""
+    """Return the Certificates that are not Ready. Any with a missing issuer come first, as they abort the wait."""
     wrong = (resource for resource in resources if not (resource.ready and resource.names_one_of(issuers)))
     return sorted(wrong, key=lambda resource: resource.names_one_of(issuers))
 
@@ -183,7 +184,8 @@ def websites_have_certificates(
     if inventory.conventions:
         websites = websites_of_the_cluster(api, inventory, record, some)
         with blaming(ISSUER_NOT_AS_PLANNED, Ref("ClusterIssuer", "", inventory.acme.issuer)):
-            assert _issuers_of(websites, resources) == {f"ClusterIssuer/{inventory.acme.issuer}"}
+            issuers = (_issuers_of(websites, resources))
+            assert (issuers == (expected := {f"ClusterIssuer/{inventory.acme.issuer}"})), (describe_set_mismatch("the websites' certificate issuers differ from the inventory", issuers, expected))
 
 
 def _issuers_of(websites: Websites, resources: tuple[CertificateResource, ...]) -> set[str]:
@@ -197,20 +199,20 @@ def issuer_uses_environment(api: Api, acme: Acme, record: Recorder) -> None:
     found = record("the issuers", cert_manager.issuers(api))
     directories = {issuer.name: issuer.directory for issuer in found if not issuer.namespace}
     with blaming(ISSUER_NOT_AS_PLANNED, Ref("ClusterIssuer", "", acme.issuer)):
-        assert directories.get(acme.issuer) == acme.chosen.directory
+        assert (directories.get(acme.issuer) == acme.chosen.directory), (f"the ACME server of issuer {acme.issuer} is {format_value(directories.get(acme.issuer))}; the inventory expects {format_value(acme.chosen.directory)}")
 
 
 @then("every ACME issuer has only DNS-01 solvers, one of them for the domain")
 def only_dns01_solvers(api: Api, inventory: Planned, record: Recorder) -> None:
     issuers = record("the ACME issuers", [issuer for issuer in cert_manager.issuers(api) if issuer.directory])
     with blaming(ISSUER_NOT_AS_PLANNED, _CERT_MANAGER):
-        assert [
+        assert ([
             issuer
             for issuer in issuers
             if any(solver.is_for(inventory.cluster.domain) for solver in issuer.solvers)
-        ]
+        ]), (f"no ACME issuer has a solver for {inventory.cluster.domain}; the issuers are: {format_value(issuers)}")
     with blaming(ISSUER_NOT_AS_PLANNED, _first_issuer(filter(_has_other_solver, issuers))):
-        assert [str(issuer) for issuer in issuers if _has_other_solver(issuer)] == []
+        assert ((other_issuers := [str(issuer) for issuer in issuers if _has_other_solver(issuer)]) == []), (f"issuers have solvers other than DNS-01: {format_value(other_issuers)}")
 
 
 def _has_other_solver(issuer: Issuer) -> bool:
@@ -222,7 +224,7 @@ def only_dns01_challenges(api: Api, record: Recorder) -> None:
     pending = record("the pending challenges", cert_manager.challenges(api))
     presented = record("the types of challenge in the last hour", cert_manager.presented(api))
     with blaming(ISSUER_NOT_AS_PLANNED, _CERT_MANAGER):
-        assert presented | {challenge.kind for challenge in pending} <= {DNS_01}
+        assert ((challenge_types := presented | {challenge.kind for challenge in pending}) <= {DNS_01}), (f"recent ACME challenges used {format_value(challenge_types)}; expected only {DNS_01}")
 
 
 @when("cert-manager issues a certificate for exactly one wildcard name", target_fixture="wildcard")
@@ -252,7 +254,8 @@ def _issued(
             timeouts=timeouts,
         )
         stored = record("the certificate", cert_manager.stored(api, scratch.namespace, WILDCARD))
-        assert stored is not None and stored.sans == (wildcard,), str(stored)  # noqa: PT018 - one claim
+        assert (stored is not None and stored.sans == (wildcard,)), (  # noqa: PT018 - one claim
+f"the issued certificate is {format_value(stored)}; expected one for exactly {wildcard}")
     return wildcard
 
 

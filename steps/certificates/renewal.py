@@ -23,6 +23,7 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.certificates.rules import RENEWAL_NOT_SCHEDULED
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import PORT, verified
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import CERTIFICATE_NOT_ISSUED
 from clusterspec.steps.vocabulary.record import Some, existing
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
@@ -36,7 +37,7 @@ GRACE = timedelta(hours=1)
 """cert-manager retries a failed renewal after an hour."""
 SHORT = "short"
 HOURS = 2160
-"""The validity of the authorities' certificates: 90 days."""
+"""The lifetime of the certificates that the ACME CAs issue: 90 days."""
 
 
 @then("every Certificate has a renewal time before its expiry", target_fixture="resources")
@@ -51,7 +52,7 @@ def renewal_is_before_expiry(api: Api, eventually: Wait, some: Some) -> tuple[Ce
         return eventually(
             lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
             lambda found: not _without_renewal(found),
-            expected="every Certificate is due before its expiry",
+            expected="every Certificate has a renewal time before its expiry",
             timeouts="certificate_issued",
             abort_if=lambda found: (
                 "; ".join(_without_renewal([resource for resource in found if not _awaited(api, resource)]))
@@ -61,7 +62,7 @@ def renewal_is_before_expiry(api: Api, eventually: Wait, some: Some) -> tuple[Ce
 
 
 def _awaited(api: Api, resource: CertificateResource) -> bool:
-    """Whether its first issuance may still be under way."""
+    """Return whether a Certificate's first issuance may still be in progress."""
     return resource.not_after is None and resource.names_one_of(cert_manager.issuers(api))
 
 
@@ -81,13 +82,13 @@ def no_renewal_is_overdue(resources: tuple[CertificateResource, ...]) -> None:
         resource for resource in resources if resource.renewal is None or resource.renewal + GRACE < now
     ]
     with blaming(RENEWAL_OVERDUE, subjects.first("Certificate", overdue)):
-        assert [str(resource) for resource in overdue] == []
+        assert ([str(resource) for resource in overdue] == []), (f"Certificate renewals are overdue: {format_value(overdue)}")
 
 
 @given("an ACME environment without rate limits")
 def environment_without_limits(acme: Acme, unsupported: SayUnsupported) -> None:
     if acme.chosen.is_limited:
-        unsupported("a public authority limits the certificates for one name")
+        unsupported("a public CA rate-limits certificates for the same hostname")
 
 
 @given(
@@ -140,7 +141,7 @@ def _handshake(
 def certificate_is_renewed(eventually: Wait, api: Api, website: Website, first: Handshake) -> None:
     renewed = _renewed(eventually, api, website, first)
     with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", website.namespace, website.secret)):
-        assert (renewed.serial != first.serial, renewed.sans) == (True, first.sans)
+        assert ((renewed.serial != first.serial, renewed.sans) == (True, first.sans)), (f"the renewed certificate has serial {renewed.serial} and covers {format_value(renewed.sans)}; expected a serial other than {first.serial}, covering {format_value(first.sans)}")
         assert renewed.not_before > first.not_before, (
             f"the new certificate starts at {renewed.not_before}, and the old one at {first.not_before}"
         )
@@ -158,7 +159,7 @@ def _renewed(eventually: Wait, api: Api, website: Website, first: Handshake) -> 
         stored = eventually(
             lambda: cert_manager.stored(api, website.namespace, website.secret),
             lambda found: found is not None and found.serial != first.serial,
-            expected=f"the Secret of {website.host} has another certificate than the first",
+            expected=f"the Secret of {website.host} contains a new certificate",
             timeouts="certificate_issued",
         )
         assert stored is not None

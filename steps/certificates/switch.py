@@ -29,17 +29,17 @@ scenarios("certificates/switch.feature")
 
 @dataclass(frozen=True, slots=True)
 class IssuerCopy:
-    """A ClusterIssuer like the planned one, with the name of the scenario's namespace, which owns it."""
+    """A copy of the inventory's ClusterIssuer, named after and owned by the scenario's namespace."""
 
     scratch: Scratch
     api: Api
     planned: str
 
     def use(self, environment: AcmeEnvironment) -> None:
-        """Create it, or change its directory."""
+        """Create or update the copy so that it uses this ACME environment."""
         name = self.scratch.namespace
         owner = part(self.api.get(f"the namespace {name}", f"/api/v1/namespaces/{name}") or {}, "metadata")
-        # Without a key of its own it leaves no Secret, and adds no account in each run.
+        # Reusing the original's account key avoids a leftover Secret and a new ACME account in each run.
         changed = {"server": environment.directory, "disableAccountKeyGeneration": True}
         spec = {"acme": {**accounts.settings(self.api, self.planned), **changed}}
         self.scratch.apply("issuer_copy.yaml", name=name, owner=owner["uid"], spec=spec)
@@ -63,7 +63,7 @@ def issuer_copy(scratch: Scratch, api: Api, acme: Acme) -> IssuerCopy:
 @given("the other environment is staging, or has no rate limits")
 def other_can_be_asked(acme: Acme, unsupported: SayUnsupported) -> None:
     if acme.other is acme.production and acme.other.is_limited:
-        unsupported("a cluster on staging spends no certificate of production's rate limits")
+        unsupported("the cluster uses ACME staging, and this test would count against the production rate limits")
     roots_of(acme, acme.other, unsupported)
 
 

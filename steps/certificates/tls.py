@@ -18,6 +18,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.certificates.rules import TESTSSL_DISAGREES, TLS_WEAKNESS
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import PORT
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.places import Having
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.websites import Websites
@@ -26,7 +27,7 @@ scenarios("certificates/tls.feature")
 
 _NEVER = datetime.max.replace(tzinfo=UTC)
 _NOT_COVERED = {"BREACH", "cert_expirationStatus"}
-"""Compression by the website itself; and the expiry, for which the inventory has its own limit of days."""
+"""Ignored checks: compression is up to the website, and the inventory has its own expiry limit."""
 _CHECKS = ("cert_fingerprintSHA256", "cert_subjectAltName", "cert_chain_of_trust", "TLS1_3")
 
 
@@ -68,13 +69,15 @@ def _vps(inventory: Planned) -> str:
 @then("it reports the same certificate as our own probe")
 def reports_agree(scan: Scan) -> None:
     with blaming(TESTSSL_DISAGREES, subjects.host(scan.host)):
-        assert _as_testssl(scan.handshake) == {
+        probe_results = (_as_testssl(scan.handshake))
+        expected = ({
             check: sorted(scan.report.of(check).split()) for check in _CHECKS
-        }
+        })
+        assert (probe_results == expected), (describe_mismatch("the TLS probe differs from the values expected by testssl.sh", probe_results, expected))
 
 
 def _as_testssl(shown: object) -> dict[str, list[str]]:
-    """Return a handshake in testssl.sh's words, sorted: the names of a certificate have no order."""
+    """Convert a handshake to testssl.sh's wording, sorted because a certificate's SANs have no order."""
     if not isinstance(shown, Handshake):
         return {"our own probe": [str(shown)]}
     trusted = "passed." if shown.verified else "failed"
@@ -87,6 +90,7 @@ def _as_testssl(shown: object) -> dict[str, list[str]]:
 def findings_are_known(scan: Scan, severity: str, datatable: list[list[str]]) -> None:
     known = _NOT_COVERED | {finding for finding, _why in datatable[1:]}
     with blaming(TLS_WEAKNESS, subjects.host(scan.host)):
-        assert [
+        weaknesses = ([
             str(finding) for finding in scan.report.of_severity(severity) if finding.check not in known
-        ] == []
+        ])
+        assert (weaknesses == []), (f"testssl.sh reports weaknesses: {format_value(weaknesses)}")

@@ -1,1 +1,1 @@
-"""Architecture decisions, held as constraints."""
+"""Checks that enforce the platform's architecture decisions."""

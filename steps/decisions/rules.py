@@ -1,4 +1,4 @@
-"""The ways in which the scenarios about decisions fail on a cluster."""
+"""Rules reported by the steps that check architecture decisions on a running cluster."""
 
 from __future__ import annotations
 

@@ -22,6 +22,7 @@ from clusterspec.steps.dns.rules import (
     ZONEMASTER_DIFFERS,
 )
 from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
 from clusterspec.steps.vocabulary.names import Names, Speaking, ZoneRecords, given_only
 from clusterspec.steps.vocabulary.places import Having
@@ -51,10 +52,10 @@ def parent_delegates(
     answer = record("the referral", dns.query(internet, parent, website, "A", recurse=False), internet)
     with blaming(DELEGATION_DIFFERS, names.zone):
         assert isinstance(answer, Answer), str(answer)
-        assert _delegation(answer, names.domain, inventory) == (
+        assert ((delegation := _delegation(answer, names.domain, inventory)) == (
             tuple(sorted(inventory.dns.nameservers)),
             dict.fromkeys(inventory.dns.nameservers, (names.vps,)),
-        )
+        )), (f"the parent zone delegates to {format_value(delegation[0])} with glue {format_value(delegation[1])}; expected {format_value(inventory.dns.nameservers)} with glue {names.vps}")
 
 
 def _delegation(
@@ -71,10 +72,10 @@ def ns_records_agree(
     at_parent = dns.query(internet, parent, names.domain, "NS", recurse=False)
     answers = (at_parent, names.at_primary(names.domain, "NS"), names.at_vps(names.domain, "NS"))
     with blaming(DELEGATION_DIFFERS, names.zone):
-        assert record(
+        assert ((servers := record(
             "the name servers at the parent, the primary and the VPS",
             [_named(answer, names) for answer in answers],
-        ) == [tuple(sorted(inventory.dns.nameservers))] * len(answers)
+        )) == [tuple(sorted(inventory.dns.nameservers))] * len(answers)), (f"the NS records are {format_value(servers[0])} at the parent, {format_value(servers[1])} at the primary and {format_value(servers[2])} at the VPS; expected {format_value(inventory.dns.nameservers)}")
 
 
 def _named(answer: Answer | NetworkFailure, names: Names) -> tuple[str, ...] | str:
@@ -90,7 +91,7 @@ def name_servers_have_addresses(names: Names, inventory: Planned, record: Record
     at_primary = record("addresses at the primary", _addresses(names.at_primary, inventory))
     at_vps = record("addresses at the VPS", _addresses(names.at_vps, inventory), names.internet)
     with blaming(DELEGATION_DIFFERS, names.zone):
-        assert at_primary == at_vps == dict.fromkeys(inventory.dns.nameservers, (names.vps,))
+        assert (at_primary == at_vps == dict.fromkeys(inventory.dns.nameservers, (names.vps,))), (f"the name servers' A records are {format_value(at_primary)} at the primary and {format_value(at_vps)} at the VPS; expected {names.vps}")
 
 
 def _addresses(
@@ -117,14 +118,11 @@ def name_servers_are_authoritative(
     referral = dns.query(speaking(internet, protocol), parent, names.domain, "NS", recurse=False)
     servers = {name: _glue(referral, name) for name in inventory.dns.nameservers}
     with blaming(ZONE_NOT_SERVED, names.zone):
-        assert (
-            record(
+        assert ((failures := record(
                 f"name servers without an authoritative SOA over {protocol}",
                 _not_authoritative(names, servers, tcp=protocol == "TCP"),
                 internet,
-            )
-            == {}
-        )
+            )) == {}), (f"name servers return no authoritative SOA over {protocol}: {format_value(failures)}")
 
 
 def _glue(referral: Answer | NetworkFailure, name: str) -> tuple[str, ...]:
@@ -157,8 +155,8 @@ def _is_authoritative(answer: Answer | NetworkFailure) -> bool:
 def soa_is_valid(names: Names, inventory: Planned, record: Recorder) -> None:
     soa = record("the SOA", names.soa(names.at_primary))
     with blaming(SOA_DIFFERS, names.zone):
-        assert soa.mname.rstrip(".").lower() in inventory.dns.nameservers
-        assert f".{soa.rname}".endswith(f".{inventory.dns.parent}.")
+        assert (soa.mname.rstrip(".").lower() in inventory.dns.nameservers), (f"the SOA's name server is {soa.mname}; expected one of {format_value(inventory.dns.nameservers)}")
+        assert (f".{soa.rname}".endswith(f".{inventory.dns.parent}.")), (f"the SOA's mailbox is {soa.rname}; expected a mailbox in {inventory.dns.parent}")
 
 
 @then(parsers.parse("the VPS returns all NS records in at most {size:d} bytes"))
@@ -172,8 +170,7 @@ def ns_answer_fits(
             tuple(sorted(inventory.dns.nameservers)),
             True,
         ), (
-            f"the response of {answer.size} bytes names {_named(answer, names)}; "
-            f"expected {inventory.dns.nameservers} in at most {size} bytes"
+            f"the NS response has {answer.size} bytes and lists {format_value(_named(answer, names))}; expected {format_value(inventory.dns.nameservers)} in at most {size} bytes"
         )
 
 
@@ -187,7 +184,7 @@ def no_private_address(zone_records: ZoneRecords, record: Recorder) -> None:
     with blaming(
         PRIVATE_ADDRESS_IN_ZONE, subjects.first_named("Host", (found.name.rstrip(".") for found in private))
     ):
-        assert [str(found) for found in private] == []
+        assert ([str(found) for found in private] == []), (f"public DNS records have private addresses: {format_value(private)}")
 
 
 @then("a public resolver returns the VPS' address for it")
@@ -214,10 +211,10 @@ def findings_are_known(
     )
     found, known = record("Zonemaster's findings", report, internet).findings, _known(names, datatable)
     with blaming(ZONEMASTER_DIFFERS, names.zone):
-        assert (
+        assert ((differences := (
             [str(finding) for finding in found if not any(_is(finding, *row) for row in known)],
             [row for row in known if not any(_is(finding, *row) for finding in found)],
-        ) == ([], [])
+        )) == ([], [])), (f"unexpected Zonemaster findings: {format_value(differences[0])}; listed findings that were not reported: {format_value(differences[1])}")
 
 
 def _root(internet: Vantage, parent: str) -> str | None:

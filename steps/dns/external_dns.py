@@ -15,6 +15,7 @@ from clusterspec.probes.nameservers.published import Host, OwnershipRecord
 from clusterspec.probes.nameservers.transfer import Record
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import OTHER_RECORD_CHANGED, RECORD_LEFT_BEHIND
 from clusterspec.steps.vocabulary.names import (
     Names,
@@ -39,7 +40,7 @@ Pair = tuple[PublishedIngress, PublishedIngress]
 
 @dataclass(frozen=True, slots=True)
 class Contested:
-    """An Ingress that also requests a host with a record of another owner. before: that host's records."""
+    """An Ingress that also requests a host that external-dns does not own. `before` holds that host's records."""
 
     ingress: PublishedIngress
     before: frozenset[Record]
@@ -141,7 +142,7 @@ def second_keeps_record(names: Names, pair: Pair, record: Recorder) -> None:
     (host,) = pair[1].hosts
     found = record(f"{host} at the primary and at the VPS", [names.at_primary(host), names.at_vps(host)])
     with blaming(OTHER_RECORD_CHANGED, subjects.host(host)):
-        assert [str(answer) for answer in found if not given_only(answer, names.vps)] == []
+        assert ((wrong_responses := [str(answer) for answer in found if not given_only(answer, names.vps)]) == []), (f"the remaining Ingress lost its A record for {names.vps}: {format_value(wrong_responses)}")
 
 
 @then("the primary has an A record and an ownership TXT record for every Ingress host")
@@ -169,7 +170,7 @@ def _unpublished(
     """Return the hosts without exactly this address or without an ownership TXT record, with what they have."""
     owned = [ownership for ownership in published.ownership_records(records) if ownership.owner == owner]
     return {
-        str(host): f"addresses {addresses}, {'an' if has_owner else 'no'} ownership TXT record"
+        str(host): f"addresses {format_value(addresses)}, {'an' if has_owner else 'no'} ownership TXT record"
         for host in hosts
         for addresses in [zone.values(records, host.name, "A")]
         # If several Ingresses have this host, the record names only one of them.
@@ -238,8 +239,8 @@ def primary_has_own(eventually: Wait, names: Names, contested: Contested) -> Non
 def contested_is_unchanged(contested: Contested, zone_records: ZoneRecords, record: Recorder) -> None:
     now = record(f"the records of {contested.requested}", _of(zone_records(), contested.requested))
     with blaming(OTHER_RECORD_CHANGED, subjects.host(contested.requested)):
-        assert str(zone.compare(contested.before, now)) == str(zone.Difference())
-        assert published.ownership_records(now) == ()
+        assert ((difference := str(zone.compare(contested.before, now))) == str(zone.Difference())), (f"the name server's DNS records changed: {difference}")
+        assert ((ownership := published.ownership_records(now)) == ()), (f"external-dns added ownership TXT records for the name server: {format_value(ownership)}")
 
 
 @when("the Ingress and its own A record are deleted")

@@ -16,6 +16,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.dns.rules import NOTIFY_NOT_OFF
 from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.names import (
     Names,
     PublishedIngress,
@@ -34,7 +35,7 @@ UDP, TCP, NOTIFICATIONS = "udp_queries", "tcp_queries", "incoming_notifications"
 OFF = {"primary": "no", "master": "no", "also-notify": ""}
 """The settings by which PowerDNS sends NOTIFY, each with the value that turns it off."""
 SENT, LONGEST = 3.0, 300.0
-"""Seconds that PowerDNS needs to send NOTIFY after its interval, and after which a capture ends by itself."""
+"""In seconds: the extra time PowerDNS needs to send NOTIFY, and the maximum duration of a packet capture."""
 _RECORD_LOST = "Read the logs of PowerDNS and of external-dns from the time when the record was lost."
 
 
@@ -46,7 +47,7 @@ def notify_is_off(in_powerdns: Callable[[], Vantage], names: Names, record: Reco
         (powerdns.settings(inside), powerdns.zone_kind(inside, names.domain)),
     )
     with blaming(NOTIFY_NOT_OFF, names.zone):
-        assert ({name: settings.get(name, off) for name, off in OFF.items()}, found) == (OFF, kind)
+        assert ((actual := ({name: settings.get(name, off) for name, off in OFF.items()}, found)) == (OFF, kind)), (f"PowerDNS has the settings {format_value(actual[0])} and zone kind {found}; expected {format_value(OFF)} and kind {kind}")
 
 
 @given("a capture of the VPS' DNS packets", target_fixture="capture")
@@ -67,7 +68,7 @@ def _must_have_started(capture: Capture, vps: Vantage) -> str:
         return "the capture has ended"
     if not capture.listens:
         raise CannotObserve("DNS packets", vps.name, "tcpdump does not listen yet")
-    return "it listens"
+    return "tcpdump is listening"
 
 
 @when("PowerDNS' interval for NOTIFY has passed")

@@ -20,6 +20,7 @@ from clusterspec.probes.outcomes import NetworkFailure, Refused, TimedOut, Unrea
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, POWERDNS_SETTING_DIFFERS
 from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.messages import describe_set_mismatch, format_value
 from clusterspec.steps.vocabulary.name_rules import CLUSTER_DNS_FAILS, ZONE_NOT_SERVED
 from clusterspec.steps.vocabulary.names import NXDOMAIN, Names, Speaking, VantageOf, given_only
 from clusterspec.steps.vocabulary.record import Recorder
@@ -29,7 +30,7 @@ from clusterspec.steps.wiring import At, Scratch, Wait
 scenarios("dns/powerdns.feature")
 
 CLUSTER_DNS = "kube-dns"
-"""The name of the cluster DNS' Service, whatever program it has."""
+"""The name of the cluster DNS Service, regardless of which DNS server implements it."""
 DNS_PORT, DNS_PORTS = 53, {"53/TCP", "53/UDP"}
 _POWERDNS = Ref("PowerDNS", "", "")
 
@@ -41,11 +42,11 @@ def vip_is_authoritative(
     vantage, over_tcp = speaking(vantage_of(client), protocol), protocol == "TCP"
     answer = dns.query(vantage, names.primary, names.domain, "SOA", tcp=over_tcp, recurse=False)
     with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
-        assert _summary(record("the SOA at the DNS VIP", answer, vantage)) == (
+        assert (_summary(record("the SOA at the DNS VIP", answer, vantage)) == (
             "NOERROR",
             True,
             [f"{names.domain}. SOA"],
-        )
+        )), (f"the DNS VIP returned no authoritative SOA for {names.domain}: {answer}")
 
 
 def _summary(answer: Answer | NetworkFailure) -> tuple[str, bool, list[str]] | str:
@@ -64,11 +65,11 @@ def unknown_name_is_nxdomain(names: Names, record: Recorder) -> None:
     answer = record("an unknown name", names.at_primary(f"unknown-name.{names.domain}"))
     with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
         assert isinstance(answer, Answer), str(answer)
-        assert (answer.rcode, answer.authoritative, _owners(answer.authority)) == (
+        assert ((answer.rcode, answer.authoritative, _owners(answer.authority)) == (
             NXDOMAIN,
             True,
             [f"{names.domain}. SOA"],
-        )
+        )), (f"the DNS VIP did not return an authoritative NXDOMAIN with the SOA: {answer}")
 
 
 @then("it answers REFUSED for the parent zone")
@@ -76,7 +77,7 @@ def other_zone_is_refused(names: Names, inventory: Planned, record: Recorder) ->
     answer = record("the parent zone", names.at_primary(inventory.dns.parent, "SOA"))
     with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
         assert isinstance(answer, Answer), str(answer)
-        assert (answer.rcode, answer.records) == ("REFUSED", ())
+        assert ((answer.rcode, answer.records) == ("REFUSED", ())), (f"the DNS VIP's response for the parent zone is {answer}; expected REFUSED without records")
 
 
 @then("a pod on the second worker resolves the test website as the primary does")
@@ -84,12 +85,12 @@ def pod_resolves_website(api: Api, inventory: Planned, names: Names, pod_on: At,
     pod, website = pod_on(inventory.workers[1].name), inventory.host_of("test-app")
     answer = record("its addresses", dns.query(pod, _cluster_dns(api, inventory), website, "A"), pod)
     with blaming(CLUSTER_DNS_FAILS, subjects.host(website)):
-        assert _addresses(answer) == _at_primary(names, website, record)
+        assert (_addresses(answer) == (expected := _at_primary(names, website, record))), (f"the cluster DNS returned {format_value(_addresses(answer))}; the primary returns {format_value(expected)}")
 
 
 @given("a copy of the cluster DNS that reaches no public resolver", target_fixture="copy")
 def isolated_cluster_dns(api: Api, scratch: Scratch, eventually: Wait, inventory: Planned) -> str:
-    """Return its address."""
+    """Start the isolated DNS server and return its IP address."""
     found = corefile.cluster_dns(api, inventory.services["coredns"].namespace)
     scratch.apply("cluster_dns.yaml", name=CLUSTER_DNS, found=found)
     return _address(eventually, api, scratch)
@@ -113,13 +114,13 @@ def copy_queries_primary(
     pod = pod_on(inventory.workers[0].name)
     _await_answer(eventually, pod, copy, inventory.host_of("test-app"), names)
     with blaming(CLUSTER_DNS_FAILS, names.zone):
-        assert record("the servers that answered it", _upstreams(eventually, pod, copy), pod) == {
+        assert ((upstreams := record("the servers that answered it", _upstreams(eventually, pod, copy), pod)) == {
             names.primary
-        }
+        }), (f"the cluster DNS received responses from {format_value(upstreams)}; expected only {names.primary}")
 
 
 def _upstreams(eventually: Wait, pod: Vantage, server: str) -> frozenset[str]:
-    """A request's time includes the start of the program that leads to the pod, which a busy workstation delays."""
+    """Read the upstream servers from the metrics. Retry, because exec into the pod is slow on a busy workstation."""
     return eventually(
         lambda: corefile.answered_by(pod, server),
         lambda _: True,
@@ -163,13 +164,13 @@ def services_have_policy(api: Api, inventory: Planned, names: Names, record: Rec
     found = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
     own = [service for service in found if names.primary in service.external_addresses]
     with blaming(POWERDNS_SETTING_DIFFERS, _POWERDNS):
-        assert (
+        assert ((actual := (
             {service.traffic_policy for service in own},
             {port for service in own for port in service.ports},
-        ) == (
+        )) == (
             {policy},
             DNS_PORTS,
-        )
+        )), (f"the PowerDNS Services have externalTrafficPolicy {format_value(actual[0])} and ports {format_value(actual[1])}; expected {policy} and {format_value(DNS_PORTS)}")
 
 
 @then(parsers.parse('PowerDNS\' pod has the sysctl "{name}={value}"'))
@@ -185,7 +186,7 @@ def namespace_admits_privileged(api: Api, inventory: Planned, record: Recorder) 
     namespace = inventory.services["powerdns"].namespace
     level = record(f"the pod security level of {namespace}", powerdns.pod_security_level(api, namespace))
     with blaming(POWERDNS_SETTING_DIFFERS, Ref("Namespace", "", namespace)):
-        assert level == "privileged"
+        assert (level == "privileged"), (f"the Pod Security level of namespace {namespace} is {format_value(level)}; expected privileged")
 
 
 @then(parsers.parse("PowerDNS' pod excludes \"{ports}\" from Cilium's proxy"))
@@ -193,7 +194,7 @@ def pod_excludes_ports(powerdns_pod: Callable[[], Pod], record: Recorder, ports:
     pod = powerdns_pod()
     excluded = record(f"{powerdns.DENYLIST} of {pod}", pod.annotations.get(powerdns.DENYLIST, ""))
     with blaming(POWERDNS_SETTING_DIFFERS, Ref("Pod", pod.namespace, pod.name)):
-        assert excluded.split(",") == ports.split(",")
+        assert (excluded.split(",") == ports.split(",")), (f"the PowerDNS pod's {powerdns.DENYLIST} annotation is {format_value(excluded)}; expected {ports}")
 
 
 @then("PowerDNS allows an AXFR to exactly the planned networks")
@@ -202,8 +203,8 @@ def axfr_is_for_planned_networks(
 ) -> None:
     settings = record("PowerDNS' settings", powerdns.settings(in_powerdns()))
     with blaming(NAME_SERVER_ACCESS_DIFFERS, _POWERDNS):
-        assert settings["disable-axfr"] == "no"
-        assert powerdns.networks(settings["allow-axfr-ips"]) == set(map(str, inventory.dns.transfer_clients))
+        assert (settings["disable-axfr"] == "no"), (f"the PowerDNS setting disable-axfr is {format_value(settings['disable-axfr'])}; expected no")
+        assert ((networks := powerdns.networks(settings["allow-axfr-ips"])) == (expected := set(map(str, inventory.dns.transfer_clients)))), (describe_set_mismatch("the PowerDNS setting allow-axfr-ips differs from dns.transfer_clients", networks, expected))
 
 
 @then(parsers.parse("PowerDNS refuses {client} an update without a TSIG key"))
@@ -211,7 +212,8 @@ def unsigned_update_is_refused(vantage_of: VantageOf, names: Names, record: Reco
     vantage = vantage_of(client)
     answer = record("an unsigned update", dns.unsigned_update(vantage, names.primary, names.domain), vantage)
     with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.primary)):
-        assert isinstance(answer, Answer) and answer.rcode in {"REFUSED", "NOTAUTH"}, str(answer)  # noqa: PT018
+        assert (isinstance(answer, Answer) and answer.rcode in {"REFUSED", "NOTAUTH"}), (  # noqa: PT018
+f"the response to an unsigned DNS update is {answer}; expected REFUSED or NOTAUTH")
 
 
 @then("the API's only Service has type ClusterIP")
@@ -223,7 +225,7 @@ def api_is_internal(api: Api, inventory: Planned, record: Recorder) -> None:
         if f"{powerdns.API_PORT}/TCP" in service.ports
     ]
     with blaming(NAME_SERVER_ACCESS_DIFFERS, _POWERDNS):
-        assert own == [("ClusterIP", ())]
+        assert (own == [("ClusterIP", ())]), (f"the PowerDNS API's Service types and external addresses are {format_value(own)}; expected one ClusterIP Service without an external address")
 
 
 @then("the DNS VIP accepts connections from the VPS on port 53, but not on the API's port")

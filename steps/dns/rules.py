@@ -1,4 +1,4 @@
-"""The ways in which the steps about DNS fail."""
+"""Rules reported by the DNS steps."""
 
 from clusterspec.findings.rule import Rule
 
@@ -11,7 +11,7 @@ DELEGATION_DIFFERS = Rule(
 SOA_DIFFERS = Rule(
     "SoaDiffers",
     summary="The SOA record of the zone does not have the planned name server, mailbox or timers.",
-    remediation="Compare it with `[dns]` in the inventory. If the record is wrong, correct it at the primary and "
+    remediation="Compare the SOA record with `[dns]` in the inventory. If the record is wrong, correct it at the primary and "
     "raise its serial.",
 )
 ZONEMASTER_DIFFERS = Rule(
@@ -27,24 +27,23 @@ PRIVATE_ADDRESS_IN_ZONE = Rule(
 TRANSFER_INCOMPLETE = Rule(
     "TransferIncomplete",
     summary="A zone transfer from the primary fails, or does not have the zone's records.",
-    remediation="Repeat it with `dig AXFR` from the same client. If it is refused, see `allow-axfr-ips`; if it "
+    remediation="Repeat the transfer with `dig AXFR` from the same client. If it is refused, see `allow-axfr-ips`; if it "
     "stalls, check the path MTU; if it is closed after a pause, raise `tcp-idle-timeout`. "
     "Otherwise read the PowerDNS log.",
 )
 NAME_SERVER_ACCESS_DIFFERS = Rule(
     "NameServerAccessDiffers",
     summary="A name server does not limit transfers, updates, its API or its address to the planned clients.",
-    remediation="If it answered, limit the access in its settings, its Service or the firewall. If it did not, "
-    "find out why first: then nothing is known of the limit.",
+    remediation="If the server responded, restrict access in its settings, its Service or the firewall. Otherwise fix the connection first, because the restriction could not be checked.",
 )
 NOTIFY_NOT_OFF = Rule(
     "NotifyNotOff",
-    summary="PowerDNS is set to send NOTIFY, or the VPS has seen one, or no DNS traffic at all.",
+    summary="PowerDNS is configured to send NOTIFY, or the VPS received a NOTIFY, or the VPS received no DNS traffic at all.",
     remediation="Check that the zone's kind is Native, that `primary` is off and that `also-notify` is empty. "
     "If they are, look for another sender, and check that the VPS answers queries.",
 )
 POWERDNS_SETTING_DIFFERS = Rule(
     "PowerDnsSettingDiffers",
     summary="The pod, the Services or the namespace of PowerDNS lack a setting that the platform relies on.",
-    remediation="Give PowerDNS' manifest the value that the step names.",
+    remediation="Set the expected value in the PowerDNS manifest.",
 )

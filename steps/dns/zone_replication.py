@@ -29,6 +29,7 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, SOA_DIFFERS, TRANSFER_INCOMPLETE
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.change import Breaking
+from clusterspec.steps.vocabulary.messages import describe_mismatch
 from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
 from clusterspec.steps.vocabulary.names import (
     Axfr,
@@ -126,7 +127,7 @@ def soa_is_planned(names: Names, inventory: Planned, record: Recorder) -> None:
     soas = {"the primary": names.soa(names.at_primary), "the VPS": names.soa(names.at_vps)}
     found = {name: _describe_timers(soa.refresh, soa.retry) for name, soa in record("the SOAs", soas).items()}
     with blaming(SOA_DIFFERS, names.zone):
-        assert found == dict.fromkeys(soas, _describe_timers(inventory.dns.refresh, inventory.dns.retry))
+        assert (found == (expected := dict.fromkeys(soas, _describe_timers(inventory.dns.refresh, inventory.dns.retry)))), (describe_mismatch("the SOA timers differ from the inventory", found, expected))
 
 
 def _describe_timers(refresh: float, retry: float) -> str:
@@ -182,7 +183,7 @@ def vps_serves_hosts(
     target_fixture="test_records",
 )
 def zone_with_records(scratch_zone: ScratchZone, count: str) -> frozenset[Record]:
-    """Return its records without the SOA and NS."""
+    """Fill the test zone and return its records, except SOA and NS."""
     records = scratch_zone.fill(int(count.replace(",", "")))
     with blaming(
         ZONE_NOT_SERVED, Ref("Zone", "", scratch_zone.name), "Read PowerDNS' log of the requests to its API."
@@ -198,7 +199,7 @@ def axfr_has_test_records(
     outcome = request_axfr(vps, names.primary, scratch_zone.name).outcome
     with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
         assert isinstance(record(f"an AXFR of {scratch_zone.name}", outcome, vps), Transferred), str(outcome)
-        assert str(zone.compare(test_records, _without_apex(outcome))) == str(Difference())
+        assert ((difference := str(zone.compare(test_records, _without_apex(outcome)))) == str(Difference())), (f"the AXFR differs from the test zone: {difference}")
 
 
 def _without_apex(outcome: object) -> Iterable[Record]:

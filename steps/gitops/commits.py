@@ -140,14 +140,14 @@ def waits(own_flux: OwnFlux, eventually: Wait) -> None:
 
 
 def _since(found: Mapping[str, Applied], name: str) -> float:
-    """Return the time since which an object is there; a pod that is not ready is later than all others."""
+    """Return when an object was created or a pod became ready, or infinity for a pod that is not ready."""
     since = found[name].since
     return since.timestamp() if since else float("inf")
 
 
 @when("a branch is pushed", target_fixture="asked")
 def push(flux: Flux, inventory: Planned, unsupported: SayUnsupported, git_branch: GitBranch) -> str:
-    _ = inventory.gitops.webhook or unsupported("the Git server reports no push (gitops.webhook)")
+    _ = inventory.gitops.webhook or unsupported("the inventory configures no push webhook (gitops.webhook)")
     before = flux.source().asked
     return git_branch.push({}) and before
 
@@ -158,6 +158,6 @@ def is_asked(flux: Flux, eventually: Wait, asked: str) -> None:
         eventually(
             lambda: flux.source().asked,
             lambda now: now != asked,
-            expected="the source has served a new request to reconcile",
+            expected="the source has handled a new reconcile request",
             timeouts="record_written",
         )

@@ -23,7 +23,7 @@ _PREFERRED = ("ConfigMap ", "ServiceAccount ", "Namespace ")
 
 @dataclass(frozen=True, slots=True)
 class Owned:
-    """An object, its Kustomization, and the interval of this."""
+    """An object, the Kustomization that owns it, and that Kustomization's reconcile interval."""
 
     key: str
     owner: str

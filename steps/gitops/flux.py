@@ -32,6 +32,7 @@ from clusterspec.steps.gitops.rules import (
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.accepted import Unaccepted
 from clusterspec.steps.vocabulary.flux import KINDS, Flux, called, within
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings, nothing_found
 from clusterspec.steps.vocabulary.rules import CONDITION_NOT_MET
 from clusterspec.steps.vocabulary.subjects import blaming_last
@@ -59,13 +60,13 @@ def all_are_ready(
 
 
 def _by_hand(judged_objects: JudgedObjects, suspended: Collection[str]) -> list[Finding]:
-    """Return those of these suspensions that no manifest has. None of them ends by waiting."""
+    """Return findings for the objects that were suspended manually, not in Git. Waiting would not resume them."""
     every = suspensions.analyze(judged_objects()) if suspended else ()
     return [finding for finding in every if str(finding.object) in suspended]
 
 
 def _holds_up(item: Reconciled, unaccepted: Unaccepted) -> bool:
-    """The status of a suspended object says nothing of the present."""
+    """Return whether to keep waiting for an object. A suspended object is ignored because its status is stale."""
     if item.ready or item.suspended:
         return False
     rule, subject = CONDITION_FAILED if item.reason else NOT_READY, Ref(item.kind, item.namespace, item.name)
@@ -122,7 +123,7 @@ def kustomizations_are_current(flux: Flux, source: Source, eventually: Wait) -> 
 
 
 def _first_behind(found: tuple[Kustomization, ...], source: Source, flux: Flux) -> Ref:
-    """If none is behind, the root Kustomization is missing."""
+    """Return the first Kustomization with an old revision, or else the root Kustomization, which is missing."""
     if behind := [kustomization for kustomization in found if kustomization.revision != source.revision]:
         return subjects.first("Kustomization", behind)
     return Ref("Kustomization", flux.planned.namespace, flux.planned.kustomization)
@@ -134,7 +135,7 @@ def _has(found: tuple[Kustomization, ...], flux: Flux) -> bool:
 
 
 def _of(source: Source, found: tuple[Kustomization, ...]) -> tuple[Kustomization, ...]:
-    """A suspended one stays at its revision; whether it may is the question of another scenario."""
+    """Return a source's Kustomizations, except suspended ones, which another scenario checks."""
     return tuple(
         kustomization
         for kustomization in found
@@ -149,7 +150,7 @@ def history_is_kept(
     applied = flux_history.revisions(flux.api, flux.source().url, datetime.now(UTC) - timedelta(days=days))
     found = record("the applied commits", flux_history.on_server(workstation, git_remote, applied))
     with blaming(APPLIED_COMMIT_GONE, _platform_source(flux)):
-        assert [str(commit) for commit in found if not commit.kept] == []
+        assert ((lost_commits := [str(commit) for commit in found if not commit.kept]) == []), (f"commits that Flux applied are no longer on their branch: {format_value(lost_commits)}")
 
 
 @then("the artifact of every source can be downloaded")
@@ -157,7 +158,7 @@ def artifacts_are_there(flux: Flux, record: Recorder, some: Some) -> None:
     fetched = some("fetched source", [source for source in probe.sources(flux.api) if source.artifact])
     found = record("the downloads", flux.downloads(fetched))
     with blaming(ARTIFACT_NOT_SERVED, Ref("source-controller", "", "")):
-        assert [str(download) for download in found if download.failure] == []
+        assert ((failures := [str(download) for download in found if download.failure]) == []), (f"source artifacts cannot be downloaded: {format_value(failures)}")
 
 
 @then("every Deployment of Flux is ready")
@@ -173,7 +174,7 @@ def alerts_are_delivered(flux: Flux, record: Recorder, some: Some, unsupported: 
     some("notification-controller", probe.serves_alerts(flux.api))
     found = record("the Alerts", probe.alerts(flux.api)) or unsupported("the cluster has no Alert")
     with blaming(FLUX_ALERT_NOT_SENT, subjects.first("Alert", (alert for alert in found if alert.failed))):
-        assert [str(alert) for alert in found if alert.failed] == []
+        assert ((failures := [str(alert) for alert in found if alert.failed]) == []), (f"Flux Alerts were not delivered: {format_value(failures)}")
 
 
 @then(parsers.parse("no HelmRelease was upgraded without a commit within {days:d} days"))
@@ -184,4 +185,4 @@ def upgrades_have_commits(flux: Flux, record: Recorder, days: int) -> None:
         UPGRADED_WITHOUT_COMMIT,
         subjects.first("HelmRelease", (release for release in found if release.restless(commit, since))),
     ):
-        assert [str(release) for release in found if release.restless(commit, since)] == []
+        assert ((upgraded := [str(release) for release in found if release.restless(commit, since)]) == []), (f"HelmReleases were upgraded without a commit: {format_value(upgraded)}")

@@ -13,6 +13,7 @@ from clusterspec.probes.gitops import ownership
 from clusterspec.steps.gitops.rules import EDITED_BY_HAND, NOT_IN_GIT
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.flux import Flux
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("gitops/ownership.feature")
@@ -22,24 +23,24 @@ scenarios("gitops/ownership.feature")
 def owners_are_unique(flux: Flux, record: Recorder) -> None:
     shared = record("objects with several owners", ownership.twice(flux.kustomizations()))
     with blaming(APPLIED_TWICE, _first(shared)):
-        assert shared == ()
+        assert (shared == ()), (f"objects are applied by more than one Kustomization: {format_value(shared)}")
 
 
 @then("every object that a person created or Flux labelled belongs to a Kustomization")
 def nothing_is_unowned(flux: Flux, record: Recorder) -> None:
-    unowned = record("the cluster beside Git", flux.beside_git()).unowned
+    unowned = record("differences between the cluster and Git", flux.beside_git()).unowned
     with blaming(NOT_IN_GIT, _first(unowned)):
-        assert [str(held) for held in unowned] == []
+        assert ([str(held) for held in unowned] == []), (f"objects belong to no Kustomization: {format_value(unowned)}")
 
 
 @then("no object of a Kustomization was edited by a person")
 def nothing_is_edited(flux: Flux, record: Recorder) -> None:
-    edited = record("the cluster beside Git", flux.beside_git()).edited
+    edited = record("differences between the cluster and Git", flux.beside_git()).edited
     with blaming(EDITED_BY_HAND, _first(edited)):
-        assert [str(held) for held in edited] == []
+        assert ([str(held) for held in edited] == []), (f"objects were edited manually: {format_value(edited)}")
 
 
 def _first(objects: Sequence[ownership.Held | ownership.Shared]) -> Ref:
-    """Return the first, without the API group that Flux writes after a kind."""
+    """Return a reference to the first object, without the API group that Flux writes after a kind."""
     found = Ref.read(objects[0].key) if objects else subjects.CLUSTER
     return Ref(found.kind.partition(".")[0], found.namespace, found.name)

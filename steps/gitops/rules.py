@@ -1,11 +1,11 @@
-"""The ways in which the steps about Flux fail."""
+"""Rules reported by the Flux steps."""
 
 from clusterspec.findings.rule import Rule
 
 COMMIT_NOT_FETCHED = Rule(
     "CommitNotFetched",
-    summary="A source of Flux does not have the latest commit of its branch after its interval.",
-    remediation="Read its conditions and its branch with `kubectl describe`, and the log of source-controller.",
+    summary="A Flux source does not have the latest commit of its branch after its interval.",
+    remediation="Read the source's conditions and branch with `kubectl describe`, and the log of source-controller.",
 )
 COMMIT_NOT_APPLIED = Rule(
     "CommitNotApplied",
@@ -31,33 +31,31 @@ APPLIED_COMMIT_GONE = Rule(
 )
 ARTIFACT_NOT_SERVED = Rule(
     "ArtifactNotServed",
-    summary="What a source of Flux has fetched cannot be downloaded.",
+    summary="The artifact of a Flux source cannot be downloaded.",
     remediation="Read the log of source-controller, and check its Service and its storage.",
 )
 FLUX_ALERT_NOT_SENT = Rule(
     "FluxAlertNotSent",
-    summary="An Alert of Flux does not reach its provider.",
+    summary="A Flux Alert is not delivered to its Provider.",
     remediation="Read the log of notification-controller, and check the address and the Secret of the Provider.",
 )
 UPGRADED_WITHOUT_COMMIT = Rule(
     "UpgradedWithoutCommit",
     summary="A HelmRelease was upgraded although no commit changed it.",
-    remediation="Compare its last revisions with `helm history` and `helm get values`, and read its events.",
+    remediation="Compare the release's latest revisions with `helm history` and `helm get values`, and read its events.",
 )
 MISTAKE_NOT_REPORTED = Rule(
     "MistakeNotReported",
-    summary="An object of Flux with a deliberate mistake does not report it, or reports something else.",
+    summary="A deliberately misconfigured Flux object reports no error, or the wrong error.",
     remediation="Check that Flux' controllers run and watch every namespace, and read their logs.",
 )
 NOT_IN_GIT = Rule(
     "NotInGit",
     summary="An object that a person created, or that Flux has labelled, belongs to no Kustomization.",
-    remediation="See in its `managedFields` who wrote it. Let Git create it, remove it, or list it in "
-    "`gitops.unowned`. Keep the values of a Secret out of Git.",
+    remediation="Check the object's `managedFields` to see who created it. Add it to Git, delete it, or list it in `gitops.unowned`. Keep the values of a Secret out of Git.",
 )
 EDITED_BY_HAND = Rule(
     "EditedByHand",
-    summary="A person has written fields of an object that a Kustomization applies.",
-    remediation="See in its `managedFields` which fields these are, and move the change to Git or undo it. Keep the "
-    "values of a Secret out of Git.",
+    summary="An object that a Kustomization applies was edited manually.",
+    remediation="Find the edited fields in the object's `managedFields`, then commit the change to Git or revert it. Keep the values of a Secret out of Git.",
 )

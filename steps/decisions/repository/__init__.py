@@ -1,1 +1,1 @@
-"""Decisions that the files of the owner's repository must satisfy, without a cluster."""
+"""Repository checks, which read the files of the user's repository and need no cluster."""
