@@ -43,10 +43,10 @@ def user_has_pushed(
     record: Recorder,
 ) -> Pushed:
     attempt = sign_in(relying_party("Gitea"), identity_data.new_user())
-    return record("the pushed commit", _push(attempt, new_repository))
+    return record("the pushed commit", _push_commit(attempt, new_repository))
 
 
-def _push(attempt: Attempt, new_repository: NewRepository) -> Pushed:
+def _push_commit(attempt: Attempt, new_repository: NewRepository) -> Pushed:
     outcome = attempt.returns()
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
         assert isinstance(outcome, SignedIn), f"Gitea does not sign the user in: {outcome}"
@@ -56,15 +56,15 @@ def _push(attempt: Attempt, new_repository: NewRepository) -> Pushed:
 
 @when("Gitea's backup runs", target_fixture="job")
 def backup_runs(gitea_data: GiteaData, api: Api, eventually: Wait) -> backups.Job:
-    return _ended(api, gitea_data.namespace, gitea_data.back_up(), eventually)
+    return _wait_for_job(api, gitea_data.namespace, gitea_data.back_up(), eventually)
 
 
 @when("the identity provider's backup runs", target_fixture="job")
 def provider_backup_runs(identity_data: IdentityData, api: Api, eventually: Wait) -> backups.Job:
-    return _ended(api, identity_data.namespace, identity_data.back_up(), eventually)
+    return _wait_for_job(api, identity_data.namespace, identity_data.back_up(), eventually)
 
 
-def _ended(api: Api, namespace: str, name: str, eventually: Wait) -> backups.Job:
+def _wait_for_job(api: Api, namespace: str, name: str, eventually: Wait) -> backups.Job:
     with blaming(CONDITION_NOT_MET, Ref("Job", namespace, name)):
         return eventually(
             lambda: backups.job(api, namespace, name),

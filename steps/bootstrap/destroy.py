@@ -73,20 +73,22 @@ def operator_creates_config_map(
     record: Recorder,
     inventory: Planned,
 ) -> OldCluster:
-    done = workstation.run(_create(target, f"note-{nonce}"))
+    process = workstation.run(_build_create_command(target, f"note-{nonce}"))
     with blaming(TEST_OBJECT_NOT_CREATED, Ref("ConfigMap", NAMESPACE, f"note-{nonce}")):
-        assert done.returncode == 0, done
+        assert process.returncode == 0, process
     return record(
         "the cluster",
-        OldCluster(target.identity, f"note-{nonce}", layer_00_before.pair, _opened(api, inventory)),
+        OldCluster(
+            target.identity, f"note-{nonce}", layer_00_before.pair, _read_unsealed_secrets(api, inventory)
+        ),
     )
 
 
-def _opened(api: Api, inventory: Planned) -> Mapping[str, SecretDigests | None]:
-    seals = _must_have_sealed_secrets(inventory) or any(
+def _read_unsealed_secrets(api: Api, inventory: Planned) -> Mapping[str, SecretDigests | None]:
+    uses_sealed_secrets = _must_have_sealed_secrets(inventory) or any(
         served.kind == "SealedSecret" for served in listable(api)[0]
     )
-    return sealed.opened(api) if seals else {}
+    return sealed.opened(api) if uses_sealed_secrets else {}
 
 
 def _must_have_sealed_secrets(inventory: Planned) -> bool:
@@ -96,7 +98,7 @@ def _must_have_sealed_secrets(inventory: Planned) -> bool:
     return has_layer_00(inventory)
 
 
-def _create(target: Target, name: str) -> tuple[str, ...]:
+def _build_create_command(target: Target, name: str) -> tuple[str, ...]:
     kubectl = ("kubectl", f"--kubeconfig={target.kubeconfig}", f"--namespace={NAMESPACE}")
     return (*kubectl, "create", "configmap", name)
 
@@ -108,36 +110,39 @@ def destroy(provider: Provider, built_again: None) -> None:  # noqa: ARG001 - fo
 
 @then("only layer 00 is left of it on this machine")
 def nothing_is_left(leftovers: Callable[[], Leftovers], record: Recorder) -> None:
-    found = record("what is left", leftovers(), "this machine")
+    remaining = record("what is left", leftovers(), "this machine")
     with blaming(DESTROY_INCOMPLETE, CLUSTER):
-        assert found.nothing, str(found)
+        assert remaining.nothing, str(remaining)
 
 
 @when("the platform is bootstrapped from scratch", target_fixture="rebuilt")
 def bootstrap_from_scratch(provider: Provider) -> Api:
     """Return the API of the new cluster, which has other certificates than the old one."""
     with refusals.changing():
-        new = provider.build()
-    return Api(new.kubeconfig, new.vantages["workstation"])
+        new_target = provider.build()
+    return Api(new_target.kubeconfig, new_target.vantages["workstation"])
 
 
 @then("it is another cluster, without the ConfigMap")
 def another_cluster(rebuilt: Api, before: OldCluster, record: Recorder) -> None:
-    identity, names = record("the new cluster", (kubernetes.identity(rebuilt), _config_maps(rebuilt)))
+    identity, names = record("the new cluster", (kubernetes.identity(rebuilt), _list_config_maps(rebuilt)))
     # Every namespace has a ConfigMap of its own: an empty list would mean that none can be read.
     with blaming(
         NONE_EXISTS,
         Ref("ConfigMap", NAMESPACE, "kube-root-ca.crt"),
         "Read the log of the controller manager, which creates it.",
     ):
-        assert (names != []), (f"the new cluster has no ConfigMaps in the {NAMESPACE} namespace")
+        assert names != [], f"the new cluster has no ConfigMaps in the {NAMESPACE} namespace"
     with blaming(DESTROY_INCOMPLETE, CLUSTER):
-        assert ((identity == before.identity, before.config_map in names) == (False, False)), (f"the old cluster was not replaced: its ID was {before.identity} and is now {identity}, and the ConfigMaps are {format_value(names)}; expected a new ID and no {before.config_map}")
+        assert (identity == before.identity, before.config_map in names) == (False, False), (
+            f"the old cluster was not replaced: its ID was {before.identity} and is now {identity}, and "
+            f"the ConfigMaps are {format_value(names)}; expected a new ID and no {before.config_map}"
+        )
 
 
-def _config_maps(api: Api) -> list[str]:
-    found = api.list("the ConfigMaps", f"/api/v1/namespaces/{NAMESPACE}/configmaps")
-    return [config_map["metadata"]["name"] for config_map in found]
+def _list_config_maps(api: Api) -> list[str]:
+    config_maps = api.list("the ConfigMaps", f"/api/v1/namespaces/{NAMESPACE}/configmaps")
+    return [config_map["metadata"]["name"] for config_map in config_maps]
 
 
 @then("every SealedSecret of the old cluster is decrypted to the same values")
@@ -150,13 +155,15 @@ def sealed_secrets_open(rebuilt: Api, before: OldCluster, eventually: Wait, inve
         SEALED_SECRET_NOT_OPENED,
         first_named("SealedSecret", (name for name, secret in before.opened.items() if secret is None)),
     ):
-        assert (None not in before.opened.values()), (f"a SealedSecret had no Secret in the old cluster: {format_value(before.opened)}")
+        assert None not in before.opened.values(), (
+            f"a SealedSecret had no Secret in the old cluster: {format_value(before.opened)}"
+        )
     with blaming_last(
-        SEALED_SECRET_NOT_OPENED, lambda now: first_differing("SealedSecret", now, before.opened)
+        SEALED_SECRET_NOT_OPENED, lambda secrets: first_differing("SealedSecret", secrets, before.opened)
     ):
         eventually(
-            lambda: _opened(rebuilt, inventory),
-            lambda now: now == before.opened,
+            lambda: _read_unsealed_secrets(rebuilt, inventory),
+            lambda secrets: secrets == before.opened,
             expected="every SealedSecret has a Secret with the values of the old cluster",
             timeouts="sealed_secret",
         )

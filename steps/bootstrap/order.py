@@ -34,14 +34,14 @@ def needs_came_first(bootstrap: Bootstrap, record: Recorder) -> None:
     pairs = [(need, unit) for unit, needs in bootstrap.needs.items() for need in needs]
     with blaming(UNIT_OUT_OF_ORDER, BOOTSTRAP):
         assert pairs, "no unit of the plan needs another one"
-    with blaming(UNIT_OUT_OF_ORDER, _unit(early := _too_early(bootstrap, pairs, record))):
+    with blaming(UNIT_OUT_OF_ORDER, _get_first_unit(early := _find_early_starts(bootstrap, pairs, record))):
         assert early == [], _describe_early_starts(early)
 
 
 @then(parsers.parse("these units started in order: {units}"))
 def started_in_order(bootstrap: Bootstrap, record: Recorder, units: str) -> None:
-    early = _too_early(bootstrap, list(pairwise(units.split(", "))), record)
-    with blaming(UNIT_OUT_OF_ORDER, _unit(early)):
+    early = _find_early_starts(bootstrap, list(pairwise(units.split(", "))), record)
+    with blaming(UNIT_OUT_OF_ORDER, _get_first_unit(early)):
         assert early == [], _describe_early_starts(early)
 
 
@@ -53,18 +53,24 @@ def applications_started_after(
         "the units of applications", [unit for unit, needs in bootstrap.needs.items() if earlier in needs]
     )
     with blaming(UNIT_OUT_OF_ORDER, Ref("Unit", "", earlier)):
-        assert (len(units) == len(inventory.relying_parties)), (f"the units that depend on {earlier} are {format_value(units)}; expected one for each of the {len(inventory.relying_parties)} relying parties")
+        assert len(units) == len(inventory.relying_parties), (
+            f"the units that depend on {earlier} are {format_value(units)}; expected one for each of "
+            f"the {len(inventory.relying_parties)} relying parties"
+        )
     with blaming(
-        UNIT_OUT_OF_ORDER, _unit(early := _too_early(bootstrap, [(earlier, unit) for unit in units], record))
+        UNIT_OUT_OF_ORDER,
+        _get_first_unit(early := _find_early_starts(bootstrap, [(earlier, unit) for unit in units], record)),
     ):
         assert early == [], _describe_early_starts(early)
 
 
-def _too_early(bootstrap: Bootstrap, pairs: list[tuple[str, str]], record: Recorder) -> list[tuple[str, str]]:
+def _find_early_starts(
+    bootstrap: Bootstrap, pairs: list[tuple[str, str]], record: Recorder
+) -> list[tuple[str, str]]:
     """Return the pairs of which the second unit started before the first was ready, or did not start at all."""
     phases = {phase.unit: phase for phase in bootstrap.phases}
     waited: Mapping[tuple[str, str], float] = {
-        pair: _later(phases.get(pair[0]), phases.get(pair[1])) for pair in pairs
+        pair: _measure_gap(phases.get(pair[0]), phases.get(pair[1])) for pair in pairs
     }
     return [pair for pair, seconds in record("seconds between", waited).items() if seconds < -TICK]
 
@@ -72,11 +78,12 @@ def _too_early(bootstrap: Bootstrap, pairs: list[tuple[str, str]], record: Recor
 def _describe_early_starts(early: list[tuple[str, str]]) -> str:
     return "; ".join(f"unit {unit} did not start after {dependency} was ready" for dependency, unit in early)
 
-def _unit(early: list[tuple[str, str]]) -> Ref:
+
+def _get_first_unit(early: list[tuple[str, str]]) -> Ref:
     return next((Ref("Unit", "", unit) for _, unit in early), BOOTSTRAP)
 
 
-def _later(earlier: Phase | None, then: Phase | None) -> float:
+def _measure_gap(earlier: Phase | None, then: Phase | None) -> float:
     if earlier is None or then is None:
         return float("-inf")
     return round(then.started - earlier.started - earlier.seconds, 2)
@@ -84,15 +91,19 @@ def _later(earlier: Phase | None, then: Phase | None) -> float:
 
 @then("no pod of Vault, the identity provider or an application lacked a Secret or ConfigMap")
 def nothing_was_missing(api: Api, inventory: Planned, namespaces_of: NamespacesOf, record: Recorder) -> None:
-    namespaces = _with_pods(api, set(namespaces_of("identity", "vault", *inventory.relying_parties).values()))
+    namespaces = _require_pods(
+        api, set(namespaces_of("identity", "vault", *inventory.relying_parties).values())
+    )
     waited = record(
         "what pods lacked", {namespace: restarts.waited_for(api, namespace) for namespace in namespaces}
     )
     with blaming(START_NOT_CLEAN, first_named("Namespace", (name for name in waited if waited[name]))):
-        assert (waited == dict.fromkeys(namespaces, ())), (describe_mismatch("pods waited for a Secret or ConfigMap, by namespace", waited, dict.fromkeys(namespaces, ())))
+        assert waited == dict.fromkeys(namespaces, ()), describe_mismatch(
+            "pods waited for a Secret or ConfigMap, by namespace", waited, dict.fromkeys(namespaces, ())
+        )
 
 
-def _with_pods(api: Api, namespaces: set[str]) -> list[str]:
+def _require_pods(api: Api, namespaces: set[str]) -> list[str]:
     """Return the namespaces, and fail if one has no pods: an empty namespace would pass the check trivially."""
     empty = namespaces - {pod.namespace for pod in kubernetes.pods(api)}
     with blaming(WORKLOAD_INCOMPLETE, first_named("Namespace", sorted(empty))):
@@ -102,26 +113,31 @@ def _with_pods(api: Api, namespaces: set[str]) -> list[str]:
 
 @then("no container has restarted, init containers included")
 def no_container_restarted(api: Api, record: Recorder) -> None:
-    found = record("the containers' restarts", restarts.containers(api))
+    containers = record("the containers' restarts", restarts.containers(api))
     with blaming(NONE_EXISTS, Ref("Pod", "", "")):
-        assert found, "there is no container"
+        assert containers, "there is no container"
     with blaming(
         START_NOT_CLEAN,
         first_named(
-            "Pod", (f"{container.namespace}/{container.pod}" for container in found if container.restarts)
+            "Pod",
+            (f"{container.namespace}/{container.pod}" for container in containers if container.restarts),
         ),
     ):
-        assert ((restarted := [str(container) for container in found if container.restarts]) == []), (f"containers have restarted: {format_value(restarted)}")
+        assert (restarted := [str(container) for container in containers if container.restarts]) == [], (
+            f"containers have restarted: {format_value(restarted)}"
+        )
 
 
 @then("no pod has failed or had a BackOff event")
 def no_pod_failed(api: Api, bootstrap: Bootstrap, record: Recorder) -> None:
-    begun = datetime.fromtimestamp(min(phase.started for phase in bootstrap.phases), UTC)
+    start_time = datetime.fromtimestamp(min(phase.started for phase in bootstrap.phases), UTC)
     with blaming(START_NOT_CLEAN, BOOTSTRAP):
-        assert ((events := record("BackOff events since the bootstrap began", restarts.backed_off(api, begun))) == ()), (f"pods had BackOff events during the bootstrap: {format_value(events)}")
-    with blaming(START_NOT_CLEAN, first("Pod", failed := _failed(api, record))):
-        assert ([str(pod) for pod in failed] == []), (f"pods have failed: {format_value(failed)}")
+        assert (
+            events := record("BackOff events since the bootstrap began", restarts.backed_off(api, start_time))
+        ) == (), f"pods had BackOff events during the bootstrap: {format_value(events)}"
+    with blaming(START_NOT_CLEAN, first("Pod", failed := _list_failed_pods(api, record))):
+        assert [str(pod) for pod in failed] == [], f"pods have failed: {format_value(failed)}"
 
 
-def _failed(api: Api, record: Recorder) -> list[Pod]:
+def _list_failed_pods(api: Api, record: Recorder) -> list[Pod]:
     return [pod for pod in existing("pod", record("the pods", kubernetes.pods(api))) if pod.phase == "Failed"]

@@ -38,14 +38,19 @@ def commit_was_backed_up(gitea_data: GiteaData, record: Recorder) -> Pushed:
 def user_is_unknown(
     identity_data: IdentityData, gitea_data: GiteaData, pushed: Pushed, inventory: Planned, record: Recorder
 ) -> None:
-    with blaming(DATA_NOT_REBUILT, _provider(inventory)):
-        subject = (record("the user's subject before the restore", identity_data.subject(pushed.username)))
-        assert (subject is None), (f"the identity provider already has user {pushed.username} before the restore, with subject {format_value(subject)}")
+    with blaming(DATA_NOT_REBUILT, _get_provider_ref(inventory)):
+        subject = record("the user's subject before the restore", identity_data.subject(pushed.username))
+        assert subject is None, (
+            f"the identity provider already has user {pushed.username} before the restore, with subject "
+            f"{format_value(subject)}"
+        )
     with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(pushed.url))):
-        assert (not record("the new Gitea has the user's account", gitea_data.has_account(pushed.username))), (f"Gitea already has the account {pushed.username} before the restore")
+        assert not record("the new Gitea has the user's account", gitea_data.has_account(pushed.username)), (
+            f"Gitea already has the account {pushed.username} before the restore"
+        )
 
 
-def _provider(inventory: Planned) -> Ref:
+def _get_provider_ref(inventory: Planned) -> Ref:
     return Ref("Host", "", host_of(inventory.identity.issuer))
 
 
@@ -77,8 +82,10 @@ def user_is_back(
     identity_data: IdentityData, gitea_data: GiteaData, inventory: Planned, eventually: Wait, record: Recorder
 ) -> None:
     person, before = identity_data.backed_up()
-    with blaming(DATA_NOT_REBUILT, _provider(inventory)):
-        assert ((subject := record("the user's subject", identity_data.subject(person.username))) == before), (f"the restored user's OIDC subject is {format_value(subject)}; expected {format_value(before)}")
+    with blaming(DATA_NOT_REBUILT, _get_provider_ref(inventory)):
+        assert (subject := record("the user's subject", identity_data.subject(person.username))) == before, (
+            f"the restored user's OIDC subject is {format_value(subject)}; expected {format_value(before)}"
+        )
     with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(gitea_data.backed_up().url))):
         eventually(
             lambda: gitea_data.has_account(person.username),
@@ -109,12 +116,17 @@ def user_signs_in(
 ) -> Walker:
     attempt = sign_in(relying_party("Gitea"), identity_data.backed_up()[0])
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
-        assert ((outcome := record("the login to Gitea", attempt.returns())) == SignedIn(pushed.username)), (f"the login to Gitea ended with: {format_value(outcome)}; expected: {format_value(SignedIn(pushed.username))}")
+        assert (outcome := record("the login to Gitea", attempt.returns())) == SignedIn(pushed.username), (
+            f"the login to Gitea ended with: {format_value(outcome)}; expected: "
+            f"{format_value(SignedIn(pushed.username))}"
+        )
     return attempt.visitor
 
 
 @then("the user's clone of the private repository has the same commit")
 def clone_has_same_commit(gitea_data: GiteaData, visitor: Walker, pushed: Pushed, record: Recorder) -> None:
     with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(pushed.url))):
-        commit = (record("the cloned commit", gitea_data.clone(visitor, pushed.url)))
-        assert (commit == pushed.commit), (f"the restored repository is at commit {format_value(commit)}; expected {format_value(pushed.commit)}")
+        commit = record("the cloned commit", gitea_data.clone(visitor, pushed.url))
+        assert commit == pushed.commit, (
+            f"the restored repository is at commit {format_value(commit)}; expected {format_value(pushed.commit)}"
+        )

@@ -24,8 +24,10 @@ BOOTSTRAP_TOO_SLOW = Rule(
 )
 START_NOT_CLEAN = Rule(
     "StartNotClean",
-    summary="During a bootstrap, a pod failed, restarted or was missing a Secret or ConfigMap, or a node service crashed.",
-    remediation="Read the previous log and the Events of the pod or service. If it started before one of its dependencies, declare that dependency.",
+    summary="During a bootstrap, a pod failed, restarted or was missing a Secret or ConfigMap, or a node "
+    "service crashed.",
+    remediation="Read the previous log and the Events of the pod or service. If it started before one of its "
+    "dependencies, declare that dependency.",
 )
 FLUX_NOT_SETTLED = Rule(
     "FluxNotSettled",

@@ -60,21 +60,21 @@ def state_of_the_platform(
     with blaming(TEST_OBJECTS_REMAIN, CLUSTER):
         eventually(
             being_removed,
-            lambda left: not left,
+            lambda remaining: not remaining,
             expected="the objects created by earlier scenarios are deleted",
             timeouts="pod_ready",
         )
-    return record("the platform", _platform(api, inventory, services_on, layer_00_before.pair))
+    return record("the platform", _snapshot_platform(api, inventory, services_on, layer_00_before.pair))
 
 
-def _platform(api: Api, inventory: Planned, services_on: ServicesOn, pair: Pair | None) -> Platform:
-    began = SYSTEM.now()
+def _snapshot_platform(api: Api, inventory: Planned, services_on: ServicesOn, pair: Pair | None) -> Platform:
+    start_time = SYSTEM.now()
     services = {node.name: services_on(node.name) for node in inventory.nodes}
-    seconds = SYSTEM.now() - began
-    return Platform(_of_the_platform(api), services, pair, seconds)
+    seconds = SYSTEM.now() - start_time
+    return Platform(_list_platform_objects(api), services, pair, seconds)
 
 
-def _of_the_platform(api: Api) -> Mapping[str, Object]:
+def _list_platform_objects(api: Api) -> Mapping[str, Object]:
     """List all objects except test objects, which can outlive their scenario's namespace for a while."""
     return {key: item for key, item in objects.everything(api).items() if RUN not in item.labels}
 
@@ -90,37 +90,46 @@ def every_unit_is_ready(bootstrap_runs: Sequence[Bootstrap], record: Recorder) -
     second = bootstrap_runs[-1]
     record("the units", sorted((phase.unit, str(phase.outcome)) for phase in second.phases))
     with blaming(UNIT_NOT_READY, troubled_unit(second)):
-        assert ((second.from_nothing, troubles(second)) == (False, [])), (f"the second bootstrap {'started from scratch' if second.from_nothing else 'failed'}; unit problems: {format_value(troubles(second))}")
+        assert (second.from_nothing, troubles(second)) == (False, []), (
+            f"the second bootstrap {'started from scratch' if second.from_nothing else 'failed'}; unit "
+            f"problems: {format_value(troubles(second))}"
+        )
 
 
 @then("no object was created, changed, replaced or deleted")
 def no_object_has_changed(before: Platform, api: Api, record: Recorder) -> None:
-    after = _of_the_platform(api)
+    after = _list_platform_objects(api)
     changes = record("the objects of the cluster", objects.changes(before.objects, after))
-    with blaming(SECOND_BOOTSTRAP_CHANGES, _changed(changes, {**before.objects, **after})):
-        assert (changes == Changes()), (f"the second bootstrap modified the cluster: {format_value(changes)}")
+    with blaming(SECOND_BOOTSTRAP_CHANGES, _get_first_changed(changes, {**before.objects, **after})):
+        assert changes == Changes(), f"the second bootstrap modified the cluster: {format_value(changes)}"
 
 
-def _changed(changes: Changes, known: Mapping[str, Object]) -> Ref:
+def _get_first_changed(changes: Changes, objects_by_key: Mapping[str, Object]) -> Ref:
     keys = (*changes.changed, *changes.replaced, *changes.created, *changes.deleted)
-    return first("Object", (known[key] for key in keys if key in known))
+    return first("Object", (objects_by_key[key] for key in keys if key in objects_by_key))
 
 
 @then("no service of a node was restarted")
 def no_service_was_restarted(before: Platform, services_on: ServicesOn, record: Recorder) -> None:
     after = record("the nodes' services", {name: services_on(name) for name in before.services})
     with blaming(SECOND_BOOTSTRAP_CHANGES, first_differing("Node", after, before.services)):
-        assert (after == before.services), (describe_mismatch("node services changed during the second bootstrap", after, before.services))
+        assert after == before.services, describe_mismatch(
+            "node services changed during the second bootstrap", after, before.services
+        )
     with blaming(
         SECOND_BOOTSTRAP_CHANGES,
-        first_named("Node", (name for name in after if _younger(before, name, after[name]))),
+        first_named("Node", (name for name in after if _find_restarted_services(before, name, after[name]))),
     ):
-        assert ((restarted := {name: _younger(before, name, found) for name, found in after.items()}) == (expected := {
-            name: [] for name in after
-        })), (describe_mismatch("the second bootstrap restarted node services", restarted, expected))
+        assert (
+            restarted := {
+                name: _find_restarted_services(before, name, services) for name, services in after.items()
+            }
+        ) == (expected := {name: [] for name in after}), describe_mismatch(
+            "the second bootstrap restarted node services", restarted, expected
+        )
 
 
-def _younger(before: Platform, node: str, after: tuple[NodeService, ...]) -> list[str]:
+def _find_restarted_services(before: Platform, node: str, after: tuple[NodeService, ...]) -> list[str]:
     """Return the services of a node with a later start time than before.
 
     The init reports an age, which is counted back from the request: a slow answer makes the start seem earlier.

@@ -44,16 +44,18 @@ scenarios("bootstrap/turnkey.feature")
 
 @then(parsers.parse("the layers {layers} completed in this order"))
 def layers_completed(bootstrap: Bootstrap, record: Recorder, layers: str) -> None:
-    completed = record("seconds until each layer was complete", _completed(bootstrap))
+    completed = record("seconds until each layer was complete", _measure_layer_times(bootstrap))
     with blaming(UNIT_OUT_OF_ORDER, BOOTSTRAP):
-        order = (sorted(completed, key=lambda layer: completed[layer]))
-        assert (order == layers.split(", ")), (f"the layers completed in the order {format_value(order)}; expected {layers}")
+        order = sorted(completed, key=lambda layer: completed[layer])
+        assert order == layers.split(", "), (
+            f"the layers completed in the order {format_value(order)}; expected {layers}"
+        )
 
 
-def _completed(bootstrap: Bootstrap) -> Mapping[str, float]:
+def _measure_layer_times(bootstrap: Bootstrap) -> Mapping[str, float]:
     """Return the seconds from the first unit's start to the end of each layer, in this order."""
-    begun = min(phase.started for phase in bootstrap.phases)
-    ends = [(phase.started + phase.seconds - begun, phase.layer) for phase in bootstrap.phases]
+    start_time = min(phase.started for phase in bootstrap.phases)
+    ends = [(phase.started + phase.seconds - start_time, phase.layer) for phase in bootstrap.phases]
     return {layer: round(end, 1) for end, layer in sorted(ends)}
 
 
@@ -62,7 +64,7 @@ def every_unit_was_ready(bootstrap: Bootstrap, record: Recorder) -> None:
     record("the units", sorted((phase.unit, str(phase.outcome)) for phase in bootstrap.phases))
     with blaming(UNIT_NOT_READY, troubled_unit(bootstrap)):
         assert bootstrap.phases, "no unit has run"
-        assert not (found := troubles(bootstrap)), "\n".join(found)
+        assert not (problems := troubles(bootstrap)), "\n".join(problems)
 
 
 @then("everything that the bootstrap deploys is Ready")
@@ -85,7 +87,7 @@ def flux_has_finished(api: Api, inventory: Planned, eventually: Wait) -> None:
     with blaming(FLUX_NOT_SETTLED, Ref("Kustomization", gitops.namespace, gitops.kustomization)):
         eventually(
             lambda: settling.observe(api, f"{gitops.namespace}/{gitops.kustomization}", helm=gitops.helm),
-            lambda found: not found.pending,
+            lambda progress: not progress.pending,
             expected="all that Flux applies is Ready, and every workload has its pods",
             timeouts="workload",
         )
@@ -95,13 +97,13 @@ def flux_has_finished(api: Api, inventory: Planned, eventually: Wait) -> None:
 def new_user_signs_in(
     relying_party: GetParty, people: People, sign_in: SignIn, eventually: Wait, record: Recorder, name: str
 ) -> None:
-    party, person = _reachable(relying_party(name), eventually), people.make()
+    party, person = _wait_for_login_page(relying_party(name), eventually), people.make()
     outcome = record(f"the login to {name}", sign_in(party, person).returns(), party.internet)
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
         assert outcome == SignedIn(party.username_of(person)), str(outcome)
 
 
-def _reachable(party: Party, eventually: Wait) -> Party:
+def _wait_for_login_page(party: Party, eventually: Wait) -> Party:
     """Wait until a login can start. A new cluster gets DNS records and certificates after Flux has finished."""
     with blaming(LOGIN_NOT_STARTED, party.ref):
         eventually(
@@ -118,11 +120,13 @@ def _reachable(party: Party, eventually: Wait) -> Party:
 def no_service_died(inventory: Planned, services_on: ServicesOn, record: Recorder) -> None:
     services = record("the nodes' services", {node.name: services_on(node.name) for node in inventory.nodes})
     died = {
-        name: [service for service in found if service.restarts or not service.well]
-        for name, found in services.items()
+        name: [service for service in node_services if service.restarts or not service.well]
+        for name, node_services in services.items()
     }
     with blaming(START_NOT_CLEAN, first_named("Node", (name for name in died if died[name]))):
-        assert (died == (expected := {name: [] for name in services})), (describe_mismatch("node services restarted or are unhealthy", died, expected))
+        assert died == (expected := {name: [] for name in services}), describe_mismatch(
+            "node services restarted or are unhealthy", died, expected
+        )
 
 
 @then("no container has restarted")
@@ -131,7 +135,9 @@ def no_container_restarted(api: Api, record: Recorder) -> None:
     with blaming(NONE_EXISTS, Ref("Pod", "", "")):
         assert pods, "there is no pod"
     with blaming(START_NOT_CLEAN, first("Pod", (pod for pod in pods if pod.restarts))):
-        assert ((restarted := [str(pod) for pod in pods if pod.restarts]) == []), (f"pods have restarted containers: {format_value(restarted)}")
+        assert (restarted := [str(pod) for pod in pods if pod.restarts]) == [], (
+            f"pods have restarted containers: {format_value(restarted)}"
+        )
 
 
 @pytest.fixture
@@ -175,4 +181,4 @@ def bootstrap_in_time(bootstrap: Bootstrap, record: Recorder, minutes: float) ->
 
 
 def _record_duration(bootstrap: Bootstrap, record: Recorder) -> float:
-    return record("seconds until the last gate held", max(_completed(bootstrap).values()))
+    return record("seconds until the last gate held", max(_measure_layer_times(bootstrap).values()))

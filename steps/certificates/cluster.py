@@ -32,28 +32,36 @@ def certificates_of(
     api: Api, workstation: Vantage, inventory: Planned, unsupported: SayUnsupported
 ) -> CertificatesOf:
     """Return a function that reads a component's certificate expiry dates: ``certificates_of("etcd")``."""
-    leading = {node.name: str(node.address) for node in inventory.controlplanes}
+    control_planes = {node.name: str(node.address) for node in inventory.controlplanes}
     nodes = {node.name: str(node.address) for node in inventory.nodes}
-    known: dict[str, Callable[[], tuple[Validity | NetworkFailure, ...]]] = {
-        "the API servers": lambda: expiry.of_servers(workstation, leading, API_PORT),
+    readers: dict[str, Callable[[], tuple[Validity | NetworkFailure, ...]]] = {
+        "the API servers": lambda: expiry.of_servers(workstation, control_planes, API_PORT),
         "the kubelets": lambda: expiry.of_servers(workstation, nodes, KUBELET_PORT),
-        "etcd": lambda: expiry.of_servers(workstation, leading, ETCD_PORT),
+        "etcd": lambda: expiry.of_servers(workstation, control_planes, ETCD_PORT),
         "the operator's kubeconfig": lambda: (
             expiry.of_the_operator(api) or unsupported("the kubeconfig has no client certificate")
         ),
         "the client and front-proxy authorities": lambda: expiry.of_authorities(api),
         "the webhooks' authorities": lambda: expiry.of_webhooks(api),
     }
-    return lambda owner: known[owner]()
+    return lambda owner: readers[owner]()
 
 
 @then(parsers.parse("the certificates of {owner} are valid for the planned days"))
 def certificates_are_valid(
     certificates_of: CertificatesOf, inventory: Planned, record: Recorder, some: Some, owner: str
 ) -> None:
-    found = some(f"certificate of {owner}", record(f"the certificates of {owner}", certificates_of(owner)))
-    least = inventory.cluster.days_left
+    validities = some(
+        f"certificate of {owner}", record(f"the certificates of {owner}", certificates_of(owner))
+    )
+    min_days = inventory.cluster.days_left
     with blaming(CLUSTER_CERTIFICATE_NOT_VALID, Ref("Certificates", "", f"of {owner}")):
-        assert ((invalid := [
-            str(validity) for validity in found if not isinstance(validity, Validity) or validity.days < least
-        ]) == []), (f"certificates of {owner} are unreadable or expire within {least} days: {format_value(invalid)}")
+        assert (
+            invalid := [
+                str(validity)
+                for validity in validities
+                if not isinstance(validity, Validity) or validity.days < min_days
+            ]
+        ) == [], (
+            f"certificates of {owner} are unreadable or expire within {min_days} days: {format_value(invalid)}"
+        )

@@ -58,76 +58,100 @@ def handshakes_with(
 
     def handshakes(environment: AcmeEnvironment) -> Shown:
         roots = roots_of(acme, environment, unsupported)
-        found = shown_at(workstation, str(inventory.vips.ingress), websites.hosts, roots)
-        return existing("website", record("the handshakes at the ingress VIP", found, workstation))
+        by_host = shown_at(workstation, str(inventory.vips.ingress), websites.hosts, roots)
+        return existing("website", record("the handshakes at the ingress VIP", by_host, workstation))
 
     return handshakes
 
 
 @then("every website's chain verifies with the chosen environment's roots")
 def chains_verify(handshakes_with: HandshakesWith, acme: Acme) -> None:
-    shown = handshakes_with(acme.chosen)
-    wrong = {
-        host: str(handshake) for host, handshake in shown.items() if not _is_from(handshake, acme.chosen)
+    handshakes = handshakes_with(acme.chosen)
+    invalid = {
+        host: str(handshake)
+        for host, handshake in handshakes.items()
+        if not _is_issued_by(handshake, acme.chosen)
     }
-    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", wrong)):
-        assert (wrong == {}), (f"certificates do not verify against the selected ACME environment: {format_value(wrong)}")
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", invalid)):
+        assert invalid == {}, (
+            f"certificates do not verify against the selected ACME environment: {format_value(invalid)}"
+        )
 
 
-def _is_from(shown: Handshake | NetworkFailure, environment: AcmeEnvironment) -> bool:
+def _is_issued_by(handshake: Handshake | NetworkFailure, environment: AcmeEnvironment) -> bool:
     """Tell whether a chain verifies; with the roots of a trust store, its issuer must be the environment's too."""
-    issuer = shown.issuer if isinstance(shown, Handshake) else ""
-    return verified(shown) and (environment.roots is not None or f"O={environment.organization}" in issuer)
+    issuer = handshake.issuer if isinstance(handshake, Handshake) else ""
+    return verified(handshake) and (
+        environment.roots is not None or f"O={environment.organization}" in issuer
+    )
 
 
 @then("no website's chain verifies with the other environment's roots")
 def chains_do_not_verify_elsewhere(handshakes_with: HandshakesWith, acme: Acme) -> None:
-    shown = handshakes_with(acme.other)
+    handshakes = handshakes_with(acme.other)
     with blaming(
         UNEXPECTED_CERTIFICATE,
-        subjects.first_named("Host", (host for host in shown if not isinstance(shown[host], Handshake))),
+        subjects.first_named(
+            "Host", (host for host in handshakes if not isinstance(handshakes[host], Handshake))
+        ),
     ):
         assert not (
-            failures := {host: outcome for host, outcome in shown.items() if not isinstance(outcome, Handshake)}
+            failures := {
+                host: outcome for host, outcome in handshakes.items() if not isinstance(outcome, Handshake)
+            }
         ), f"TLS handshakes failed: {format_value(failures)}"
     with blaming(
         UNEXPECTED_CERTIFICATE,
-        subjects.first_named("Host", (host for host in shown if verified(shown[host]))),
+        subjects.first_named("Host", (host for host in handshakes if verified(handshakes[host]))),
     ):
-        assert ((trusted := {host: str(handshake) for host, handshake in shown.items() if verified(handshake)}) == {}), (f"certificates verify against the ACME environment that is not selected: {format_value(trusted)}")
+        assert (
+            trusted := {host: str(handshake) for host, handshake in handshakes.items() if verified(handshake)}
+        ) == {}, (
+            f"certificates verify against the ACME environment that is not selected: {format_value(trusted)}"
+        )
 
 
 @then("every certificate names its host and is valid for the planned days")
 def certificates_are_valid(handshakes_with: HandshakesWith, acme: Acme) -> None:
     until = datetime.now(UTC) + timedelta(days=acme.days_left)
-    wrong = {
-        host: str(shown)
-        for host, shown in handshakes_with(acme.chosen).items()
-        if not _is_valid(shown, host, until)
+    invalid = {
+        host: str(handshake)
+        for host, handshake in handshakes_with(acme.chosen).items()
+        if not _is_valid(handshake, host, until)
     }
-    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", wrong)):
-        assert (wrong == {}), (f"certificates are missing, do not cover their host, or expire within {acme.days_left} days: {format_value(wrong)}")
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", invalid)):
+        assert invalid == {}, (
+            f"certificates are missing, do not cover their host, or expire within {acme.days_left} "
+            f"days: {format_value(invalid)}"
+        )
 
 
-def _is_valid(shown: object, host: str, until: datetime) -> bool:
-    return isinstance(shown, Handshake) and shown.covers(host) and shown.not_after >= until
+def _is_valid(handshake: object, host: str, until: datetime) -> bool:
+    return isinstance(handshake, Handshake) and handshake.covers(host) and handshake.not_after >= until
 
 
 @then("the trust bundle of every namespace has a staging root exactly when staging is chosen")
 def bundles_fit_environment(
     api: Api, inventory: Planned, acme: Acme, unsupported: SayUnsupported, record: Recorder
 ) -> None:
-    own, staging = inventory.internal_ca, _staging_roots(acme, unsupported)
-    found = record("the trust bundles", cert_manager.bundles(api, own.bundle, own.bundle_key))
-    with blaming(TRUST_BUNDLE_DIFFERS, Ref("Bundle", "", own.bundle)):
-        assert ((has_staging_root := {
-            name: bool(staging & {root.fingerprint for root in bundle}) for name, bundle in found.items()
-        }) == (expected := dict.fromkeys(
-                {inventory.services["cert-manager"].namespace, *found}, acme.environment == "staging"
-            ))), (describe_mismatch("staging root CA in the trust bundle, by namespace", has_staging_root, expected))
+    internal_ca, staging = inventory.internal_ca, _read_staging_roots(acme, unsupported)
+    bundles = record(
+        "the trust bundles", cert_manager.bundles(api, internal_ca.bundle, internal_ca.bundle_key)
+    )
+    with blaming(TRUST_BUNDLE_DIFFERS, Ref("Bundle", "", internal_ca.bundle)):
+        assert (
+            has_staging_root := {
+                name: bool(staging & {root.fingerprint for root in bundle})
+                for name, bundle in bundles.items()
+            }
+        ) == (
+            expected := dict.fromkeys(
+                {inventory.services["cert-manager"].namespace, *bundles}, acme.environment == "staging"
+            )
+        ), describe_mismatch("staging root CA in the trust bundle, by namespace", has_staging_root, expected)
 
 
-def _staging_roots(acme: Acme, unsupported: SayUnsupported) -> set[str]:
+def _read_staging_roots(acme: Acme, unsupported: SayUnsupported) -> set[str]:
     """Return the fingerprints of staging's root certificates."""
     file = roots_of_staging(acme, unsupported)
     return {root.fingerprint for root in certificates.read_all(file.read_bytes(), str(file))}
@@ -136,14 +160,16 @@ def _staging_roots(acme: Acme, unsupported: SayUnsupported) -> set[str]:
 @then("every issuer is Ready", target_fixture="issuers")
 def issuers_are_ready(api: Api, record: Recorder) -> tuple[Issuer, ...]:
     issuers = existing("issuer", record("the issuers", cert_manager.issuers(api)))
-    with blaming(ISSUER_NOT_READY, _first_issuer(issuer for issuer in issuers if not issuer.ready)):
-        assert ((unready := [str(issuer) for issuer in issuers if not issuer.ready]) == []), (f"issuers are not Ready: {format_value(unready)}")
+    with blaming(ISSUER_NOT_READY, _get_first_issuer(issuer for issuer in issuers if not issuer.ready)):
+        assert (unready := [str(issuer) for issuer in issuers if not issuer.ready]) == [], (
+            f"issuers are not Ready: {format_value(unready)}"
+        )
     return issuers
 
 
-def _first_issuer(issuers: Iterable[Issuer]) -> Ref:
-    found = subjects.first("ClusterIssuer", issuers)
-    return Ref("Issuer", found.namespace, found.name) if found.namespace else found
+def _get_first_issuer(issuers: Iterable[Issuer]) -> Ref:
+    ref = subjects.first("ClusterIssuer", issuers)
+    return Ref("Issuer", ref.namespace, ref.name) if ref.namespace else ref
 
 
 @then(
@@ -155,26 +181,28 @@ def certificates_are_ready(
 ) -> tuple[CertificateResource, ...]:
     some("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS))
     with blaming_last(
-        CERTIFICATE_NOT_ISSUED, lambda found: subjects.first("Certificate", _not_issued(found, issuers))
+        CERTIFICATE_NOT_ISSUED,
+        lambda resources: subjects.first("Certificate", _find_unissued(resources, issuers)),
     ):
         return eventually(
             lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
-            lambda found: not _not_issued(found, issuers),
+            lambda resources: not _find_unissued(resources, issuers),
             expected="every Certificate is Ready, from an existing issuer",
             # A first issuance may be under way.
             timeouts="certificate_issued",
-            abort_if=lambda found: (
-                "; ".join(str(resource) for resource in found if not resource.names_one_of(issuers)) or None
+            abort_if=lambda resources: (
+                "; ".join(str(resource) for resource in resources if not resource.names_one_of(issuers))
+                or None
             ),
         )
 
 
-def _not_issued(
+def _find_unissued(
     resources: Iterable[CertificateResource], issuers: tuple[Issuer, ...]
 ) -> list[CertificateResource]:
     """Return the Certificates that are not Ready. Any with a missing issuer come first, as they abort the wait."""
-    wrong = (resource for resource in resources if not (resource.ready and resource.names_one_of(issuers)))
-    return sorted(wrong, key=lambda resource: resource.names_one_of(issuers))
+    unissued = (resource for resource in resources if not (resource.ready and resource.names_one_of(issuers)))
+    return sorted(unissued, key=lambda resource: resource.names_one_of(issuers))
 
 
 @then("on the roadmap's platform, every website with TLS has a Certificate from the planned issuer")
@@ -184,11 +212,13 @@ def websites_have_certificates(
     if inventory.conventions:
         websites = websites_of_the_cluster(api, inventory, record, some)
         with blaming(ISSUER_NOT_AS_PLANNED, Ref("ClusterIssuer", "", inventory.acme.issuer)):
-            issuers = (_issuers_of(websites, resources))
-            assert (issuers == (expected := {f"ClusterIssuer/{inventory.acme.issuer}"})), (describe_set_mismatch("the websites' certificate issuers differ from the inventory", issuers, expected))
+            issuers = _get_website_issuers(websites, resources)
+            assert issuers == (expected := {f"ClusterIssuer/{inventory.acme.issuer}"}), describe_set_mismatch(
+                "the websites' certificate issuers differ from the inventory", issuers, expected
+            )
 
 
-def _issuers_of(websites: Websites, resources: tuple[CertificateResource, ...]) -> set[str]:
+def _get_website_issuers(websites: Websites, resources: tuple[CertificateResource, ...]) -> set[str]:
     by_secret = {(resource.namespace, resource.secret): resource.issuer for resource in resources}
     secrets = {secret for route in websites.ingresses for secret in route.secrets}
     return {by_secret.get(secret, f"no Certificate for {secret}") for secret in secrets}
@@ -196,23 +226,30 @@ def _issuers_of(websites: Websites, resources: tuple[CertificateResource, ...]) 
 
 @then("the planned issuer has the chosen environment's directory URL")
 def issuer_uses_environment(api: Api, acme: Acme, record: Recorder) -> None:
-    found = record("the issuers", cert_manager.issuers(api))
-    directories = {issuer.name: issuer.directory for issuer in found if not issuer.namespace}
+    issuers = record("the issuers", cert_manager.issuers(api))
+    directories = {issuer.name: issuer.directory for issuer in issuers if not issuer.namespace}
     with blaming(ISSUER_NOT_AS_PLANNED, Ref("ClusterIssuer", "", acme.issuer)):
-        assert (directories.get(acme.issuer) == acme.chosen.directory), (f"the ACME server of issuer {acme.issuer} is {format_value(directories.get(acme.issuer))}; the inventory expects {format_value(acme.chosen.directory)}")
+        assert directories.get(acme.issuer) == acme.chosen.directory, (
+            f"the ACME server of issuer {acme.issuer} is {format_value(directories.get(acme.issuer))}; "
+            f"the inventory expects {format_value(acme.chosen.directory)}"
+        )
 
 
 @then("every ACME issuer has only DNS-01 solvers, one of them for the domain")
 def only_dns01_solvers(api: Api, inventory: Planned, record: Recorder) -> None:
     issuers = record("the ACME issuers", [issuer for issuer in cert_manager.issuers(api) if issuer.directory])
     with blaming(ISSUER_NOT_AS_PLANNED, _CERT_MANAGER):
-        assert ([
+        assert [
             issuer
             for issuer in issuers
             if any(solver.is_for(inventory.cluster.domain) for solver in issuer.solvers)
-        ]), (f"no ACME issuer has a solver for {inventory.cluster.domain}; the issuers are: {format_value(issuers)}")
-    with blaming(ISSUER_NOT_AS_PLANNED, _first_issuer(filter(_has_other_solver, issuers))):
-        assert ((other_issuers := [str(issuer) for issuer in issuers if _has_other_solver(issuer)]) == []), (f"issuers have solvers other than DNS-01: {format_value(other_issuers)}")
+        ], (
+            f"no ACME issuer has a solver for {inventory.cluster.domain}; the issuers are: {format_value(issuers)}"
+        )
+    with blaming(ISSUER_NOT_AS_PLANNED, _get_first_issuer(filter(_has_other_solver, issuers))):
+        assert (other_issuers := [str(issuer) for issuer in issuers if _has_other_solver(issuer)]) == [], (
+            f"issuers have solvers other than DNS-01: {format_value(other_issuers)}"
+        )
 
 
 def _has_other_solver(issuer: Issuer) -> bool:
@@ -224,7 +261,9 @@ def only_dns01_challenges(api: Api, record: Recorder) -> None:
     pending = record("the pending challenges", cert_manager.challenges(api))
     presented = record("the types of challenge in the last hour", cert_manager.presented(api))
     with blaming(ISSUER_NOT_AS_PLANNED, _CERT_MANAGER):
-        assert ((challenge_types := presented | {challenge.kind for challenge in pending}) <= {DNS_01}), (f"recent ACME challenges used {format_value(challenge_types)}; expected only {DNS_01}")
+        assert (challenge_types := presented | {challenge.kind for challenge in pending}) <= {DNS_01}, (
+            f"recent ACME challenges used {format_value(challenge_types)}; expected only {DNS_01}"
+        )
 
 
 @when("cert-manager issues a certificate for exactly one wildcard name", target_fixture="wildcard")
@@ -240,22 +279,23 @@ def issue_wildcard_certificate(
     """Return the wildcard name."""
     wildcard = f"*.{make_website.name('wild')}"
     scratch.apply("certificate.yaml", name=WILDCARD, host=wildcard, issuer=acme.issuer, renew_before="")
-    return _issued(eventually, api, scratch, wildcard, record, within_issuance)
+    return _wait_for_issuance(eventually, api, scratch, wildcard, record, within_issuance)
 
 
-def _issued(
+def _wait_for_issuance(
     eventually: Wait, api: Api, scratch: Scratch, wildcard: str, record: Recorder, timeouts: Timeouts
 ) -> str:
     with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", scratch.namespace, WILDCARD)):
         eventually(
             lambda: cert_manager.certificate_resources(api, scratch.namespace),
-            lambda found: any(resource.ready for resource in found),
+            lambda resources: any(resource.ready for resource in resources),
             expected=f"a certificate for {wildcard} is issued",
             timeouts=timeouts,
         )
         stored = record("the certificate", cert_manager.stored(api, scratch.namespace, WILDCARD))
-        assert (stored is not None and stored.sans == (wildcard,)), (  # noqa: PT018 - one claim
-f"the issued certificate is {format_value(stored)}; expected one for exactly {wildcard}")
+        assert stored is not None and stored.sans == (wildcard,), (  # noqa: PT018 - one claim
+            f"the issued certificate is {format_value(stored)}; expected one for exactly {wildcard}"
+        )
     return wildcard
 
 
@@ -273,7 +313,7 @@ def wildcard_is_served(
             lambda: tls.handshake(
                 workstation, str(inventory.vips.ingress), PORT, website.host, acme.chosen.roots
             ),
-            lambda shown: verified(shown) and getattr(shown, "sans", ()) == (wildcard,),
+            lambda handshake: verified(handshake) and getattr(handshake, "sans", ()) == (wildcard,),
             expected=f"{website.host} has the certificate for {wildcard}",
             timeouts="website_answers",
             vantage=workstation.name,

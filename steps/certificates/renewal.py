@@ -45,28 +45,30 @@ def renewal_is_before_expiry(api: Api, eventually: Wait, some: Some) -> tuple[Ce
     some("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS))
     with blaming_last(
         RENEWAL_NOT_SCHEDULED,
-        lambda found: subjects.first(
-            "Certificate", (resource for resource in found if _without_renewal([resource]))
+        lambda resources: subjects.first(
+            "Certificate", (resource for resource in resources if _find_unscheduled([resource]))
         ),
     ):
         return eventually(
             lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
-            lambda found: not _without_renewal(found),
+            lambda resources: not _find_unscheduled(resources),
             expected="every Certificate has a renewal time before its expiry",
             timeouts="certificate_issued",
-            abort_if=lambda found: (
-                "; ".join(_without_renewal([resource for resource in found if not _awaited(api, resource)]))
+            abort_if=lambda resources: (
+                "; ".join(
+                    _find_unscheduled([resource for resource in resources if not _is_pending(api, resource)])
+                )
                 or None
             ),
         )
 
 
-def _awaited(api: Api, resource: CertificateResource) -> bool:
+def _is_pending(api: Api, resource: CertificateResource) -> bool:
     """Return whether a Certificate's first issuance may still be in progress."""
     return resource.not_after is None and resource.names_one_of(cert_manager.issuers(api))
 
 
-def _without_renewal(resources: Sequence[CertificateResource]) -> list[str]:
+def _find_unscheduled(resources: Sequence[CertificateResource]) -> list[str]:
     """Return the Certificates without a renewal time before their expiry."""
     return [
         str(resource)
@@ -82,7 +84,9 @@ def no_renewal_is_overdue(resources: tuple[CertificateResource, ...]) -> None:
         resource for resource in resources if resource.renewal is None or resource.renewal + GRACE < now
     ]
     with blaming(RENEWAL_OVERDUE, subjects.first("Certificate", overdue)):
-        assert ([str(resource) for resource in overdue] == []), (f"Certificate renewals are overdue: {format_value(overdue)}")
+        assert [str(resource) for resource in overdue] == [], (
+            f"Certificate renewals are overdue: {format_value(overdue)}"
+        )
 
 
 @given("an ACME environment without rate limits")
@@ -120,18 +124,18 @@ def first_is_served(
     within_issuance: Timeouts,
 ) -> Handshake:
     with blaming(UNEXPECTED_CERTIFICATE, subjects.host(website.host)):
-        found = eventually(
-            lambda: _handshake(workstation, inventory, website, acme),
+        handshake = eventually(
+            lambda: _try_handshake(workstation, inventory, website, acme),
             verified,
             expected=f"{website.host} has a certificate",
             timeouts=within_issuance,
             vantage=workstation.name,
         )
-        assert isinstance(found, Handshake)
-    return found
+        assert isinstance(handshake, Handshake)
+    return handshake
 
 
-def _handshake(
+def _try_handshake(
     workstation: Vantage, inventory: Planned, website: Website, acme: Acme
 ) -> Handshake | NetworkFailure:
     return tls.handshake(workstation, str(inventory.vips.ingress), PORT, website.host, acme.chosen.roots)
@@ -139,26 +143,30 @@ def _handshake(
 
 @then("cert-manager issues a new certificate for the same names")
 def certificate_is_renewed(eventually: Wait, api: Api, website: Website, first: Handshake) -> None:
-    renewed = _renewed(eventually, api, website, first)
+    renewed = _wait_for_renewal(eventually, api, website, first)
     with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", website.namespace, website.secret)):
-        assert ((renewed.serial != first.serial, renewed.sans) == (True, first.sans)), (f"the renewed certificate has serial {renewed.serial} and covers {format_value(renewed.sans)}; expected a serial other than {first.serial}, covering {format_value(first.sans)}")
+        assert (renewed.serial != first.serial, renewed.sans) == (True, first.sans), (
+            f"the renewed certificate has serial {renewed.serial} and covers "
+            f"{format_value(renewed.sans)}; expected a serial other than {first.serial}, covering "
+            f"{format_value(first.sans)}"
+        )
         assert renewed.not_before > first.not_before, (
             f"the new certificate starts at {renewed.not_before}, and the old one at {first.not_before}"
         )
 
 
-def _renewed(eventually: Wait, api: Api, website: Website, first: Handshake) -> Certificate:
+def _wait_for_renewal(eventually: Wait, api: Api, website: Website, first: Handshake) -> Certificate:
     with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", website.namespace, website.secret)):
         eventually(
             lambda: cert_manager.certificate_resources(api, website.namespace),
-            lambda found: any(resource.ready and resource.revision > 1 for resource in found),
+            lambda resources: any(resource.ready and resource.revision > 1 for resource in resources),
             expected=f"the certificate of {website.host} is issued a second time",
             timeouts="certificate_issued",
         )
         # A slow ingress controller may have served the second certificate first: this waits for the third then.
         stored = eventually(
             lambda: cert_manager.stored(api, website.namespace, website.secret),
-            lambda found: found is not None and found.serial != first.serial,
+            lambda certificate: certificate is not None and certificate.serial != first.serial,
             expected=f"the Secret of {website.host} contains a new certificate",
             timeouts="certificate_issued",
         )
@@ -177,8 +185,10 @@ def renewed_is_served(
 ) -> None:
     with blaming(UNEXPECTED_CERTIFICATE, subjects.host(website.host)):
         eventually(
-            lambda: _handshake(workstation, inventory, website, acme),
-            lambda shown: isinstance(shown, Handshake) and shown.verified and shown.serial != first.serial,
+            lambda: _try_handshake(workstation, inventory, website, acme),
+            lambda handshake: (
+                isinstance(handshake, Handshake) and handshake.verified and handshake.serial != first.serial
+            ),
             expected=f"{website.host} has a newer certificate than {first.serial[:16]}…",
             timeouts="website_answers",
             vantage=workstation.name,

@@ -40,12 +40,14 @@ class IssuerCopy:
         name = self.scratch.namespace
         owner = part(self.api.get(f"the namespace {name}", f"/api/v1/namespaces/{name}") or {}, "metadata")
         # Reusing the original's account key avoids a leftover Secret and a new ACME account in each run.
-        changed = {"server": environment.directory, "disableAccountKeyGeneration": True}
-        spec = {"acme": {**accounts.settings(self.api, self.planned), **changed}}
+        overrides = {"server": environment.directory, "disableAccountKeyGeneration": True}
+        spec = {"acme": {**accounts.settings(self.api, self.planned), **overrides}}
         self.scratch.apply("issuer_copy.yaml", name=name, owner=owner["uid"], spec=spec)
 
 
-def _registered(copy: IssuerCopy, environment: AcmeEnvironment, eventually: Wait) -> tuple[Finding, ...]:
+def _wait_for_account(
+    copy: IssuerCopy, environment: AcmeEnvironment, eventually: Wait
+) -> tuple[Finding, ...]:
     return eventually(
         lambda: accounts.lacking(copy.api, copy.scratch.namespace, environment.directory, copy.planned),
         nothing_found,
@@ -63,14 +65,16 @@ def issuer_copy(scratch: Scratch, api: Api, acme: Acme) -> IssuerCopy:
 @given("the other environment is staging, or has no rate limits")
 def other_can_be_asked(acme: Acme, unsupported: SayUnsupported) -> None:
     if acme.other is acme.production and acme.other.is_limited:
-        unsupported("the cluster uses ACME staging, and this test would count against the production rate limits")
+        unsupported(
+            "the cluster uses ACME staging, and this test would count against the production rate limits"
+        )
     roots_of(acme, acme.other, unsupported)
 
 
 @given("a Ready copy of the planned issuer")
 def ready_copy(issuer_copy: IssuerCopy, acme: Acme, eventually: Wait) -> None:
     issuer_copy.use(acme.chosen)
-    _registered(issuer_copy, acme.chosen, eventually)
+    _wait_for_account(issuer_copy, acme.chosen, eventually)
 
 
 @when("the copy is switched to the other environment")
@@ -81,7 +85,7 @@ def copy_is_switched(issuer_copy: IssuerCopy, acme: Acme) -> None:
 @then("it is Ready with an account of that environment")
 def copy_has_account(issuer_copy: IssuerCopy, acme: Acme, eventually: Wait) -> None:
     with blaming(ISSUER_NOT_READY, Ref("ClusterIssuer", "", issuer_copy.scratch.namespace)):
-        assert _registered(issuer_copy, acme.other, eventually) == ()
+        assert _wait_for_account(issuer_copy, acme.other, eventually) == ()
 
 
 @then("a website that names the copy serves a chain of that environment")

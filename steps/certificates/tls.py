@@ -44,8 +44,8 @@ class Scan:
 def scan_with_testssl(
     internet: Vantage, inventory: Planned, websites: Websites, acme: Acme, record: Recorder, having: Having
 ) -> Scan:
-    host, handshake = _expires_first(internet, inventory, websites, acme.chosen.roots)
-    report = testssl.scan(having(internet, "testssl"), host, _vps(inventory), acme.chosen.roots)
+    host, handshake = _find_first_to_expire(internet, inventory, websites, acme.chosen.roots)
+    report = testssl.scan(having(internet, "testssl"), host, _get_vps_address(inventory), acme.chosen.roots)
     return Scan(
         record(f"{host} in our own probe", handshake, internet),
         record(f"{host} in testssl.sh", report, internet),
@@ -53,44 +53,49 @@ def scan_with_testssl(
     )
 
 
-def _expires_first(
+def _find_first_to_expire(
     internet: Vantage, inventory: Planned, websites: Websites, roots: Path | None
 ) -> tuple[str, Handshake | NetworkFailure]:
     """Return the website whose certificate expires first, and its handshake; one without a certificate comes last."""
-    shown = {host: tls.handshake(internet, _vps(inventory), PORT, host, roots) for host in websites.hosts}
-    host = min(shown, key=lambda host: (getattr(shown[host], "not_after", _NEVER), host))
-    return host, shown[host]
+    handshakes = {
+        host: tls.handshake(internet, _get_vps_address(inventory), PORT, host, roots)
+        for host in websites.hosts
+    }
+    host = min(handshakes, key=lambda host: (getattr(handshakes[host], "not_after", _NEVER), host))
+    return host, handshakes[host]
 
 
-def _vps(inventory: Planned) -> str:
+def _get_vps_address(inventory: Planned) -> str:
     return inventory.address_of("vps")
 
 
 @then("it reports the same certificate as our own probe")
 def reports_agree(scan: Scan) -> None:
     with blaming(TESTSSL_DISAGREES, subjects.host(scan.host)):
-        probe_results = (_as_testssl(scan.handshake))
-        expected = ({
-            check: sorted(scan.report.of(check).split()) for check in _CHECKS
-        })
-        assert (probe_results == expected), (describe_mismatch("the TLS probe differs from the values expected by testssl.sh", probe_results, expected))
+        probe_results = _convert_to_testssl(scan.handshake)
+        expected = {check: sorted(scan.report.of(check).split()) for check in _CHECKS}
+        assert probe_results == expected, describe_mismatch(
+            "the TLS probe differs from the values expected by testssl.sh", probe_results, expected
+        )
 
 
-def _as_testssl(shown: object) -> dict[str, list[str]]:
+def _convert_to_testssl(handshake: object) -> dict[str, list[str]]:
     """Convert a handshake to testssl.sh's wording, sorted because a certificate's SANs have no order."""
-    if not isinstance(shown, Handshake):
-        return {"our own probe": [str(shown)]}
-    trusted = "passed." if shown.verified else "failed"
-    version = "offered with final" if shown.version == "TLSv1.3" else "not offered"
-    found = (shown.fingerprints[0].upper(), " ".join(shown.sans), trusted, version)
-    return {check: sorted(words.split()) for check, words in zip(_CHECKS, found, strict=True)}
+    if not isinstance(handshake, Handshake):
+        return {"our own probe": [str(handshake)]}
+    trusted = "passed." if handshake.verified else "failed"
+    version = "offered with final" if handshake.version == "TLSv1.3" else "not offered"
+    check_values = (handshake.fingerprints[0].upper(), " ".join(handshake.sans), trusted, version)
+    return {check: sorted(words.split()) for check, words in zip(_CHECKS, check_values, strict=True)}
 
 
 @then(parsers.parse("it reports no other findings of severity {severity:w} or above than these:"))
 def findings_are_known(scan: Scan, severity: str, datatable: list[list[str]]) -> None:
-    known = _NOT_COVERED | {finding for finding, _why in datatable[1:]}
+    allowed_checks = _NOT_COVERED | {finding for finding, _why in datatable[1:]}
     with blaming(TLS_WEAKNESS, subjects.host(scan.host)):
-        weaknesses = ([
-            str(finding) for finding in scan.report.of_severity(severity) if finding.check not in known
-        ])
-        assert (weaknesses == []), (f"testssl.sh reports weaknesses: {format_value(weaknesses)}")
+        weaknesses = [
+            str(finding)
+            for finding in scan.report.of_severity(severity)
+            if finding.check not in allowed_checks
+        ]
+        assert weaknesses == [], f"testssl.sh reports weaknesses: {format_value(weaknesses)}"

@@ -27,14 +27,18 @@ CNI = re.compile(
 
 @given("the CNI objects in the cluster", target_fixture="cni_objects")
 def objects_of_the_cni(api: Api, record: Recorder) -> tuple[Object, ...]:
-    found = objects.everything(api).values()
-    return record("the CNI objects", tuple(item for item in found if CNI.fullmatch(item.name)))
+    cluster_objects = objects.everything(api).values()
+    return record(
+        "the CNI objects", tuple(resource for resource in cluster_objects if CNI.fullmatch(resource.name))
+    )
 
 
 @then("at least one exists, and GitOps tracks none of them by a label or annotation")
 def none_is_owned_by_gitops(cni_objects: tuple[Object, ...]) -> None:
     with blaming(NONE_EXISTS, Ref("CNI", "", ""), "Install one of these CNIs, or leave out this scenario."):
         assert cni_objects != (), "no object has the name of Calico, Cilium or flannel"
-    with blaming(CNI_MANAGED_BY_GITOPS, first("Object", (item for item in cni_objects if item.gitops))):
-        tracked = ({item.key: item.gitops for item in cni_objects if item.gitops})
-        assert (tracked == {}), (f"CNI objects have GitOps labels or annotations: {format_value(tracked)}")
+    with blaming(
+        CNI_MANAGED_BY_GITOPS, first("Object", (resource for resource in cni_objects if resource.gitops))
+    ):
+        tracked = {resource.key: resource.gitops for resource in cni_objects if resource.gitops}
+        assert tracked == {}, f"CNI objects have GitOps labels or annotations: {format_value(tracked)}"

@@ -52,13 +52,17 @@ def parent_delegates(
     answer = record("the referral", dns.query(internet, parent, website, "A", recurse=False), internet)
     with blaming(DELEGATION_DIFFERS, names.zone):
         assert isinstance(answer, Answer), str(answer)
-        assert ((delegation := _delegation(answer, names.domain, inventory)) == (
+        assert (delegation := _parse_delegation(answer, names.domain, inventory)) == (
             tuple(sorted(inventory.dns.nameservers)),
             dict.fromkeys(inventory.dns.nameservers, (names.vps,)),
-        )), (f"the parent zone delegates to {format_value(delegation[0])} with glue {format_value(delegation[1])}; expected {format_value(inventory.dns.nameservers)} with glue {names.vps}")
+        ), (
+            f"the parent zone delegates to {format_value(delegation[0])} with glue "
+            f"{format_value(delegation[1])}; expected {format_value(inventory.dns.nameservers)} with "
+            f"glue {names.vps}"
+        )
 
 
-def _delegation(
+def _parse_delegation(
     referral: Answer, domain: str, inventory: Planned
 ) -> tuple[tuple[str, ...], Mapping[str, tuple[str, ...]]]:
     """Return the name servers in a referral, and the glue of each planned one."""
@@ -72,29 +76,38 @@ def ns_records_agree(
     at_parent = dns.query(internet, parent, names.domain, "NS", recurse=False)
     answers = (at_parent, names.at_primary(names.domain, "NS"), names.at_vps(names.domain, "NS"))
     with blaming(DELEGATION_DIFFERS, names.zone):
-        assert ((servers := record(
-            "the name servers at the parent, the primary and the VPS",
-            [_named(answer, names) for answer in answers],
-        )) == [tuple(sorted(inventory.dns.nameservers))] * len(answers)), (f"the NS records are {format_value(servers[0])} at the parent, {format_value(servers[1])} at the primary and {format_value(servers[2])} at the VPS; expected {format_value(inventory.dns.nameservers)}")
+        assert (
+            servers := record(
+                "the name servers at the parent, the primary and the VPS",
+                [_extract_name_servers(answer, names) for answer in answers],
+            )
+        ) == [tuple(sorted(inventory.dns.nameservers))] * len(answers), (
+            f"the NS records are {format_value(servers[0])} at the parent, {format_value(servers[1])} "
+            f"at the primary and {format_value(servers[2])} at the VPS; expected "
+            f"{format_value(inventory.dns.nameservers)}"
+        )
 
 
-def _named(answer: Answer | NetworkFailure, names: Names) -> tuple[str, ...] | str:
+def _extract_name_servers(answer: Answer | NetworkFailure, names: Names) -> tuple[str, ...] | str:
     """Return the name servers in an answer or a referral; the answer as text if it has none."""
     if not isinstance(answer, Answer):
         return str(answer)
-    own = tuple(name.rstrip(".").lower() for name in answer.data("NS"))
-    return own or answer.referred_to(names.domain) or str(answer)
+    servers = tuple(name.rstrip(".").lower() for name in answer.data("NS"))
+    return servers or answer.referred_to(names.domain) or str(answer)
 
 
 @then("the primary and the VPS have the VPS' address for every planned name server")
 def name_servers_have_addresses(names: Names, inventory: Planned, record: Recorder) -> None:
-    at_primary = record("addresses at the primary", _addresses(names.at_primary, inventory))
-    at_vps = record("addresses at the VPS", _addresses(names.at_vps, inventory), names.internet)
+    at_primary = record("addresses at the primary", _query_addresses(names.at_primary, inventory))
+    at_vps = record("addresses at the VPS", _query_addresses(names.at_vps, inventory), names.internet)
     with blaming(DELEGATION_DIFFERS, names.zone):
-        assert (at_primary == at_vps == dict.fromkeys(inventory.dns.nameservers, (names.vps,))), (f"the name servers' A records are {format_value(at_primary)} at the primary and {format_value(at_vps)} at the VPS; expected {names.vps}")
+        assert at_primary == at_vps == dict.fromkeys(inventory.dns.nameservers, (names.vps,)), (
+            f"the name servers' A records are {format_value(at_primary)} at the primary and "
+            f"{format_value(at_vps)} at the VPS; expected {names.vps}"
+        )
 
 
-def _addresses(
+def _query_addresses(
     query: Callable[[str, str], Answer | NetworkFailure], inventory: Planned
 ) -> Mapping[str, tuple[str, ...] | str]:
     """Return the addresses of each planned name server; the answer as text where there is none."""
@@ -116,24 +129,26 @@ def name_servers_are_authoritative(
     protocol: str,
 ) -> None:
     referral = dns.query(speaking(internet, protocol), parent, names.domain, "NS", recurse=False)
-    servers = {name: _glue(referral, name) for name in inventory.dns.nameservers}
+    servers = {name: _get_glue(referral, name) for name in inventory.dns.nameservers}
     with blaming(ZONE_NOT_SERVED, names.zone):
-        assert ((failures := record(
+        assert (
+            failures := record(
                 f"name servers without an authoritative SOA over {protocol}",
-                _not_authoritative(names, servers, tcp=protocol == "TCP"),
+                _find_lame_servers(names, servers, tcp=protocol == "TCP"),
                 internet,
-            )) == {}), (f"name servers return no authoritative SOA over {protocol}: {format_value(failures)}")
+            )
+        ) == {}, f"name servers return no authoritative SOA over {protocol}: {format_value(failures)}"
 
 
-def _glue(referral: Answer | NetworkFailure, name: str) -> tuple[str, ...]:
+def _get_glue(referral: Answer | NetworkFailure, name: str) -> tuple[str, ...]:
     return referral.glue(name) if isinstance(referral, Answer) else ()
 
 
-def _not_authoritative(
+def _find_lame_servers(
     names: Names, servers: Mapping[str, tuple[str, ...]], *, tcp: bool
 ) -> Mapping[str, str]:
     """Return the name servers that do not return an authoritative SOA at each of their addresses, with the answers."""
-    found = {
+    responses = {
         name: [
             dns.query(names.internet, address, names.domain, "SOA", tcp=tcp, recurse=False)
             for address in addresses
@@ -142,7 +157,7 @@ def _not_authoritative(
     }
     return {
         name: "; ".join(map(str, answers)) or "no glue at the parent"
-        for name, answers in found.items()
+        for name, answers in responses.items()
         if not answers or not all(map(_is_authoritative, answers))
     }
 
@@ -155,26 +170,32 @@ def _is_authoritative(answer: Answer | NetworkFailure) -> bool:
 def soa_is_valid(names: Names, inventory: Planned, record: Recorder) -> None:
     soa = record("the SOA", names.soa(names.at_primary))
     with blaming(SOA_DIFFERS, names.zone):
-        assert (soa.mname.rstrip(".").lower() in inventory.dns.nameservers), (f"the SOA's name server is {soa.mname}; expected one of {format_value(inventory.dns.nameservers)}")
-        assert (f".{soa.rname}".endswith(f".{inventory.dns.parent}.")), (f"the SOA's mailbox is {soa.rname}; expected a mailbox in {inventory.dns.parent}")
+        assert soa.mname.rstrip(".").lower() in inventory.dns.nameservers, (
+            f"the SOA's name server is {soa.mname}; expected one of {format_value(inventory.dns.nameservers)}"
+        )
+        assert f".{soa.rname}".endswith(f".{inventory.dns.parent}."), (
+            f"the SOA's mailbox is {soa.rname}; expected a mailbox in {inventory.dns.parent}"
+        )
 
 
 @then(parsers.parse("the VPS returns all NS records in at most {size:d} bytes"))
 def ns_answer_fits(
     internet: Vantage, speaking: Speaking, inventory: Planned, names: Names, record: Recorder, size: int
 ) -> None:
-    answer = record("the NS records", _ns_records(speaking(internet, "UDP"), names, size), internet)
+    answer = record("the NS records", _query_ns_records(speaking(internet, "UDP"), names, size), internet)
     with blaming(ZONE_NOT_SERVED, subjects.host(names.vps)):
         assert isinstance(answer, Answer), str(answer)
-        assert (_named(answer, names), answer.size <= size) == (
+        assert (_extract_name_servers(answer, names), answer.size <= size) == (
             tuple(sorted(inventory.dns.nameservers)),
             True,
         ), (
-            f"the NS response has {answer.size} bytes and lists {format_value(_named(answer, names))}; expected {format_value(inventory.dns.nameservers)} in at most {size} bytes"
+            f"the NS response has {answer.size} bytes and lists "
+            f"{format_value(_extract_name_servers(answer, names))}; expected "
+            f"{format_value(inventory.dns.nameservers)} in at most {size} bytes"
         )
 
 
-def _ns_records(vantage: Vantage, names: Names, size: int) -> Answer | NetworkFailure:
+def _query_ns_records(vantage: Vantage, names: Names, size: int) -> Answer | NetworkFailure:
     return dns.query(vantage, names.vps, names.domain, "NS", recurse=False, takes=size)
 
 
@@ -182,9 +203,12 @@ def _ns_records(vantage: Vantage, names: Names, size: int) -> Answer | NetworkFa
 def no_private_address(zone_records: ZoneRecords, record: Recorder) -> None:
     private = record("private addresses", zone.private(existing("record of the zone", zone_records())))
     with blaming(
-        PRIVATE_ADDRESS_IN_ZONE, subjects.first_named("Host", (found.name.rstrip(".") for found in private))
+        PRIVATE_ADDRESS_IN_ZONE,
+        subjects.first_named("Host", (dns_record.name.rstrip(".") for dns_record in private)),
     ):
-        assert ([str(found) for found in private] == []), (f"public DNS records have private addresses: {format_value(private)}")
+        assert [str(dns_record) for dns_record in private] == [], (
+            f"public DNS records have private addresses: {format_value(private)}"
+        )
 
 
 @then("a public resolver returns the VPS' address for it")
@@ -207,26 +231,44 @@ def findings_are_known(
     datatable: Sequence[Sequence[str]],
 ) -> None:
     report = zonemaster.examine(
-        having(internet, "zonemaster-cli"), names.domain, root=_root(internet, parent)
+        having(internet, "zonemaster-cli"), names.domain, root=_find_root_server(internet, parent)
     )
-    found, known = record("Zonemaster's findings", report, internet).findings, _known(names, datatable)
+    findings, expected_rows = (
+        record("Zonemaster's findings", report, internet).findings,
+        _select_expected_findings(names, datatable),
+    )
     with blaming(ZONEMASTER_DIFFERS, names.zone):
-        assert ((differences := (
-            [str(finding) for finding in found if not any(_is(finding, *row) for row in known)],
-            [row for row in known if not any(_is(finding, *row) for finding in found)],
-        )) == ([], [])), (f"unexpected Zonemaster findings: {format_value(differences[0])}; listed findings that were not reported: {format_value(differences[1])}")
+        assert (
+            differences := (
+                [
+                    str(finding)
+                    for finding in findings
+                    if not any(_is_matching_finding(finding, *row) for row in expected_rows)
+                ],
+                [
+                    row
+                    for row in expected_rows
+                    if not any(_is_matching_finding(finding, *row) for finding in findings)
+                ],
+            )
+        ) == ([], []), (
+            f"unexpected Zonemaster findings: {format_value(differences[0])}; listed findings that were "
+            f"not reported: {format_value(differences[1])}"
+        )
 
 
-def _root(internet: Vantage, parent: str) -> str | None:
+def _find_root_server(internet: Vantage, parent: str) -> str | None:
     """Return the lab's root server, which is the parent's own; None where the public ones are used."""
     return parent if _is_authoritative(dns.query(internet, parent, ".", "SOA", recurse=False)) else None
 
 
-def _known(names: Names, table: Sequence[Sequence[str]]) -> list[tuple[str, str]]:
+def _select_expected_findings(names: Names, table: Sequence[Sequence[str]]) -> list[tuple[str, str]]:
     """Return the rows that apply to the VPS' kind of address: the tag of the finding, and a part of its arguments."""
     address = "any" if IPv4Address(names.vps).is_global else "documentation"
-    return [(tag, about) for tag, about, of, _why in table[1:] if of in {"any", address}]
+    return [
+        (tag, argument) for tag, argument, address_kind, _why in table[1:] if address_kind in {"any", address}
+    ]
 
 
-def _is(finding: Message, tag: str, about: str) -> bool:
-    return finding.tag == tag and about in finding.arguments
+def _is_matching_finding(finding: Message, tag: str, argument: str) -> bool:
+    return finding.tag == tag and argument in finding.arguments

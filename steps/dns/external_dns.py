@@ -86,11 +86,11 @@ def two_ingresses(
     eventually: Wait, names: Names, publish_ingress: PublishIngress, within_refresh: Timeouts
 ) -> Pair:
     pair = (publish_ingress("first"), publish_ingress("second"))
-    _await_at_both(eventually, names, pair, within_refresh)
+    _wait_for_both_servers(eventually, names, pair, within_refresh)
     return pair
 
 
-def _await_at_both(eventually: Wait, names: Names, pair: Pair, within_refresh: Timeouts) -> None:
+def _wait_for_both_servers(eventually: Wait, names: Names, pair: Pair, within_refresh: Timeouts) -> None:
     hosts = [host for ingress in pair for host in ingress.hosts]
     await_at_primary(eventually, names, hosts)
     # Without this, an NXDOMAIN of the VPS could come from before it had the first record.
@@ -107,15 +107,17 @@ def records_are_deleted(eventually: Wait, zone_records: ZoneRecords, pair: Pair,
     with blaming(RECORD_LEFT_BEHIND, subjects.host(pair[0].hosts[0])):
         eventually(
             lambda: sorted(
-                str(dns_record) for host in pair[0].hosts for dns_record in _of(zone_records(), host)
+                str(dns_record)
+                for host in pair[0].hosts
+                for dns_record in _select_host_records(zone_records(), host)
             ),
-            lambda left: not left,
+            lambda remaining: not remaining,
             expected=f"the primary has no record of {', '.join(pair[0].hosts)}",
             timeouts=Timeouts(within=timeouts["record_written"].within, every=1.0),
         )
 
 
-def _of(records: frozenset[Record], host: str) -> frozenset[Record]:
+def _select_host_records(records: frozenset[Record], host: str) -> frozenset[Record]:
     """Return the records of a host, and its ownership TXT records."""
     owned = {ownership.name for ownership in published.ownership_records(records) if ownership.is_for(host)}
     return frozenset(
@@ -140,9 +142,11 @@ def vps_answers_nxdomain(eventually: Wait, names: Names, pair: Pair, within_refr
 @then("the second keeps its A record at both")
 def second_keeps_record(names: Names, pair: Pair, record: Recorder) -> None:
     (host,) = pair[1].hosts
-    found = record(f"{host} at the primary and at the VPS", [names.at_primary(host), names.at_vps(host)])
+    responses = record(f"{host} at the primary and at the VPS", [names.at_primary(host), names.at_vps(host)])
     with blaming(OTHER_RECORD_CHANGED, subjects.host(host)):
-        assert ((wrong_responses := [str(answer) for answer in found if not given_only(answer, names.vps)]) == []), (f"the remaining Ingress lost its A record for {names.vps}: {format_value(wrong_responses)}")
+        assert (
+            wrong_responses := [str(answer) for answer in responses if not given_only(answer, names.vps)]
+        ) == [], f"the remaining Ingress lost its A record for {names.vps}: {format_value(wrong_responses)}"
 
 
 @then("the primary has an A record and an ownership TXT record for every Ingress host")
@@ -152,19 +156,19 @@ def every_host_has_records(
     existing("Ingress with a host of the domain", published.hosts_of(routes.every(api), names.domain))
     with blaming(RECORD_NOT_WRITTEN, names.zone):
         eventually(
-            lambda: _unpublished(
+            lambda: _find_unpublished(
                 published.hosts_of(routes.every(api), names.domain),
                 zone_records(),
                 names.vps,
                 inventory.dns.owner_id,
             ),
-            lambda found: not found,
+            lambda unpublished: not unpublished,
             expected="every Ingress host has the VPS' address and an ownership TXT record",
             timeouts="record_written",
         )
 
 
-def _unpublished(
+def _find_unpublished(
     hosts: tuple[Host, ...], records: frozenset[Record], address: str, owner: str
 ) -> Mapping[str, str]:
     """Return the hosts without exactly this address or without an ownership TXT record, with what they have."""
@@ -175,11 +179,11 @@ def _unpublished(
         for addresses in [zone.values(records, host.name, "A")]
         # If several Ingresses have this host, the record names only one of them.
         for has_owner in [any(ownership.is_for(host.name) for ownership in owned)]
-        if addresses != (address,) or not (has_owner or host.name == _apex(records))
+        if addresses != (address,) or not (has_owner or host.name == _get_apex(records))
     }
 
 
-def _apex(records: frozenset[Record]) -> str:
+def _get_apex(records: frozenset[Record]) -> str:
     """Return the domain itself, which has no ownership TXT record: its name would be outside the zone."""
     return next((dns_record.name.rstrip(".") for dns_record in records if dns_record.rdtype == "SOA"), "")
 
@@ -201,18 +205,18 @@ def no_orphans(
     with blaming(RECORD_LEFT_BEHIND, names.zone):
         eventually(
             # The zone first: an Ingress deleted in between still existed when the zone was read.
-            lambda: _orphans(
+            lambda: _find_orphans(
                 published.ownership_records(zone_records()),
                 published.hosts_of(routes.every(api, selector=""), names.domain),
                 inventory.dns.owner_id,
             ),
-            lambda found: not found,
+            lambda orphans: not orphans,
             expected="every ownership TXT record has the planned owner id and an existing Ingress host",
             timeouts="record_written",
         )
 
 
-def _orphans(records: tuple[OwnershipRecord, ...], hosts: tuple[Host, ...], owner: str) -> list[str]:
+def _find_orphans(records: tuple[OwnershipRecord, ...], hosts: tuple[Host, ...], owner: str) -> list[str]:
     """Return the records of other owner ids, which external-dns never deletes, and those without a host."""
     return [
         str(ownership)
@@ -226,7 +230,7 @@ def contested_name(
     publish_ingress: PublishIngress, inventory: Planned, zone_records: ZoneRecords
 ) -> Contested:
     name_server = inventory.dns.nameservers[0]
-    before = existing(f"record of {name_server}", _of(zone_records(), name_server))
+    before = existing(f"record of {name_server}", _select_host_records(zone_records(), name_server))
     return Contested(publish_ingress("contested", beside=(name_server,)), before)
 
 
@@ -237,10 +241,16 @@ def primary_has_own(eventually: Wait, names: Names, contested: Contested) -> Non
 
 @then("external-dns has neither changed nor claimed the name server's records")
 def contested_is_unchanged(contested: Contested, zone_records: ZoneRecords, record: Recorder) -> None:
-    now = record(f"the records of {contested.requested}", _of(zone_records(), contested.requested))
+    records = record(
+        f"the records of {contested.requested}", _select_host_records(zone_records(), contested.requested)
+    )
     with blaming(OTHER_RECORD_CHANGED, subjects.host(contested.requested)):
-        assert ((difference := str(zone.compare(contested.before, now))) == str(zone.Difference())), (f"the name server's DNS records changed: {difference}")
-        assert ((ownership := published.ownership_records(now)) == ()), (f"external-dns added ownership TXT records for the name server: {format_value(ownership)}")
+        assert (difference := str(zone.compare(contested.before, records))) == str(zone.Difference()), (
+            f"the name server's DNS records changed: {difference}"
+        )
+        assert (ownership := published.ownership_records(records)) == (), (
+            f"external-dns added ownership TXT records for the name server: {format_value(ownership)}"
+        )
 
 
 @when("the Ingress and its own A record are deleted")

@@ -41,20 +41,26 @@ _RECORD_LOST = "Read the logs of PowerDNS and of external-dns from the time when
 
 @then(parsers.parse('PowerDNS has no NOTIFY settings, and the zone\'s kind is "{kind}"'))
 def notify_is_off(in_powerdns: Callable[[], Vantage], names: Names, record: Recorder, kind: str) -> None:
-    inside = in_powerdns()
-    settings, found = record(
+    pod = in_powerdns()
+    settings, zone_kind = record(
         "PowerDNS' settings and the zone's kind",
-        (powerdns.settings(inside), powerdns.zone_kind(inside, names.domain)),
+        (powerdns.settings(pod), powerdns.zone_kind(pod, names.domain)),
     )
     with blaming(NOTIFY_NOT_OFF, names.zone):
-        assert ((actual := ({name: settings.get(name, off) for name, off in OFF.items()}, found)) == (OFF, kind)), (f"PowerDNS has the settings {format_value(actual[0])} and zone kind {found}; expected {format_value(OFF)} and kind {kind}")
+        assert (actual := ({name: settings.get(name, off) for name, off in OFF.items()}, zone_kind)) == (
+            OFF,
+            kind,
+        ), (
+            f"PowerDNS has the settings {format_value(actual[0])} and zone kind {zone_kind}; expected "
+            f"{format_value(OFF)} and kind {kind}"
+        )
 
 
 @given("a capture of the VPS' DNS packets", target_fixture="capture")
 def capture_packets(vps: Vantage, eventually: Wait) -> Capture:
     capture = notify.capture(vps, LONGEST)
     eventually(
-        lambda: _must_have_started(capture, vps),
+        lambda: _require_capture_started(capture, vps),
         lambda _: True,
         expected="tcpdump listens on the VPS",
         timeouts="service_answers",
@@ -62,7 +68,7 @@ def capture_packets(vps: Vantage, eventually: Wait) -> Capture:
     return capture
 
 
-def _must_have_started(capture: Capture, vps: Vantage) -> str:
+def _require_capture_started(capture: Capture, vps: Vantage) -> str:
     """Raise CannotObserve while tcpdump starts. A later step reports a capture that has ended."""
     if capture.is_over:
         return "the capture has ended"
@@ -79,7 +85,7 @@ def notify_interval_passes(
     with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(names.primary), _RECORD_LOST):
         eventually(
             lambda: lacking(names.workstation, names.primary, ingress.hosts, names.vps),
-            lambda found: not found,
+            lambda missing: not missing,
             expected="the primary keeps the A record",
             timeouts=Timeouts(within=seconds, every=1.0, hold=seconds),
         )
@@ -87,15 +93,15 @@ def notify_interval_passes(
 
 @then("the capture has DNS packets but no NOTIFY")
 def no_notify_captured(capture: Capture, names: Names, vps: Vantage, record: Recorder) -> None:
-    _must_still_run(capture, vps)
-    answered, traffic = names.at_vps(names.domain, "SOA"), record("DNS packets", capture.traffic(), vps)
+    _require_capture_running(capture, vps)
+    response, traffic = names.at_vps(names.domain, "SOA"), record("DNS packets", capture.traffic(), vps)
     with blaming(NOTIFY_NOT_OFF, names.zone):
         assert (traffic.notifications, traffic.others > 0) == ((), True), (
-            f"the VPS saw {traffic}" if traffic.notifications else f"the VPS saw no DNS packet; {answered}"
+            f"the VPS saw {traffic}" if traffic.notifications else f"the VPS saw no DNS packet; {response}"
         )
 
 
-def _must_still_run(capture: Capture, vps: Vantage) -> None:
+def _require_capture_running(capture: Capture, vps: Vantage) -> None:
     """Raise CannotObserve if the capture ended before the zone had changed."""
     if capture.is_over:
         raise CannotObserve("packets during the change", vps.name, "the capture ended before the change")
@@ -118,9 +124,10 @@ def new_ingress_at_vps(
 
 @then("the VPS has counted queries but no NOTIFY")
 def no_notify_counted(vps: Vantage, inventory: Planned, before: Mapping[str, int], record: Recorder) -> None:
-    now = powerdns.counters(vps, inventory.vps.metrics_port or 0)
-    since = {name: now.get(name, 0) - before.get(name, 0) for name in (UDP, TCP, NOTIFICATIONS)}
+    counters = powerdns.counters(vps, inventory.vps.metrics_port or 0)
+    increase = {name: counters.get(name, 0) - before.get(name, 0) for name in (UDP, TCP, NOTIFICATIONS)}
     with blaming(NOTIFY_NOT_OFF, Ref("Zone", "", inventory.cluster.domain)):
         assert (  # noqa: PT018
-            record("counted since", since, vps) == {**since, NOTIFICATIONS: 0} and since[UDP] + since[TCP] > 0
-        ), f"the VPS has counted {since[UDP] + since[TCP]} queries and {since[NOTIFICATIONS]} NOTIFY"
+            record("counted since", increase, vps) == {**increase, NOTIFICATIONS: 0}
+            and increase[UDP] + increase[TCP] > 0
+        ), f"the VPS has counted {increase[UDP] + increase[TCP]} queries and {increase[NOTIFICATIONS]} NOTIFY"

@@ -42,21 +42,21 @@ def vip_is_authoritative(
     vantage, over_tcp = speaking(vantage_of(client), protocol), protocol == "TCP"
     answer = dns.query(vantage, names.primary, names.domain, "SOA", tcp=over_tcp, recurse=False)
     with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
-        assert (_summary(record("the SOA at the DNS VIP", answer, vantage)) == (
+        assert _summarize_response(record("the SOA at the DNS VIP", answer, vantage)) == (
             "NOERROR",
             True,
             [f"{names.domain}. SOA"],
-        )), (f"the DNS VIP returned no authoritative SOA for {names.domain}: {answer}")
+        ), f"the DNS VIP returned no authoritative SOA for {names.domain}: {answer}"
 
 
-def _summary(answer: Answer | NetworkFailure) -> tuple[str, bool, list[str]] | str:
+def _summarize_response(answer: Answer | NetworkFailure) -> tuple[str, bool, list[str]] | str:
     """Return the rcode, the AA flag, and the name and type of each record."""
     if not isinstance(answer, Answer):
         return str(answer)
-    return answer.rcode, answer.authoritative, _owners(answer.records)
+    return answer.rcode, answer.authoritative, _list_names_and_types(answer.records)
 
 
-def _owners(records: tuple[str, ...]) -> list[str]:
+def _list_names_and_types(records: tuple[str, ...]) -> list[str]:
     return [" ".join(record.split()[:2]) for record in records]
 
 
@@ -65,11 +65,11 @@ def unknown_name_is_nxdomain(names: Names, record: Recorder) -> None:
     answer = record("an unknown name", names.at_primary(f"unknown-name.{names.domain}"))
     with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
         assert isinstance(answer, Answer), str(answer)
-        assert ((answer.rcode, answer.authoritative, _owners(answer.authority)) == (
+        assert (answer.rcode, answer.authoritative, _list_names_and_types(answer.authority)) == (
             NXDOMAIN,
             True,
             [f"{names.domain}. SOA"],
-        )), (f"the DNS VIP did not return an authoritative NXDOMAIN with the SOA: {answer}")
+        ), f"the DNS VIP did not return an authoritative NXDOMAIN with the SOA: {answer}"
 
 
 @then("it answers REFUSED for the parent zone")
@@ -77,26 +77,31 @@ def other_zone_is_refused(names: Names, inventory: Planned, record: Recorder) ->
     answer = record("the parent zone", names.at_primary(inventory.dns.parent, "SOA"))
     with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
         assert isinstance(answer, Answer), str(answer)
-        assert ((answer.rcode, answer.records) == ("REFUSED", ())), (f"the DNS VIP's response for the parent zone is {answer}; expected REFUSED without records")
+        assert (answer.rcode, answer.records) == ("REFUSED", ()), (
+            f"the DNS VIP's response for the parent zone is {answer}; expected REFUSED without records"
+        )
 
 
 @then("a pod on the second worker resolves the test website as the primary does")
 def pod_resolves_website(api: Api, inventory: Planned, names: Names, pod_on: At, record: Recorder) -> None:
     pod, website = pod_on(inventory.workers[1].name), inventory.host_of("test-app")
-    answer = record("its addresses", dns.query(pod, _cluster_dns(api, inventory), website, "A"), pod)
+    answer = record("its addresses", dns.query(pod, _get_cluster_dns_ip(api, inventory), website, "A"), pod)
     with blaming(CLUSTER_DNS_FAILS, subjects.host(website)):
-        assert (_addresses(answer) == (expected := _at_primary(names, website, record))), (f"the cluster DNS returned {format_value(_addresses(answer))}; the primary returns {format_value(expected)}")
+        assert _extract_addresses(answer) == (expected := _query_primary(names, website, record)), (
+            f"the cluster DNS returned {format_value(_extract_addresses(answer))}; the primary returns "
+            f"{format_value(expected)}"
+        )
 
 
 @given("a copy of the cluster DNS that reaches no public resolver", target_fixture="copy")
 def isolated_cluster_dns(api: Api, scratch: Scratch, eventually: Wait, inventory: Planned) -> str:
     """Start the isolated DNS server and return its IP address."""
-    found = corefile.cluster_dns(api, inventory.services["coredns"].namespace)
-    scratch.apply("cluster_dns.yaml", name=CLUSTER_DNS, found=found)
-    return _address(eventually, api, scratch)
+    dns_config = corefile.cluster_dns(api, inventory.services["coredns"].namespace)
+    scratch.apply("cluster_dns.yaml", name=CLUSTER_DNS, found=dns_config)
+    return _wait_for_pod_ip(eventually, api, scratch)
 
 
-def _address(eventually: Wait, api: Api, scratch: Scratch) -> str:
+def _wait_for_pod_ip(eventually: Wait, api: Api, scratch: Scratch) -> str:
     with blaming(TEST_POD_NOT_READY, Ref("Namespace", "", scratch.namespace)):
         (pod,) = eventually(
             lambda: kubernetes.pods(api, scratch.namespace, f"app={CLUSTER_DNS}"),
@@ -114,12 +119,14 @@ def copy_queries_primary(
     pod = pod_on(inventory.workers[0].name)
     _await_answer(eventually, pod, copy, inventory.host_of("test-app"), names)
     with blaming(CLUSTER_DNS_FAILS, names.zone):
-        assert ((upstreams := record("the servers that answered it", _upstreams(eventually, pod, copy), pod)) == {
-            names.primary
-        }), (f"the cluster DNS received responses from {format_value(upstreams)}; expected only {names.primary}")
+        assert (
+            upstreams := record("the servers that answered it", _read_upstreams(eventually, pod, copy), pod)
+        ) == {names.primary}, (
+            f"the cluster DNS received responses from {format_value(upstreams)}; expected only {names.primary}"
+        )
 
 
-def _upstreams(eventually: Wait, pod: Vantage, server: str) -> frozenset[str]:
+def _read_upstreams(eventually: Wait, pod: Vantage, server: str) -> frozenset[str]:
     """Read the upstream servers from the metrics. Retry, because exec into the pod is slow on a busy workstation."""
     return eventually(
         lambda: corefile.answered_by(pod, server),
@@ -142,17 +149,17 @@ def _await_answer(eventually: Wait, pod: Vantage, server: str, website: str, nam
         )
 
 
-def _cluster_dns(api: Api, inventory: Planned) -> str:
+def _get_cluster_dns_ip(api: Api, inventory: Planned) -> str:
     service = kubernetes.service(api, inventory.services["coredns"].namespace, CLUSTER_DNS)
     return service.cluster_ip if service else CLUSTER_DNS
 
 
-def _addresses(answer: Answer | NetworkFailure) -> tuple[str, ...] | str:
+def _extract_addresses(answer: Answer | NetworkFailure) -> tuple[str, ...] | str:
     """Return the addresses in an answer; the answer as text if it has none."""
     return (answer.data("A") if isinstance(answer, Answer) else ()) or str(answer)
 
 
-def _at_primary(names: Names, host: str, record: Recorder) -> tuple[str, ...]:
+def _query_primary(names: Names, host: str, record: Recorder) -> tuple[str, ...]:
     answer = record("its addresses at the primary", names.at_primary(host))
     with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
         assert isinstance(answer, Answer), str(answer)
@@ -161,23 +168,28 @@ def _at_primary(names: Names, host: str, record: Recorder) -> tuple[str, ...]:
 
 @then(parsers.parse('its Services have externalTrafficPolicy "{policy}" and port 53 over UDP and TCP'))
 def services_have_policy(api: Api, inventory: Planned, names: Names, record: Recorder, policy: str) -> None:
-    found = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
-    own = [service for service in found if names.primary in service.external_addresses]
+    services = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
+    vip_services = [service for service in services if names.primary in service.external_addresses]
     with blaming(POWERDNS_SETTING_DIFFERS, _POWERDNS):
-        assert ((actual := (
-            {service.traffic_policy for service in own},
-            {port for service in own for port in service.ports},
-        )) == (
+        assert (
+            actual := (
+                {service.traffic_policy for service in vip_services},
+                {port for service in vip_services for port in service.ports},
+            )
+        ) == (
             {policy},
             DNS_PORTS,
-        )), (f"the PowerDNS Services have externalTrafficPolicy {format_value(actual[0])} and ports {format_value(actual[1])}; expected {policy} and {format_value(DNS_PORTS)}")
+        ), (
+            f"the PowerDNS Services have externalTrafficPolicy {format_value(actual[0])} and ports "
+            f"{format_value(actual[1])}; expected {policy} and {format_value(DNS_PORTS)}"
+        )
 
 
 @then(parsers.parse('PowerDNS\' pod has the sysctl "{name}={value}"'))
 def pod_has_sysctl(in_powerdns: Callable[[], Vantage], record: Recorder, name: str, value: str) -> None:
-    inside = in_powerdns()
+    pod = in_powerdns()
     with blaming(POWERDNS_SETTING_DIFFERS, _POWERDNS):
-        actual = record(name, powerdns.sysctl(inside, name), inside)
+        actual = record(name, powerdns.sysctl(pod, name), pod)
         assert actual == value, f"the sysctl {name} is {actual}, not {value}"
 
 
@@ -186,7 +198,9 @@ def namespace_admits_privileged(api: Api, inventory: Planned, record: Recorder) 
     namespace = inventory.services["powerdns"].namespace
     level = record(f"the pod security level of {namespace}", powerdns.pod_security_level(api, namespace))
     with blaming(POWERDNS_SETTING_DIFFERS, Ref("Namespace", "", namespace)):
-        assert (level == "privileged"), (f"the Pod Security level of namespace {namespace} is {format_value(level)}; expected privileged")
+        assert level == "privileged", (
+            f"the Pod Security level of namespace {namespace} is {format_value(level)}; expected privileged"
+        )
 
 
 @then(parsers.parse("PowerDNS' pod excludes \"{ports}\" from Cilium's proxy"))
@@ -194,7 +208,9 @@ def pod_excludes_ports(powerdns_pod: Callable[[], Pod], record: Recorder, ports:
     pod = powerdns_pod()
     excluded = record(f"{powerdns.DENYLIST} of {pod}", pod.annotations.get(powerdns.DENYLIST, ""))
     with blaming(POWERDNS_SETTING_DIFFERS, Ref("Pod", pod.namespace, pod.name)):
-        assert (excluded.split(",") == ports.split(",")), (f"the PowerDNS pod's {powerdns.DENYLIST} annotation is {format_value(excluded)}; expected {ports}")
+        assert excluded.split(",") == ports.split(","), (
+            f"the PowerDNS pod's {powerdns.DENYLIST} annotation is {format_value(excluded)}; expected {ports}"
+        )
 
 
 @then("PowerDNS allows an AXFR to exactly the planned networks")
@@ -203,8 +219,14 @@ def axfr_is_for_planned_networks(
 ) -> None:
     settings = record("PowerDNS' settings", powerdns.settings(in_powerdns()))
     with blaming(NAME_SERVER_ACCESS_DIFFERS, _POWERDNS):
-        assert (settings["disable-axfr"] == "no"), (f"the PowerDNS setting disable-axfr is {format_value(settings['disable-axfr'])}; expected no")
-        assert ((networks := powerdns.networks(settings["allow-axfr-ips"])) == (expected := set(map(str, inventory.dns.transfer_clients)))), (describe_set_mismatch("the PowerDNS setting allow-axfr-ips differs from dns.transfer_clients", networks, expected))
+        assert settings["disable-axfr"] == "no", (
+            f"the PowerDNS setting disable-axfr is {format_value(settings['disable-axfr'])}; expected no"
+        )
+        assert (networks := powerdns.networks(settings["allow-axfr-ips"])) == (
+            expected := set(map(str, inventory.dns.transfer_clients))
+        ), describe_set_mismatch(
+            "the PowerDNS setting allow-axfr-ips differs from dns.transfer_clients", networks, expected
+        )
 
 
 @then(parsers.parse("PowerDNS refuses {client} an update without a TSIG key"))
@@ -212,31 +234,35 @@ def unsigned_update_is_refused(vantage_of: VantageOf, names: Names, record: Reco
     vantage = vantage_of(client)
     answer = record("an unsigned update", dns.unsigned_update(vantage, names.primary, names.domain), vantage)
     with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.primary)):
-        assert (isinstance(answer, Answer) and answer.rcode in {"REFUSED", "NOTAUTH"}), (  # noqa: PT018
-f"the response to an unsigned DNS update is {answer}; expected REFUSED or NOTAUTH")
+        assert isinstance(answer, Answer) and answer.rcode in {"REFUSED", "NOTAUTH"}, (  # noqa: PT018
+            f"the response to an unsigned DNS update is {answer}; expected REFUSED or NOTAUTH"
+        )
 
 
 @then("the API's only Service has type ClusterIP")
 def api_is_internal(api: Api, inventory: Planned, record: Recorder) -> None:
-    found = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
-    own = [
+    services = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
+    api_services = [
         (service.kind, service.external_addresses)
-        for service in found
+        for service in services
         if f"{powerdns.API_PORT}/TCP" in service.ports
     ]
     with blaming(NAME_SERVER_ACCESS_DIFFERS, _POWERDNS):
-        assert (own == [("ClusterIP", ())]), (f"the PowerDNS API's Service types and external addresses are {format_value(own)}; expected one ClusterIP Service without an external address")
+        assert api_services == [("ClusterIP", ())], (
+            f"the PowerDNS API's Service types and external addresses are {format_value(api_services)}; "
+            "expected one ClusterIP Service without an external address"
+        )
 
 
 @then("the DNS VIP accepts connections from the VPS on port 53, but not on the API's port")
 def api_is_not_at_vip(vps: Vantage, names: Names, record: Recorder) -> None:
-    found = {port: tcp.connect(vps, names.primary, port) for port in (DNS_PORT, powerdns.API_PORT)}
+    connections = {port: tcp.connect(vps, names.primary, port) for port in (DNS_PORT, powerdns.API_PORT)}
     with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
-        assert isinstance(record("connections to the DNS VIP", found, vps)[DNS_PORT], Connected), (
-            f"port {DNS_PORT}: {found[DNS_PORT]}"
+        assert isinstance(record("connections to the DNS VIP", connections, vps)[DNS_PORT], Connected), (
+            f"port {DNS_PORT}: {connections[DNS_PORT]}"
         )
     # A node has no Service for the port: it refuses, drops the packet, or finds no host with the VIP's address.
     with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.primary)):
-        assert isinstance(found[powerdns.API_PORT], Refused | TimedOut | Unreachable), (
-            f"the API's port: {found[powerdns.API_PORT]}"
+        assert isinstance(connections[powerdns.API_PORT], Refused | TimedOut | Unreachable), (
+            f"the API's port: {connections[powerdns.API_PORT]}"
         )

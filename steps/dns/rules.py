@@ -11,7 +11,8 @@ DELEGATION_DIFFERS = Rule(
 SOA_DIFFERS = Rule(
     "SoaDiffers",
     summary="The SOA record of the zone does not have the planned name server, mailbox or timers.",
-    remediation="Compare the SOA record with `[dns]` in the inventory. If the record is wrong, correct it at the primary and "
+    remediation="Compare the SOA record with `[dns]` in the inventory. If the record is wrong, correct it at the "
+    "primary and "
     "raise its serial.",
 )
 ZONEMASTER_DIFFERS = Rule(
@@ -27,18 +28,21 @@ PRIVATE_ADDRESS_IN_ZONE = Rule(
 TRANSFER_INCOMPLETE = Rule(
     "TransferIncomplete",
     summary="A zone transfer from the primary fails, or does not have the zone's records.",
-    remediation="Repeat the transfer with `dig AXFR` from the same client. If it is refused, see `allow-axfr-ips`; if it "
+    remediation="Repeat the transfer with `dig AXFR` from the same client. If it is refused, see `allow-axfr-ips`; "
+    "if it "
     "stalls, check the path MTU; if it is closed after a pause, raise `tcp-idle-timeout`. "
     "Otherwise read the PowerDNS log.",
 )
 NAME_SERVER_ACCESS_DIFFERS = Rule(
     "NameServerAccessDiffers",
     summary="A name server does not limit transfers, updates, its API or its address to the planned clients.",
-    remediation="If the server responded, restrict access in its settings, its Service or the firewall. Otherwise fix the connection first, because the restriction could not be checked.",
+    remediation="If the server responded, restrict access in its settings, its Service or the firewall. Otherwise "
+    "fix the connection first, because the restriction could not be checked.",
 )
 NOTIFY_NOT_OFF = Rule(
     "NotifyNotOff",
-    summary="PowerDNS is configured to send NOTIFY, or the VPS received a NOTIFY, or the VPS received no DNS traffic at all.",
+    summary="PowerDNS is configured to send NOTIFY, or the VPS received a NOTIFY, or the VPS received no DNS "
+    "traffic at all.",
     remediation="Check that the zone's kind is Native, that `primary` is off and that `also-notify` is empty. "
     "If they are, look for another sender, and check that the VPS answers queries.",
 )

@@ -66,19 +66,19 @@ def axfr_is_the_zone(eventually: Wait, axfr: Axfr, in_powerdns: Callable[[], Van
         assert isinstance(axfr.outcome, Transferred), str(axfr.outcome)
         # Others may change the zone between the AXFR and the query of the database: both are repeated then.
         eventually(
-            lambda: _difference(request_axfr(axfr.vantage, axfr.server, axfr.zone), in_powerdns()),
-            lambda found: isinstance(found, Difference) and not found,
+            lambda: _compare_with_database(request_axfr(axfr.vantage, axfr.server, axfr.zone), in_powerdns()),
+            lambda difference: isinstance(difference, Difference) and not difference,
             expected=f"an AXFR of {names.domain} returns the records in PowerDNS",
             timeouts="record_written",
             vantage=axfr.vantage.name,
         )
 
 
-def _difference(axfr: Axfr, inside: Vantage) -> Difference | str:
+def _compare_with_database(axfr: Axfr, pod: Vantage) -> Difference | str:
     """Compare an AXFR with the database; return its outcome if it is not complete."""
     if not isinstance(axfr.outcome, Transferred):
         return str(axfr.outcome)
-    return zone.compare(powerdns.records(inside, axfr.zone), axfr.outcome.records)
+    return zone.compare(powerdns.records(pod, axfr.zone), axfr.outcome.records)
 
 
 @then("within the refresh interval the VPS has the primary's serial")
@@ -95,28 +95,28 @@ def vps_serves_every_record(
     # Others may change the zone meanwhile: the VPS gets the time to catch up.
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         eventually(
-            lambda: _difference_at_vps(zone_records(), names),
-            lambda found: not found,
+            lambda: _compare_with_vps(zone_records(), names),
+            lambda difference: not difference,
             expected="the VPS serves every record in PowerDNS",
             timeouts=Timeouts(within=within_refresh.within + timeouts["record_written"].within),
             vantage=names.internet.name,
         )
 
 
-def _difference_at_vps(records: frozenset[Record], names: Names) -> Difference:
+def _compare_with_vps(records: frozenset[Record], names: Names) -> Difference:
     """Query the VPS for each name and type of these records, and compare."""
     answers = dns.queries(
         names.internet, names.vps, sorted({(dns_record.name, dns_record.rdtype) for dns_record in records})
     )
-    found = (
+    served_records = (
         dns_record
         for (name, rdtype), answer in answers.items()
-        for dns_record in _records(name, rdtype, answer)
+        for dns_record in _extract_records(name, rdtype, answer)
     )
-    return zone.compare(records, found)
+    return zone.compare(records, served_records)
 
 
-def _records(name: str, rdtype: str, answer: object) -> Iterable[Record]:
+def _extract_records(name: str, rdtype: str, answer: object) -> Iterable[Record]:
     data = answer.data(rdtype) if isinstance(answer, Answer) else ()
     ttl = answer.ttl if isinstance(answer, Answer) and answer.ttl is not None else -1
     return (Record(name, rdtype, ttl, value) for value in data)
@@ -125,9 +125,13 @@ def _records(name: str, rdtype: str, answer: object) -> Iterable[Record]:
 @then("the primary and the VPS have the planned refresh and retry")
 def soa_is_planned(names: Names, inventory: Planned, record: Recorder) -> None:
     soas = {"the primary": names.soa(names.at_primary), "the VPS": names.soa(names.at_vps)}
-    found = {name: _describe_timers(soa.refresh, soa.retry) for name, soa in record("the SOAs", soas).items()}
+    timers = {
+        name: _describe_timers(soa.refresh, soa.retry) for name, soa in record("the SOAs", soas).items()
+    }
     with blaming(SOA_DIFFERS, names.zone):
-        assert (found == (expected := dict.fromkeys(soas, _describe_timers(inventory.dns.refresh, inventory.dns.retry)))), (describe_mismatch("the SOA timers differ from the inventory", found, expected))
+        assert timers == (
+            expected := dict.fromkeys(soas, _describe_timers(inventory.dns.refresh, inventory.dns.retry))
+        ), describe_mismatch("the SOA timers differ from the inventory", timers, expected)
 
 
 def _describe_timers(refresh: float, retry: float) -> str:
@@ -144,12 +148,12 @@ def vps_refuses_axfr(vantage_of: VantageOf, names: Names, record: Recorder, clie
 
 @then("the public internet reaches the VPS, but not the DNS VIP")
 def primary_is_unreachable(internet: Vantage, names: Names, record: Recorder) -> None:
-    found = {
+    outcomes = {
         "a connection to the VPS": tcp.connect(internet, names.vps, DNS_PORT),
         "an AXFR from the DNS VIP": request_axfr(internet, names.primary, names.domain).outcome,
     }
     # A refused connection proves the same: only the VPS can have sent the RST.
-    vps, primary = record("the name servers", found, internet).values()
+    vps, primary = record("the name servers", outcomes, internet).values()
     with blaming(
         NAME_SERVER_ACCESS_DIFFERS,
         subjects.host(names.primary) if isinstance(vps, Connected | Refused) else subjects.host(names.vps),
@@ -199,22 +203,24 @@ def axfr_has_test_records(
     outcome = request_axfr(vps, names.primary, scratch_zone.name).outcome
     with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
         assert isinstance(record(f"an AXFR of {scratch_zone.name}", outcome, vps), Transferred), str(outcome)
-        assert ((difference := str(zone.compare(test_records, _without_apex(outcome)))) == str(Difference())), (f"the AXFR differs from the test zone: {difference}")
+        assert (difference := str(zone.compare(test_records, _drop_apex_records(outcome)))) == str(
+            Difference()
+        ), f"the AXFR differs from the test zone: {difference}"
 
 
-def _without_apex(outcome: object) -> Iterable[Record]:
+def _drop_apex_records(outcome: object) -> Iterable[Record]:
     records = outcome.records if isinstance(outcome, Transferred) else frozenset[Record]()
     return (dns_record for dns_record in records if dns_record.rdtype not in {"SOA", "NS"})
 
 
 @then("the SOA's expire and minimum are within the planned limits")
 def soa_is_within_limits(names: Names, inventory: Planned, record: Recorder) -> None:
-    found = record("the SOA at the primary", names.soa(names.at_primary))
+    soa = record("the SOA at the primary", names.soa(names.at_primary))
     limits = inventory.dns.expire, inventory.dns.minimum
     with blaming(SOA_DIFFERS, names.zone):
-        assert found.expire >= limits[0] and found.minimum <= limits[1], (  # noqa: PT018
-            f"expire is {found.expire} s (planned: at least {limits[0]} s), "
-            f"minimum {found.minimum} s (planned: at most {limits[1]} s)"
+        assert soa.expire >= limits[0] and soa.minimum <= limits[1], (  # noqa: PT018
+            f"expire is {soa.expire} s (planned: at least {limits[0]} s), "
+            f"minimum {soa.minimum} s (planned: at most {limits[1]} s)"
         )
 
 

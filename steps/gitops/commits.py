@@ -25,41 +25,41 @@ OLD, NEW = "old", "new"
 SLOW_SECONDS = 5
 
 
-def _config_map(text: str, name: str = NAME) -> str:
+def _render_config_map(text: str, name: str = NAME) -> str:
     """Return the manifest of a ConfigMap."""
-    about = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}}
-    return yaml.safe_dump({**about, "data": {"text": text}})
+    header = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}}
+    return yaml.safe_dump({**header, "data": {"text": text}})
 
 
-KEPT = _config_map(OLD, "kept")
+KEPT = _render_config_map(OLD, "kept")
 """A second ConfigMap, because Flux does not delete everything at once: a folder without manifests is an error."""
 
 
-def _slow_pod(image: str) -> str:
+def _render_slow_pod(image: str) -> str:
     """Return the manifest of a pod that is ready after a few seconds."""
     return pod_manifest(
         POD, image, {"exec": {"command": ["true"]}, "initialDelaySeconds": SLOW_SECONDS, "periodSeconds": 1}
     )
 
 
-def _kustomization(own_flux: OwnFlux, name: str) -> Ref:
+def _get_kustomization_ref(own_flux: OwnFlux, name: str) -> Ref:
     return Ref("Kustomization", own_flux.scratch.namespace, name)
 
 
 @given("a branch with a ConfigMap that Flux has applied")
 def applied_branch(own_flux: OwnFlux, git_branch: GitBranch, eventually: Wait) -> None:
-    _fetch(own_flux, git_branch, {"map.yaml": _config_map(OLD), "kept.yaml": KEPT})
+    _publish_branch(own_flux, git_branch, {"map.yaml": _render_config_map(OLD), "kept.yaml": KEPT})
     own_flux.kustomization(NAME, NAME)
-    with blaming(COMMIT_NOT_APPLIED, _kustomization(own_flux, NAME)):
+    with blaming(COMMIT_NOT_APPLIED, _get_kustomization_ref(own_flux, NAME)):
         eventually(
             own_flux.objects,
-            lambda found: NAME in found,
+            lambda objects: NAME in objects,
             expected="Flux has applied the ConfigMap",
             timeouts=within(INTERVAL),
         )
 
 
-def _fetch(own_flux: OwnFlux, git_branch: GitBranch, files: Mapping[str, str]) -> None:
+def _publish_branch(own_flux: OwnFlux, git_branch: GitBranch, files: Mapping[str, str]) -> None:
     """Push the first commit of the branch, and let Flux fetch it."""
     git_branch.push(files)
     own_flux.source(NAME, git_branch.name)
@@ -67,7 +67,7 @@ def _fetch(own_flux: OwnFlux, git_branch: GitBranch, files: Mapping[str, str]) -
 
 @when("a commit changes the ConfigMap")
 def change(git_branch: GitBranch) -> None:
-    git_branch.push({"map.yaml": _config_map(NEW)})
+    git_branch.push({"map.yaml": _render_config_map(NEW)})
 
 
 @when("a commit removes the ConfigMap")
@@ -77,10 +77,10 @@ def remove(git_branch: GitBranch) -> None:
 
 @then("Flux applies it within its interval")
 def is_applied(own_flux: OwnFlux, eventually: Wait) -> None:
-    with blaming(COMMIT_NOT_APPLIED, _kustomization(own_flux, NAME)):
+    with blaming(COMMIT_NOT_APPLIED, _get_kustomization_ref(own_flux, NAME)):
         eventually(
             own_flux.objects,
-            lambda found: NAME in found and found[NAME].text == NEW,
+            lambda objects: NAME in objects and objects[NAME].text == NEW,
             expected="the ConfigMap has the text of the commit",
             timeouts=within(INTERVAL),
         )
@@ -88,10 +88,10 @@ def is_applied(own_flux: OwnFlux, eventually: Wait) -> None:
 
 @then("Flux deletes it within its interval")
 def is_deleted(own_flux: OwnFlux, eventually: Wait) -> None:
-    with blaming(COMMIT_NOT_APPLIED, _kustomization(own_flux, NAME)):
+    with blaming(COMMIT_NOT_APPLIED, _get_kustomization_ref(own_flux, NAME)):
         eventually(
             own_flux.objects,
-            lambda found: found.keys() == {"kept"},
+            lambda objects: objects.keys() == {"kept"},
             expected="the ConfigMap does not exist, and the other one does",
             timeouts=within(INTERVAL),
         )
@@ -99,49 +99,53 @@ def is_deleted(own_flux: OwnFlux, eventually: Wait) -> None:
 
 @given("a Kustomization with a ConfigMap, which depends on one with a slow pod")
 def dependent(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str) -> None:
-    _fetch(own_flux, git_branch, {"later/map.yaml": _config_map(OLD), "first/pod.yaml": _slow_pod(pod_image)})
+    _publish_branch(
+        own_flux,
+        git_branch,
+        {"later/map.yaml": _render_config_map(OLD), "first/pod.yaml": _render_slow_pod(pod_image)},
+    )
     own_flux.kustomization(POD, NAME, "./first")
     own_flux.kustomization(NAME, NAME, "./later", needs=POD)
 
 
 @when("that pod becomes ready")
 def pod_becomes_ready(own_flux: OwnFlux, eventually: Wait, timeouts: Table) -> None:
-    with blaming(COMMIT_NOT_APPLIED, _kustomization(own_flux, POD)):
+    with blaming(COMMIT_NOT_APPLIED, _get_kustomization_ref(own_flux, POD)):
         eventually(
             own_flux.objects,
-            lambda found: POD in found,
+            lambda objects: POD in objects,
             expected="Flux has applied the pod",
             timeouts=within(INTERVAL),
         )
-    usual = timeouts["pod_ready"]
+    pod_timeouts = timeouts["pod_ready"]
     with blaming(TEST_POD_NOT_READY, Ref("Pod", own_flux.scratch.namespace, POD)):
         eventually(
             own_flux.objects,
-            lambda found: POD in found and found[POD].since is not None,
+            lambda objects: POD in objects and objects[POD].since is not None,
             expected="the pod is ready",
-            timeouts=replace(usual, within=usual.within + SLOW_SECONDS),
+            timeouts=replace(pod_timeouts, within=pod_timeouts.within + SLOW_SECONDS),
         )
 
 
 @then("the ConfigMap is created afterwards")
 def waits(own_flux: OwnFlux, eventually: Wait) -> None:
     # Flux notices the ready pod at its next health check, and retries the Kustomization after --requeue-dependency.
-    with blaming(COMMIT_NOT_APPLIED, _kustomization(own_flux, NAME)):
-        found = eventually(
+    with blaming(COMMIT_NOT_APPLIED, _get_kustomization_ref(own_flux, NAME)):
+        objects = eventually(
             own_flux.objects,
-            lambda found: found.keys() == {NAME, POD},
+            lambda objects: objects.keys() == {NAME, POD},
             expected="the ConfigMap and the pod exist",
             timeouts="pod_ready",
         )
-    with blaming(DEPENDENCY_NOT_AWAITED, _kustomization(own_flux, NAME)):
-        assert _since(found, POD) <= _since(found, NAME), (
-            f"the ConfigMap exists since {found[NAME].since}, and the pod is ready since {found[POD].since}"
+    with blaming(DEPENDENCY_NOT_AWAITED, _get_kustomization_ref(own_flux, NAME)):
+        assert _get_ready_time(objects, POD) <= _get_ready_time(objects, NAME), (
+            f"the ConfigMap exists since {objects[NAME].since}, and the pod is ready since {objects[POD].since}"
         )
 
 
-def _since(found: Mapping[str, Applied], name: str) -> float:
+def _get_ready_time(objects: Mapping[str, Applied], name: str) -> float:
     """Return when an object was created or a pod became ready, or infinity for a pod that is not ready."""
-    since = found[name].since
+    since = objects[name].since
     return since.timestamp() if since else float("inf")
 
 
@@ -157,7 +161,7 @@ def is_asked(flux: Flux, eventually: Wait, asked: str) -> None:
     with blaming(PUSH_NOT_REPORTED, Ref("GitRepository", flux.planned.namespace, flux.planned.source)):
         eventually(
             lambda: flux.source().asked,
-            lambda now: now != asked,
+            lambda last_request: last_request != asked,
             expected="the source has handled a new reconcile request",
             timeouts="record_written",
         )

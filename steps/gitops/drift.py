@@ -33,11 +33,11 @@ class Owned:
 @given("an object of the Kustomization with the shortest interval", target_fixture="owned")
 def owned_object(flux: Flux, record: Recorder) -> Owned:
     owners = [owner for owner in flux.kustomizations() if owner.ready and not owner.suspended]
-    found = [Owned(key, owner.key, owner.interval) for owner in owners for key in owner.objects]
-    return record("the object", min(existing("object of a Kustomization", found), key=_rank))
+    candidates = [Owned(key, owner.key, owner.interval) for owner in owners for key in owner.objects]
+    return record("the object", min(existing("object of a Kustomization", candidates), key=_rank_candidate))
 
 
-def _rank(owned: Owned) -> tuple[bool, timedelta, str]:
+def _rank_candidate(owned: Owned) -> tuple[bool, timedelta, str]:
     return not owned.key.startswith(_PREFERRED), owned.interval, owned.key
 
 

@@ -48,39 +48,50 @@ _NO_CUSTOM_RESOURCE = "Flux applies no further custom resource with a condition"
 def all_are_ready(
     flux: Flux, eventually: Wait, judged_objects: JudgedObjects, unaccepted: Unaccepted, kind: str
 ) -> None:
-    suspended = [f"{item.kind} {item.key}" for item in existing(kind, flux.every(kind)) if item.suspended]
-    no_findings(_by_hand(judged_objects, suspended))
+    suspended = [
+        f"{resource.kind} {resource.key}"
+        for resource in existing(kind, flux.every(kind))
+        if resource.suspended
+    ]
+    no_findings(_find_manual_suspensions(judged_objects, suspended))
     with blaming_last(CONDITION_NOT_MET, lambda unready: subjects.first(kind, unready)):
         eventually(
-            lambda: [item for item in flux.every(kind) if _holds_up(item, unaccepted)],
+            lambda: [resource for resource in flux.every(kind) if _is_blocking(resource, unaccepted)],
             lambda unready: not unready,
             expected=f"every {kind} that is not suspended is Ready",
             timeouts="workload",
         )
 
 
-def _by_hand(judged_objects: JudgedObjects, suspended: Collection[str]) -> list[Finding]:
+def _find_manual_suspensions(judged_objects: JudgedObjects, suspended: Collection[str]) -> list[Finding]:
     """Return findings for the objects that were suspended manually, not in Git. Waiting would not resume them."""
-    every = suspensions.analyze(judged_objects()) if suspended else ()
-    return [finding for finding in every if str(finding.object) in suspended]
+    findings = suspensions.analyze(judged_objects()) if suspended else ()
+    return [finding for finding in findings if str(finding.object) in suspended]
 
 
-def _holds_up(item: Reconciled, unaccepted: Unaccepted) -> bool:
+def _is_blocking(resource: Reconciled, unaccepted: Unaccepted) -> bool:
     """Return whether to keep waiting for an object. A suspended object is ignored because its status is stale."""
-    if item.ready or item.suspended:
+    if resource.ready or resource.suspended:
         return False
-    rule, subject = CONDITION_FAILED if item.reason else NOT_READY, Ref(item.kind, item.namespace, item.name)
-    return bool(unaccepted([Finding.of(rule, subject, item.said, reason=item.reason)]))
+    rule, subject = (
+        CONDITION_FAILED if resource.reason else NOT_READY,
+        Ref(resource.kind, resource.namespace, resource.name),
+    )
+    return bool(unaccepted([Finding.of(rule, subject, resource.said, reason=resource.reason)]))
 
 
 @then("every custom resource that Flux applies is ready by its own condition")
 def custom_resources_are_ready(
     flux: Flux, eventually: Wait, judged_objects: JudgedObjects, unsupported: SayUnsupported
 ) -> None:
-    look = partial(custom_resources.conditions, flux.api, flux.kustomizations())
-    no_findings(_by_hand(judged_objects, (look() or unsupported(_NO_CUSTOM_RESOURCE)).suspended))
+    read_conditions = partial(custom_resources.conditions, flux.api, flux.kustomizations())
+    no_findings(
+        _find_manual_suspensions(
+            judged_objects, (read_conditions() or unsupported(_NO_CUSTOM_RESOURCE)).suspended
+        )
+    )
     eventually(
-        lambda: list(look().unready),
+        lambda: list(read_conditions().unready),
         nothing_found,
         expected="every custom resource of Flux that is not suspended is ready",
         timeouts="workload",
@@ -90,55 +101,60 @@ def custom_resources_are_ready(
 @given("the latest commit on the Git server", target_fixture="commit")
 def latest_commit(workstation: Vantage, git_remote: Remote, flux: Flux, record: Recorder) -> str:
     branch = flux.branch
-    found = record("the branch on the Git server", git.branches(workstation, git_remote, branch))
-    return existing(f"branch {branch}", found)[branch]
+    branches = record("the branch on the Git server", git.branches(workstation, git_remote, branch))
+    return existing(f"branch {branch}", branches)[branch]
 
 
 @then("the platform's source has fetched it", target_fixture="source")
 def source_is_current(flux: Flux, eventually: Wait, commit: str) -> Source:
-    with blaming(COMMIT_NOT_FETCHED, _platform_source(flux)):
+    with blaming(COMMIT_NOT_FETCHED, _get_source_ref(flux)):
         return eventually(
             flux.source,
-            lambda found: (found.branch, found.commit) == (flux.branch, commit),
+            lambda source: (source.branch, source.commit) == (flux.branch, commit),
             expected=f"the source has the commit {commit} of {flux.branch}",
             timeouts=within(flux.source().interval),
         )
 
 
-def _platform_source(flux: Flux) -> Ref:
+def _get_source_ref(flux: Flux) -> Ref:
     return Ref("GitRepository", flux.planned.namespace, flux.planned.source)
 
 
 @then("every Kustomization of this source has applied it")
 def kustomizations_are_current(flux: Flux, source: Source, eventually: Wait) -> None:
-    with blaming_last(COMMIT_NOT_APPLIED, lambda found: _first_behind(found, source, flux)):
+    with blaming_last(
+        COMMIT_NOT_APPLIED, lambda kustomizations: _get_first_outdated(kustomizations, source, flux)
+    ):
         eventually(
-            lambda: _of(source, flux.kustomizations()),
-            lambda found: (
-                _has(found, flux) and {kustomization.revision for kustomization in found} == {source.revision}
+            lambda: _select_by_source(source, flux.kustomizations()),
+            lambda kustomizations: (
+                _has_root(kustomizations, flux)
+                and {kustomization.revision for kustomization in kustomizations} == {source.revision}
             ),
             expected=f"{flux.planned.kustomization} and all others have applied {source.revision}",
             timeouts="workload",
         )
 
 
-def _first_behind(found: tuple[Kustomization, ...], source: Source, flux: Flux) -> Ref:
+def _get_first_outdated(kustomizations: tuple[Kustomization, ...], source: Source, flux: Flux) -> Ref:
     """Return the first Kustomization with an old revision, or else the root Kustomization, which is missing."""
-    if behind := [kustomization for kustomization in found if kustomization.revision != source.revision]:
+    if behind := [
+        kustomization for kustomization in kustomizations if kustomization.revision != source.revision
+    ]:
         return subjects.first("Kustomization", behind)
     return Ref("Kustomization", flux.planned.namespace, flux.planned.kustomization)
 
 
-def _has(found: tuple[Kustomization, ...], flux: Flux) -> bool:
+def _has_root(kustomizations: tuple[Kustomization, ...], flux: Flux) -> bool:
     """Tell whether the root Kustomization is one of these."""
-    return bool(called(found, flux.planned.namespace, flux.planned.kustomization))
+    return bool(called(kustomizations, flux.planned.namespace, flux.planned.kustomization))
 
 
-def _of(source: Source, found: tuple[Kustomization, ...]) -> tuple[Kustomization, ...]:
+def _select_by_source(source: Source, kustomizations: tuple[Kustomization, ...]) -> tuple[Kustomization, ...]:
     """Return a source's Kustomizations, except suspended ones, which another scenario checks."""
     return tuple(
         kustomization
-        for kustomization in found
+        for kustomization in kustomizations
         if kustomization.source == f"{source.kind} {source.key}" and not kustomization.suspended
     )
 
@@ -148,17 +164,21 @@ def history_is_kept(
     workstation: Vantage, git_remote: Remote, flux: Flux, record: Recorder, days: int
 ) -> None:
     applied = flux_history.revisions(flux.api, flux.source().url, datetime.now(UTC) - timedelta(days=days))
-    found = record("the applied commits", flux_history.on_server(workstation, git_remote, applied))
-    with blaming(APPLIED_COMMIT_GONE, _platform_source(flux)):
-        assert ((lost_commits := [str(commit) for commit in found if not commit.kept]) == []), (f"commits that Flux applied are no longer on their branch: {format_value(lost_commits)}")
+    commits = record("the applied commits", flux_history.on_server(workstation, git_remote, applied))
+    with blaming(APPLIED_COMMIT_GONE, _get_source_ref(flux)):
+        assert (lost_commits := [str(commit) for commit in commits if not commit.kept]) == [], (
+            f"commits that Flux applied are no longer on their branch: {format_value(lost_commits)}"
+        )
 
 
 @then("the artifact of every source can be downloaded")
 def artifacts_are_there(flux: Flux, record: Recorder, some: Some) -> None:
     fetched = some("fetched source", [source for source in probe.sources(flux.api) if source.artifact])
-    found = record("the downloads", flux.downloads(fetched))
+    downloads = record("the downloads", flux.downloads(fetched))
     with blaming(ARTIFACT_NOT_SERVED, Ref("source-controller", "", "")):
-        assert ((failures := [str(download) for download in found if download.failure]) == []), (f"source artifacts cannot be downloaded: {format_value(failures)}")
+        assert (failures := [str(download) for download in downloads if download.failure]) == [], (
+            f"source artifacts cannot be downloaded: {format_value(failures)}"
+        )
 
 
 @then("every Deployment of Flux is ready")
@@ -172,17 +192,21 @@ def deployments_are_ready(unhealthy: Unhealthy, judged_objects: JudgedObjects) -
 @then("no Alert has failed within the last hour")
 def alerts_are_delivered(flux: Flux, record: Recorder, some: Some, unsupported: SayUnsupported) -> None:
     some("notification-controller", probe.serves_alerts(flux.api))
-    found = record("the Alerts", probe.alerts(flux.api)) or unsupported("the cluster has no Alert")
-    with blaming(FLUX_ALERT_NOT_SENT, subjects.first("Alert", (alert for alert in found if alert.failed))):
-        assert ((failures := [str(alert) for alert in found if alert.failed]) == []), (f"Flux Alerts were not delivered: {format_value(failures)}")
+    alerts = record("the Alerts", probe.alerts(flux.api)) or unsupported("the cluster has no Alert")
+    with blaming(FLUX_ALERT_NOT_SENT, subjects.first("Alert", (alert for alert in alerts if alert.failed))):
+        assert (failures := [str(alert) for alert in alerts if alert.failed]) == [], (
+            f"Flux Alerts were not delivered: {format_value(failures)}"
+        )
 
 
 @then(parsers.parse("no HelmRelease was upgraded without a commit within {days:d} days"))
 def upgrades_have_commits(flux: Flux, record: Recorder, days: int) -> None:
     commit, since = flux.source().fetched or _LONG_AGO, datetime.now(UTC) - timedelta(days=days)
-    found = existing("HelmRelease", record("the HelmReleases", probe.helm_releases(flux.api)))
+    releases = existing("HelmRelease", record("the HelmReleases", probe.helm_releases(flux.api)))
     with blaming(
         UPGRADED_WITHOUT_COMMIT,
-        subjects.first("HelmRelease", (release for release in found if release.restless(commit, since))),
+        subjects.first("HelmRelease", (release for release in releases if release.restless(commit, since))),
     ):
-        assert ((upgraded := [str(release) for release in found if release.restless(commit, since)]) == []), (f"HelmReleases were upgraded without a commit: {format_value(upgraded)}")
+        assert (
+            upgraded := [str(release) for release in releases if release.restless(commit, since)]
+        ) == [], f"HelmReleases were upgraded without a commit: {format_value(upgraded)}"

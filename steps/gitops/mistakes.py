@@ -21,19 +21,19 @@ NAME, WEBSITE = "mistaken", "website"
 NOWHERE = "https://git.invalid/nothing"
 _BROKEN = {"map.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: [not, an, object]\n"}
 MISTAKES: Mapping[str, Callable[[OwnFlux], None]] = {
-    "an unknown server": lambda own: own.source(NAME, url=NOWHERE),
-    "an unknown deploy key": lambda own: own.source(NAME, login=UNKNOWN_LOGIN),
-    "an unknown path": lambda own: _kustomization(own, path="./clusterspec/unknown"),
-    "an endless dependency": lambda own: _kustomization(own, needs=NAME),
+    "an unknown server": lambda own_flux: own_flux.source(NAME, url=NOWHERE),
+    "an unknown deploy key": lambda own_flux: own_flux.source(NAME, login=UNKNOWN_LOGIN),
+    "an unknown path": lambda own_flux: _create_kustomization(own_flux, path="./clusterspec/unknown"),
+    "an endless dependency": lambda own_flux: _create_kustomization(own_flux, needs=NAME),
 }
 """Mistakes that need no commit."""
 
 
-def _kustomization(
-    own: OwnFlux, branch: str = "", path: str = "./", needs: str = "", retry: timedelta = INTERVAL
+def _create_kustomization(
+    own_flux: OwnFlux, branch: str = "", path: str = "./", needs: str = "", retry: timedelta = INTERVAL
 ) -> None:
-    own.source(NAME, branch)
-    own.kustomization(NAME, NAME, path, needs, timeout=timedelta(seconds=5), retry=retry)
+    own_flux.source(NAME, branch)
+    own_flux.kustomization(NAME, NAME, path, needs, timeout=timedelta(seconds=5), retry=retry)
 
 
 @given(parsers.re(rf"a (?P<kind>\w+) with (?P<mistake>{'|'.join(MISTAKES)})"), target_fixture="kind")
@@ -45,7 +45,7 @@ def mistake_of_an_object(own_flux: OwnFlux, kind: str, mistake: str) -> str:
 @given("a Kustomization with an invalid manifest", target_fixture="kind")
 def invalid_manifest(own_flux: OwnFlux, git_branch: GitBranch) -> str:
     git_branch.push(_BROKEN)
-    _kustomization(own_flux, git_branch.name)
+    _create_kustomization(own_flux, git_branch.name)
     return "Kustomization"
 
 
@@ -53,7 +53,7 @@ def invalid_manifest(own_flux: OwnFlux, git_branch: GitBranch) -> str:
 def failing_pod(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str) -> str:
     git_branch.push({"pod.yaml": pod_manifest(NAME, pod_image, {"exec": {"command": ["false"]}})})
     # Flux waits at least 30 s for the pod, and shows the failure only until it tries again.
-    _kustomization(own_flux, git_branch.name, retry=timedelta(minutes=1))
+    _create_kustomization(own_flux, git_branch.name, retry=timedelta(minutes=1))
     return "Kustomization"
 
 
@@ -62,7 +62,7 @@ def is_reported(own_flux: OwnFlux, eventually: Wait, kind: str, reason: str) -> 
     with blaming(MISTAKE_NOT_REPORTED, Ref("Flux", "", "")):
         eventually(
             lambda: own_flux.troubles(kind, NAME),
-            lambda troubles: troubles == (reason,),
+            lambda reasons: reasons == (reason,),
             expected=f"the {kind} is not Ready, because {reason}",
             timeouts=within(INTERVAL),
         )
@@ -74,16 +74,16 @@ def alert(own_flux: OwnFlux, pod_image: str, eventually: Wait) -> None:
     with blaming(TEST_POD_NOT_READY, Ref("Pod", own_flux.scratch.namespace, WEBSITE)):
         eventually(
             own_flux.objects,
-            lambda found: WEBSITE in found and found[WEBSITE].since is not None,
+            lambda objects: WEBSITE in objects and objects[WEBSITE].since is not None,
             expected="the website is ready",
             timeouts="pod_ready",
         )
 
 
-def _start_website(own: OwnFlux, image: str) -> None:
-    version = flux.version(own.platform.api, "notification", "alerts")
-    about = {"version": version, "namespace": own.scratch.namespace, "image": image}
-    own.scratch.apply("flux_alert.yaml", name=WEBSITE, port=applied.PORT, **about)
+def _start_website(own_flux: OwnFlux, image: str) -> None:
+    version = flux.version(own_flux.platform.api, "notification", "alerts")
+    template_values = {"version": version, "namespace": own_flux.scratch.namespace, "image": image}
+    own_flux.scratch.apply("flux_alert.yaml", name=WEBSITE, port=applied.PORT, **template_values)
 
 
 @when("a Kustomization with an unknown path fails")
@@ -96,7 +96,7 @@ def is_received(own_flux: OwnFlux, scratch: Scratch, eventually: Wait) -> None:
     with blaming(FLUX_ALERT_NOT_SENT, Ref("Alert", scratch.namespace, WEBSITE)):
         eventually(
             lambda: applied.messages(own_flux.platform.api, scratch.namespace, WEBSITE),
-            lambda found: any(message.reason == "ArtifactFailed" for message in found),
+            lambda messages: any(message.reason == "ArtifactFailed" for message in messages),
             expected="the website has a message with the reason ArtifactFailed",
             timeouts=within(INTERVAL),
         )

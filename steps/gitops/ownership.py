@@ -22,25 +22,29 @@ scenarios("gitops/ownership.feature")
 @then("no two Kustomizations have applied the same object")
 def owners_are_unique(flux: Flux, record: Recorder) -> None:
     shared = record("objects with several owners", ownership.twice(flux.kustomizations()))
-    with blaming(APPLIED_TWICE, _first(shared)):
-        assert (shared == ()), (f"objects are applied by more than one Kustomization: {format_value(shared)}")
+    with blaming(APPLIED_TWICE, _get_first_ref(shared)):
+        assert shared == (), f"objects are applied by more than one Kustomization: {format_value(shared)}"
 
 
 @then("every object that a person created or Flux labelled belongs to a Kustomization")
 def nothing_is_unowned(flux: Flux, record: Recorder) -> None:
     unowned = record("differences between the cluster and Git", flux.beside_git()).unowned
-    with blaming(NOT_IN_GIT, _first(unowned)):
-        assert ([str(held) for held in unowned] == []), (f"objects belong to no Kustomization: {format_value(unowned)}")
+    with blaming(NOT_IN_GIT, _get_first_ref(unowned)):
+        assert [str(resource) for resource in unowned] == [], (
+            f"objects belong to no Kustomization: {format_value(unowned)}"
+        )
 
 
 @then("no object of a Kustomization was edited by a person")
 def nothing_is_edited(flux: Flux, record: Recorder) -> None:
     edited = record("differences between the cluster and Git", flux.beside_git()).edited
-    with blaming(EDITED_BY_HAND, _first(edited)):
-        assert ([str(held) for held in edited] == []), (f"objects were edited manually: {format_value(edited)}")
+    with blaming(EDITED_BY_HAND, _get_first_ref(edited)):
+        assert [str(resource) for resource in edited] == [], (
+            f"objects were edited manually: {format_value(edited)}"
+        )
 
 
-def _first(objects: Sequence[ownership.Held | ownership.Shared]) -> Ref:
+def _get_first_ref(objects: Sequence[ownership.Held | ownership.Shared]) -> Ref:
     """Return a reference to the first object, without the API group that Flux writes after a kind."""
-    found = Ref.read(objects[0].key) if objects else subjects.CLUSTER
-    return Ref(found.kind.partition(".")[0], found.namespace, found.name)
+    ref = Ref.read(objects[0].key) if objects else subjects.CLUSTER
+    return Ref(ref.kind.partition(".")[0], ref.namespace, ref.name)

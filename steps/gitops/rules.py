@@ -42,7 +42,8 @@ FLUX_ALERT_NOT_SENT = Rule(
 UPGRADED_WITHOUT_COMMIT = Rule(
     "UpgradedWithoutCommit",
     summary="A HelmRelease was upgraded although no commit changed it.",
-    remediation="Compare the release's latest revisions with `helm history` and `helm get values`, and read its events.",
+    remediation="Compare the release's latest revisions with `helm history` and `helm get values`, and read its "
+    "events.",
 )
 MISTAKE_NOT_REPORTED = Rule(
     "MistakeNotReported",
@@ -52,10 +53,12 @@ MISTAKE_NOT_REPORTED = Rule(
 NOT_IN_GIT = Rule(
     "NotInGit",
     summary="An object that a person created, or that Flux has labelled, belongs to no Kustomization.",
-    remediation="Check the object's `managedFields` to see who created it. Add it to Git, delete it, or list it in `gitops.unowned`. Keep the values of a Secret out of Git.",
+    remediation="Check the object's `managedFields` to see who created it. Add it to Git, delete it, or list it in "
+    "`gitops.unowned`. Keep the values of a Secret out of Git.",
 )
 EDITED_BY_HAND = Rule(
     "EditedByHand",
     summary="An object that a Kustomization applies was edited manually.",
-    remediation="Find the edited fields in the object's `managedFields`, then commit the change to Git or revert it. Keep the values of a Secret out of Git.",
+    remediation="Find the edited fields in the object's `managedFields`, then commit the change to Git or revert "
+    "it. Keep the values of a Secret out of Git.",
 )
