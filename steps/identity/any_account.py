@@ -36,7 +36,7 @@ scenarios("identity/any_account.feature")
 
 @dataclass(frozen=True, slots=True)
 class Session:
-    """A login at a website. The window then has cookies for it, and for the provider."""
+    """The result of a login to a website, with the browser's cookies for the website and the provider."""
 
     website: Website
     outcome: Outcome
@@ -53,7 +53,7 @@ def the_account(inventory: Planned, credential: CredentialFile, request: pytest.
 
 
 def _account(inventory: Planned, credential: CredentialFile, request: pytest.FixtureRequest) -> Account:
-    """Without one in the inventory, the provider's administrator creates it."""
+    """Return the inventory's test account, or create one through the provider's admin API."""
     written = as_written(inventory)
     provider = signin.provider_of(written.sign_in, written.identity)
     if written.sign_in and written.sign_in.account:
@@ -68,7 +68,7 @@ def account_signs_in(
     account: Account, follow_logins: FollowLogins, windows: Windows, record: Recorder
 ) -> Sequence[Session]:
     logins = follow_logins()
-    why = f"no published host leads to {account.provider}; name an address that does in sign_in.websites"
+    why = f"no published host redirects to {account.provider}; add a URL that does to sign_in.websites"
     return list(_sessions(account, _websites(logins) or logins.none(why), windows, record))
 
 
@@ -78,7 +78,7 @@ def _websites(logins: Logins) -> list[Website]:
     websites = promised or [website for website in logins.websites if website.entrance in found]
     if logins.inventory.sign_in and logins.inventory.sign_in.account:
         return websites
-    # Only these remove the account of a user that the scenario has made.
+    # Only the inventory's relying parties support deleting the account of a temporary user.
     parties = {host_of(party.redirect_uri) for party in logins.inventory.relying_parties.values()}
     return [website for website in websites if website.entrance.host in parties]
 
@@ -121,13 +121,12 @@ def _refusals(sessions: Sequence[Session], account: Account) -> Iterator[Finding
             yield Finding.of(
                 TEST_ACCOUNT_REFUSED,
                 Ref("IdentityProvider", "", account.provider),
-                f"it refuses the test account at the login of {session.website.entrance.host}, which is not tried "
-                f"again in this run: {session.outcome.message!r}",
+                f"the provider rejected the test account at the login of {session.website.entrance.host}; the account is not tried again in this run: {session.outcome.message!r}",
             )
 
 
 def _all_arrived(sessions: Sequence[Session]) -> None:
-    """A failure on the way is no finding, so that its cause is traced."""
+    """Fail if a login did not complete. This is an assertion, not a finding, so that its root cause is traced."""
     failed = [session for session in sessions if not isinstance(session.outcome, Arrived | NeedsPerson)]
     with blaming(
         LOGIN_NOT_COMPLETED, first_named("Host", (session.website.entrance.host for session in failed))
@@ -146,7 +145,10 @@ def altered_sessions_are_refused(sessions: Sequence[Session], record: Recorder) 
 
 
 def _altered(session: Session, record: Recorder) -> Iterator[Finding]:
-    """The witness is the real session. One that is kept in no cookie, or only in the browser, has none."""
+    """Yield a finding if a website accepts altered session cookies.
+
+    The real cookies are the positive control. A session is skipped if they do not work outside the browser.
+    """
     stranger, url = session.website.stranger, session.website.entrance.url
     real = forgeries.present(stranger, url, "its session", forgeries.cookie_header(session.cookies))
     record(f"the cookies for {bare(url)}, outside the browser", str(real), stranger.vantage)
@@ -169,7 +171,7 @@ def foreign_redirects_are_refused(sessions: Sequence[Session], record: Recorder)
 
 
 def _foreign_redirect(session: Session, record: Recorder) -> Sequence[Finding]:
-    """Some providers check a redirect URI only after the login."""
+    """Try unregistered redirect URIs while signed in, because some providers check them only after the login."""
     stranger, entrance = session.website.stranger, session.website.entrance
     if entrance.request is None:
         return ()

@@ -35,7 +35,7 @@ from clusterspec.websites.sign_in import LOGIN_ADDRESS_INTERNAL, LOGIN_UNAVAILAB
 scenarios("identity/any_provider.feature")
 
 T = TypeVar("T")
-NO_LOGIN = "no published host leads to a login; name an address that does in sign_in.websites"
+NO_LOGIN = "no published host leads to a login; add a URL that does to sign_in.websites"
 USUAL_ADMINISTRATOR = "admin"
 
 
@@ -53,7 +53,7 @@ def _of_each(look: Callable[[Website], T], websites: Sequence[Website]) -> list[
 
 
 def _or_unseen(look: Callable[[Website], T]) -> Callable[[Website], T | CannotObserve]:
-    """One website that cannot be judged must not hide what is wrong with another."""
+    """Wrap a probe to return CannotObserve, so that one unobservable website does not hide another's failure."""
 
     def guarded(website: Website) -> T | CannotObserve:
         try:
@@ -83,7 +83,7 @@ def _recorded(followed: Followed, record: Recorder) -> Followed:
     if not (followed.replies or any(_outages(followed)) or any(_login_findings(followed))):
         others = sorted({website.entrance.provider for website in followed.logins.websites} - {""})
         elsewhere = (
-            f"logins lead only to {', '.join(others)}; name a provider that may be asked in sign_in.issuer"
+            f"logins lead only to {', '.join(others)}; set sign_in.issuer to a provider that may be tested"
         )
         followed.logins.none(elsewhere if others else NO_LOGIN)
     for website, reply in followed.replies:
@@ -99,7 +99,7 @@ def logins_are_answered(followed: Followed) -> None:
 
 
 def _outages(followed: Followed) -> Iterator[tuple[str, str]]:
-    """Yield each with the host at which it shows. They are no findings, so that their cause is traced."""
+    """Yield the host and message of each outage. Outages are not findings, so that their root cause is traced."""
     for website in followed.logins.websites:
         if website.is_broken:
             yield website.entrance.host, str(website.entrance)
@@ -125,12 +125,12 @@ def _of_entrance(website: Website, provider: str) -> Iterator[Finding]:
     entrance = website.entrance
     if entrance.login and sign_in.is_internal(entrance) and (entrance.request or website.promised):
         yield Finding.of(
-            LOGIN_ADDRESS_INTERNAL, website.object, f"{entrance}, which is no public HTTPS address"
+            LOGIN_ADDRESS_INTERNAL, website.object, f"{entrance}, which is not a public HTTPS address"
         )
     elif not website.promised or entrance.outage is not None:
         return
     elif not entrance.login and not entrance.needs_browser:
-        yield Finding.of(LOGIN_MISSING, website.object, f"{entrance}, although sign_in.websites has it")
+        yield Finding.of(LOGIN_MISSING, website.object, f"{entrance}, although sign_in.websites lists it")
     elif entrance.request and provider and entrance.provider != provider:
         yield Finding.of(LOGIN_AT_OTHER_PROVIDER, website.object, f"{entrance}, and not to {provider}")
 
@@ -147,7 +147,7 @@ def providers_are_described(follow_logins: FollowLogins, record: Recorder) -> Se
 
 
 def _providers(logins: Logins) -> list[Provider]:
-    """Those that the inventory names, and that of each client which none of them serves."""
+    """Discover the providers in the inventory, and the provider of each client that none of those serves."""
     if logins.websites and not logins.is_reached:
         return []
     clients = [party.client_id for party in logins.inventory.relying_parties.values()]
@@ -187,7 +187,7 @@ def documents_are_usable(providers: Sequence[Provider]) -> None:
 def keys_are_served(providers: Sequence[Provider]) -> None:
     no_findings(finding for provider in providers for finding in issuers.key_findings(provider))
     if all(provider.keys is None for provider in providers):
-        raise CannotObserve("the keys", providers[0].vantage, "only pods can reach their address")
+        raise CannotObserve("the keys", providers[0].vantage, "the JWKS URL is reachable only from pods")
 
 
 Redirects = Sequence[tuple[Website, ForeignRedirect | CannotObserve]]
@@ -247,7 +247,7 @@ def _presented(websites: Sequence[Website], inventory: Inventory, record: Record
         forged = forgeries.forged(entrance, _username(inventory, entrance.host))
         return [forgeries.present(website.stranger, entrance.url, *forgery) for forgery in forged.items()]
 
-    # A forged token is nobody's credential, and its refusal locks no account.
+    # A forged token belongs to no user, so its rejection cannot lock an account.
     with refusals.expected():
         tried = _of_each(_or_unseen(present), websites)
     for website, result in tried:
@@ -257,7 +257,7 @@ def _presented(websites: Sequence[Website], inventory: Inventory, record: Record
 
 
 def _username(inventory: Inventory, host: str) -> str:
-    """Return an account that the website is likely to have: it may believe a header only for those."""
+    """Return a username that probably exists, because a website may trust a header only for known users."""
     for name, party in inventory.relying_parties.items():
         administrator = party.administrator or APPLICATIONS[name].administrator
         if administrator and host_of(party.redirect_uri) == host:

@@ -12,6 +12,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.probes.oidc import tokens
 from clusterspec.probes.oidc.tokens import RefusedExchange, Tokens
 from clusterspec.steps.identity.rules import CODE_EXCHANGE_DIFFERS
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.provider import AsClient, Exchanged, GetClient, Given
 from clusterspec.steps.vocabulary.record import Recorder
@@ -22,7 +23,7 @@ scenarios("identity/codes.feature")
 
 @dataclass(frozen=True, slots=True)
 class Exchanges:
-    """The answers of the token endpoint to one client, by what distinguishes the requests."""
+    """The token endpoint's responses to one client, keyed by a label for each request."""
 
     client: Ref
     answers: Mapping[str, Exchanged]
@@ -59,7 +60,8 @@ def _exchange(client: AsClient, person: Person, verifier: str) -> Exchanged:
 @then("only the right code_verifier succeeds, and the others fail with invalid_grant")
 def only_right_verifier_succeeds(exchanges: Exchanges) -> None:
     with blaming(CODE_EXCHANGE_DIFFERS, exchanges.client):
-        assert exchanges.results == {"another": "invalid_grant", "none": "invalid_grant", "right": "tokens"}
+        expected = ({"another": "invalid_grant", "none": "invalid_grant", "right": "tokens"})
+        assert (exchanges.results == expected), (describe_mismatch("code exchange results, by code_verifier", exchanges.results, expected))
 
 
 @when(parsers.parse("the user's code for {name:w} is exchanged twice"), target_fixture="exchanges")
@@ -76,7 +78,8 @@ def _twice(client: AsClient, person: Person) -> dict[str, Exchanged]:
 @then("the first exchange succeeds, and the second fails with invalid_grant")
 def only_first_exchange_succeeds(exchanges: Exchanges) -> None:
     with blaming(CODE_EXCHANGE_DIFFERS, exchanges.client):
-        assert exchanges.results == {"first": "tokens", "second": "invalid_grant"}
+        expected = ({"first": "tokens", "second": "invalid_grant"})
+        assert (exchanges.results == expected), (describe_mismatch("results of exchanging the same code twice", exchanges.results, expected))
 
 
 @when(
@@ -101,4 +104,4 @@ def _late(client: AsClient, given: Given, expire: Expire) -> Exchanged:
 @then("the exchange fails with invalid_grant")
 def late_exchange_fails(exchanges: Exchanges) -> None:
     with blaming(CODE_EXCHANGE_DIFFERS, exchanges.client):
-        assert exchanges.results["late"] == "invalid_grant"
+        assert (exchanges.results["late"] == "invalid_grant"), (f"the exchange of an expired code returned {format_value(exchanges.results['late'])}; expected invalid_grant")

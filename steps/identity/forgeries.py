@@ -16,6 +16,7 @@ from clusterspec.probes.oidc.relying_party import AUDIENCE, CODE, STATE, Refusal
 from clusterspec.probes.oidc.signin import REDIRECT_URI, Callback, Denied, LoginPage
 from clusterspec.probes.oidc.tokens import RefusedExchange
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.provider import GetClient
 from clusterspec.steps.vocabulary.record import Recorder
@@ -74,7 +75,7 @@ def wrong_secret_is_rejected(attempt: Attempt, as_client: GetClient, record: Rec
     thief = as_client.with_wrong_secret(attempt.party.name)
     answer = record("the exchange with a wrong secret", thief.exchange(attempt.callback), thief.internet)
     with blaming(INVALID_LOGIN_NOT_REJECTED, thief.ref):
-        assert _is_unknown_client(answer), str(answer)
+        assert (_is_unknown_client(answer)), (f"the token endpoint did not reject the wrong client secret: {answer}")
 
 
 def _is_unknown_client(answer: object) -> bool:
@@ -85,7 +86,8 @@ def _is_unknown_client(answer: object) -> bool:
 @then(parsers.parse("the same code still signs the user in to {name:w}"))
 def code_still_works(attempt: Attempt, person: Person, record: Recorder) -> None:
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
-        assert _return(attempt, record) == SignedIn(attempt.party.username_of(person))
+        outcome = (_return(attempt, record))
+        assert (outcome == SignedIn(attempt.party.username_of(person))), (f"the login with the same code ended with: {format_value(outcome)}; expected: {format_value(SignedIn(attempt.party.username_of(person)))}")
 
 
 @when(
@@ -123,7 +125,7 @@ def altered_redirect_uris_are_rejected(altered: AlteredLogins) -> None:
         if not isinstance(answer, Denied) or answer.why != REDIRECT_URI
     }
     with blaming(INVALID_LOGIN_NOT_REJECTED, altered.client, _EXACT_URIS):
-        assert accepted == {}
+        assert (accepted == {}), (f"the provider did not reject altered redirect URIs: {format_value(accepted)}")
 
 
 @when(
@@ -183,4 +185,5 @@ def returns_with_foreign_audience(
 def own_audience_is_accepted(sign_in: SignIn, attempt: Attempt, person: Person, record: Recorder) -> None:
     again = sign_in(attempt.party, person)
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
-        assert _return(again, record) == SignedIn(attempt.party.username_of(person))
+        outcome = (_return(again, record))
+        assert (outcome == SignedIn(attempt.party.username_of(person))), (f"the login without the extra scope ended with: {format_value(outcome)}; expected: {format_value(SignedIn(attempt.party.username_of(person)))}")

@@ -29,6 +29,7 @@ from clusterspec.steps.identity.rules import (
     TOKEN_TIMES_WRONG,
 )
 from clusterspec.steps.vocabulary.certificates import PORT, verified
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.provider import AsClient, GetClient, Given
 from clusterspec.steps.vocabulary.record import Recorder
@@ -83,30 +84,32 @@ def _all_described(
     described = {name: answer for name, answer in found.items() if isinstance(answer, Discovery)}
     issuers = (inventory.identity.issuer_of(party.client_id) for party in inventory.relying_parties.values())
     with blaming(PROVIDER_ENDPOINT_FAILS, first_named("IdentityProvider", map(host_of, issuers))):
-        assert {name: str(answer) for name, answer in found.items() if name not in described} == {}
+        failures = ({name: str(answer) for name, answer in found.items() if name not in described})
+        assert (failures == {}), (f"the OIDC discovery document could not be read: {format_value(failures)}")
     return described
 
 
 def _provider(described: Descriptions) -> Ref:
-    """The issuers of all relying parties are at one provider."""
+    """Return a reference to the identity provider, which hosts the issuers of all relying parties."""
     return first_named("IdentityProvider", (host_of(document.asked) for document in described.values()))
 
 
 @then("each has the required metadata")
 def documents_are_complete(described: Descriptions) -> None:
     with blaming(DISCOVERY_UNUSABLE, _provider(described)):
-        assert {name: document.missing for name, document in described.items() if document.missing} == {}
+        missing = ({name: document.missing for name, document in described.items() if document.missing})
+        assert (missing == {}), (f"the discovery document lacks required fields: {format_value(missing)}")
 
 
 @then("each names the requested issuer")
 def issuers_are_equal(described: Descriptions) -> None:
     wrong = {
-        name: (document.asked, document.issuer)
+        name: f"{document.issuer} (expected {document.asked})"
         for name, document in described.items()
         if document.issuer != document.asked
     }
     with blaming(DISCOVERY_UNUSABLE, _provider(described)):
-        assert wrong == {}
+        assert (wrong == {}), (f"the discovery document names the wrong issuer: {format_value(wrong)}")
 
 
 @then("each supports authorization codes, and PKCE with S256")
@@ -119,7 +122,7 @@ def codes_are_supported(described: Descriptions) -> None:
         for name, document in described.items()
     }
     with blaming(DISCOVERY_UNUSABLE, _provider(described)):
-        assert supported == dict.fromkeys(described, (True, True))
+        assert (supported == dict.fromkeys(described, (True, True))), (describe_mismatch("support for authorization codes and for PKCE with S256", supported, dict.fromkeys(described, (True, True))))
 
 
 @then("every endpoint has an HTTPS URL on the issuer's host")
@@ -131,7 +134,7 @@ def endpoints_are_public(described: Descriptions) -> None:
         if urlsplit(url)[:2] != ("https", urlsplit(document.asked).netloc)
     }
     with blaming(DISCOVERY_UNUSABLE, _provider(described)):
-        assert elsewhere == {}
+        assert (elsewhere == {}), (f"endpoints are not HTTPS URLs on the issuer's host: {format_value(elsewhere)}")
 
 
 @then("the host has a certificate of the configured ACME environment")
@@ -141,11 +144,11 @@ def certificate_is_trusted(described: Descriptions, internet: Vantage, acme: Acm
     with blaming(
         UNEXPECTED_CERTIFICATE, first_named("Host", (host for host in found if not verified(found[host])))
     ):
-        assert {
+        assert ((untrusted := {
             host: str(shown)
             for host, shown in record("the certificate", found, internet).items()
             if not verified(shown)
-        } == {}
+        }) == {}), (f"the identity provider's certificate could not be verified: {format_value(untrusted)}")
 
 
 @when(parsers.parse("the user's code for {name:w} is exchanged"), target_fixture="signed_in")
@@ -171,15 +174,15 @@ def keys_are_published(signed_in: SignedIn, record: Recorder) -> None:
     published = record("the provider's keys", signed_in.published, signed_in.as_client.internet)
     with blaming(SIGNING_KEYS_UNUSABLE, signed_in.as_client.ref):
         assert published.signing, "the provider publishes no signing key"
-        assert [str(key) for key in published.found if key.kty in SYMMETRIC] == []
+        assert ((symmetric_keys := [str(key) for key in published.found if key.kty in SYMMETRIC]) == []), (f"the provider publishes symmetric keys: {format_value(symmetric_keys)}")
 
 
 @then("one of them signed the ID token with RS256")
 def token_is_signed(signed_in: SignedIn, record: Recorder) -> None:
     signed = record("the ID token", signed_in.signed, signed_in.as_client.internet)
     with blaming(SIGNING_KEYS_UNUSABLE, signed_in.as_client.ref):
-        assert (signed.alg, signed.why_not) == ("RS256", ""), str(signed)
-        assert signed.kid in {key.kid for key in signed_in.published.signing}
+        assert ((signed.alg, signed.why_not) == ("RS256", "")), (f"the ID token has no valid RS256 signature: {signed}")
+        assert (signed.kid in {key.kid for key in signed_in.published.signing}), (f"the ID token's key ID is {format_value(signed.kid)}, which is not a published signing key")
 
 
 @then("the ID token names the issuer, only this client, and the user")
@@ -187,11 +190,11 @@ def token_is_for_the_client(signed_in: SignedIn, person: Person) -> None:
     claims, client = signed_in.signed.claims, signed_in.as_client
     audience = claims.get("aud") if isinstance(claims.get("aud"), list) else [claims.get("aud")]
     with blaming(TOKEN_CLAIMS_DIFFER, client.ref):
-        assert (claims.get("iss"), audience, _user(signed_in)) == (
+        assert ((actual := (claims.get("iss"), audience, _user(signed_in))) == (expected := (
             client.described.asked,
             [client.client.client_id],
             (True, person.email),
-        )
+        ))), (f"the ID token's issuer, audience, subject match with userinfo, and email are {format_value(actual)}; expected {format_value(expected)}")
 
 
 def _user(signed_in: SignedIn) -> tuple[bool, object]:
@@ -213,14 +216,14 @@ def state_is_unchanged(signed_in: SignedIn) -> None:
     # Not compared in the assertion itself: a failure would show both.
     same = signed_in.given.callback.state == signed_in.given.request.state
     with blaming(TOKEN_CLAIMS_DIFFER, signed_in.as_client.ref):
-        assert same, "the callback has another state"
+        assert same, "the callback's state differs from the request's"
 
 
 @then("the ID token has the nonce of the request")
 def nonce_is_unchanged(signed_in: SignedIn) -> None:
     same = signed_in.signed.claims.get("nonce") == signed_in.given.request.nonce
     with blaming(TOKEN_CLAIMS_DIFFER, signed_in.as_client.ref):
-        assert same, "the ID token has another nonce, or none"
+        assert same, "the ID token's nonce is missing or differs from the request's"
 
 
 @then(parsers.parse("the ID token was issued at most {seconds:d} seconds from now"))
@@ -239,4 +242,4 @@ def times_are_valid(signed_in: SignedIn) -> None:
     with blaming(TOKEN_TIMES_WRONG, signed_in.as_client.provider):
         assert float(claims.get("exp", 0)) > now, "the ID token has expired"
         # A second of rounding.
-        assert [name for name in TIMES if float(claims.get(name, 0)) > now + 1] == []
+        assert ((future_claims := [name for name in TIMES if float(claims.get(name, 0)) > now + 1]) == []), (f"ID token claims have a time in the future: {format_value(future_claims)}")

@@ -18,6 +18,7 @@ from clusterspec.steps.identity.rules import (
     LOGIN_PAGE_NOT_SHOWN,
     STATE_PREDICTABLE,
 )
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_STARTED
@@ -29,7 +30,7 @@ INTERNAL = (".svc", ".local", ".internal", ".localhost")
 
 @dataclass(frozen=True, slots=True)
 class Begun:
-    """The start of a login, and its answer."""
+    """A login that a client has started, with the application's response."""
 
     party: Party
     visitor: Walker
@@ -60,8 +61,8 @@ def client_starts_login(relying_party: GetParty, name: str, record: Recorder) ->
 def redirected_to_issuer(begun: Begun, inventory: Planned) -> None:
     issuer = inventory.identity.issuer_of(begun.party.planned.client_id)
     with blaming(AUTHORIZATION_REQUEST_DIFFERS, begun.party.ref):
-        assert (begun.start.host, begun.start.location.partition(":")[0]) == (host_of(issuer), "https")
-        assert not _internal(begun.start.host)
+        assert ((actual := (begun.start.host, begun.start.location.partition(":")[0])) == (host_of(issuer), "https")), (f"the login redirects to host {actual[0]} over {actual[1]}; expected {host_of(issuer)} over https")
+        assert (not _internal(begun.start.host)), (f"the login redirects to {begun.start.host}, which is not a public hostname")
 
 
 def _internal(host: str) -> bool:
@@ -74,7 +75,7 @@ def request_is_as_planned(begun: Begun) -> None:
     planned, start = begun.party.planned, begun.start
     sent = (start.client_id, start.redirect_uri, set(start.scopes), start.response_type)
     with blaming(AUTHORIZATION_REQUEST_DIFFERS, begun.party.ref):
-        assert sent == (planned.client_id, planned.redirect_uri, set(planned.scopes), "code")
+        assert (sent == (expected := (planned.client_id, planned.redirect_uri, set(planned.scopes), "code"))), (f"the login's client ID, redirect URI, scopes and response type are {format_value(sent)}; the inventory expects {format_value(expected)}")
 
 
 @then("the provider shows its login page")

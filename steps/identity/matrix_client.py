@@ -12,6 +12,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.probes.oidc.relying_party import CODE, Refusal, SignedIn
 from clusterspec.probes.oidc.walk import Page
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder
@@ -30,7 +31,10 @@ Offered = tuple[str, ...] | Page | NetworkFailure
 
 @dataclass(frozen=True, slots=True)
 class Client:
-    """A user's client. answer: its login token, or an error. exchanges: the answers when it sent the token twice."""
+    """A user's Matrix client.
+
+    `answer` is its login token or an error, and `exchanges` are the responses to sending that token twice.
+    """
 
     party: Party
     answer: str | Refusal | NetworkFailure
@@ -54,7 +58,7 @@ def provider_is_offered(offered: Offered, relying_party: GetParty) -> None:
     provider = relying_party(MATRIX).planned.login_start.rpartition("/")[2]
     with blaming(LOGIN_NOT_STARTED, relying_party(MATRIX).ref):
         assert isinstance(offered, tuple), f"Matrix does not answer with login flows: {offered}"
-        assert provider in offered
+        assert (provider in offered), (f"Matrix offers the identity providers {format_value(offered)}; expected {provider}")
 
 
 @when("the user signs in to Matrix by a client", target_fixture="client")
@@ -88,11 +92,12 @@ def client_has_login_token(client: Client) -> None:
 def token_opens_session(client: Client, person: Person, record: Recorder) -> None:
     session = record("the session of the login token", client.exchanges[0], client.party.internet)
     with blaming(LOGIN_NOT_COMPLETED, client.party.ref):
-        assert session == SignedIn(client.party.username_of(person))
+        assert (session == SignedIn(client.party.username_of(person))), (f"the login token exchange ended with: {format_value(session)}; expected: {format_value(SignedIn(client.party.username_of(person)))}")
 
 
 @then("Matrix rejects a second exchange")
 def second_exchange_is_rejected(client: Client, record: Recorder) -> None:
     answer = record("the second exchange", client.exchanges[1], client.party.internet)
     with blaming(INVALID_LOGIN_NOT_REJECTED, client.party.ref):
-        assert isinstance(answer, Refusal) and answer.why == CODE, str(answer)  # noqa: PT018 - one claim
+        assert (isinstance(answer, Refusal) and answer.why == CODE), (  # noqa: PT018 - one claim
+f"Matrix did not reject the reused login token as invalid: {answer}")

@@ -37,7 +37,7 @@ def provider_rejects(attempt: Attempt, inventory: Planned, reason: str) -> None:
 
 @then(parsers.parse("the provider accepts a user in the allowed group for {name:w}"))
 def allowed_user_is_accepted(sign_in: SignIn, relying_party: GetParty, name: str, people: People) -> None:
-    # A provider may give the same reason where all users are refused.
+    # Positive control: a provider that rejects every user may give the same reason.
     party = relying_party(name)
     with blaming(CODE_NOT_ISSUED, party.client_ref):
-        assert sign_in(party, people.make()).callback.code
+        assert (sign_in(party, people.make()).callback.code), ("the provider issued no authorization code for a user in the allowed group")

@@ -1,4 +1,4 @@
-"""The ways in which the scenarios about logins fail."""
+"""Rules reported by the login and SSO steps."""
 
 from __future__ import annotations
 
@@ -11,43 +11,38 @@ TEST_ACCOUNT_REFUSED = Rule(
 )
 FORGED_IDENTITY_ACCEPTED = Rule(
     "ForgedIdentityAccepted",
-    summary="A website that asks for a login opens for a made-up cookie, an unsigned token or an identity "
-    "header.",
-    remediation="Let the application verify what it believes, and let its proxy remove identity headers from "
-    "requests.",
+    summary="A website that requires a login accepts a forged cookie, an unsigned token or an identity header.",
+    remediation="Configure the application to verify cookies and tokens, and its proxy to remove identity headers from requests.",
 )
 LOGIN_MISSING = Rule(
     "LoginMissing",
-    summary="A website of sign_in.websites leads to no login.",
+    summary="A website listed in sign_in.websites does not require a login.",
     remediation="Restore its login, or remove it from sign_in.websites.",
 )
 LOGIN_AT_OTHER_PROVIDER = Rule(
     "LoginAtOtherProvider",
-    summary="A website of sign_in.websites leads to another provider than the inventory names.",
+    summary="A website listed in sign_in.websites redirects to a different identity provider than the one in the inventory.",
     remediation="Correct the issuer in the application's settings, or in the inventory.",
 )
 AUTHORIZATION_REQUEST_DIFFERS = Rule(
     "AuthorizationRequestDiffers",
-    summary="An application starts its login at another issuer, or with another client, redirect URI or scope, "
-    "than the inventory has.",
+    summary="The issuer, client ID, redirect URI or scopes of an application's OIDC login differ from the inventory.",
     remediation="Compare the application's OpenID Connect settings and its public URL with the inventory, and "
     "correct the side that has changed.",
 )
 STATE_PREDICTABLE = Rule(
     "StatePredictable",
-    summary="An application starts different logins with the same state, or with a short one.",
+    summary="An application reuses the OAuth `state` parameter across logins, or uses one that is too short.",
     remediation="Check the version and the settings of the application's OpenID Connect client.",
 )
 LOGIN_PAGE_NOT_SHOWN = Rule(
     "LoginPageNotShown",
-    summary="The identity provider answers an application's authorization request with something else than its "
-    "login page.",
+    summary="The identity provider does not show its login page in response to an application's authorization request.",
     remediation="Read the provider's log of this request, and compare the client's settings with the inventory.",
 )
 DISCOVERY_UNUSABLE = Rule(
     "DiscoveryUnusable",
-    summary="The discovery document of an issuer lacks something that its clients need, or names other "
-    "addresses than the issuer's.",
+    summary="An OIDC discovery document lacks fields that clients need, or contains URLs that do not match the issuer.",
     remediation="Check the provider's public URL, the forwarded headers of its proxy, and the flows that it has "
     "enabled.",
 )
@@ -64,7 +59,7 @@ TOKEN_CLAIMS_DIFFER = Rule(
 )
 TOKEN_TIMES_WRONG = Rule(
     "TokenTimesWrong",
-    summary="A new ID token has expired, or was issued at another time than now.",
+    summary="A new ID token has already expired, or its issue time differs from the current time.",
     remediation="Compare the clock of the provider's node with that of this machine, and check the lifetime of "
     "tokens.",
 )
@@ -76,22 +71,18 @@ CODE_EXCHANGE_DIFFERS = Rule(
 )
 ACCOUNT_DIFFERS = Rule(
     "AccountDiffers",
-    summary="An application has no account for a user who has signed in, has one too early, or records other "
-    "values than the provider.",
+    summary="An application's user account is missing after a login, exists before the first login, or differs from the identity provider's data.",
     remediation="Check which claims the application takes for name, email address and role, and what the provider "
     "puts into them.",
 )
 ROLE_DIFFERS = Rule(
     "RoleDiffers",
-    summary="A login in a browser does not end with the user signed in, in the role that the provider's groups "
-    "give.",
-    remediation="Read the outcome in the report. If only the role is wrong, check the groups claim and the "
-    "application's admin group; else read the logs of both.",
+    summary="A browser login fails, or the user does not get the role that matches their groups at the identity provider.",
+    remediation="If only the role is wrong, check the groups claim and the application's admin group. Otherwise read the logs of the application and the identity provider.",
 )
 SESSION_NOT_ENDED = Rule(
     "SessionNotEnded",
-    summary="After a user has signed out, the application or the identity provider still knows the session, or "
-    "the sign-out fails.",
+    summary="Signing out fails, or the session remains valid at the application or the identity provider.",
     remediation="Sign out by hand, and check the logout settings of the application and of its client at the "
     "provider.",
 )

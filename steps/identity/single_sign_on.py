@@ -22,6 +22,7 @@ from clusterspec.probes.oidc.relying_party import Account
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.identity.rules import ACCOUNT_DIFFERS, ROLE_DIFFERS, SESSION_NOT_ENDED
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.people import People, Person, Windows
 from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder
@@ -60,7 +61,7 @@ class Browse:
     """Signs users in and out in a real browser."""
 
     def __init__(self, identity: Identity, internet: Vantage, windows: Windows, record: Recorder) -> None:
-        self._identity, self._internet, self._windows, self._seen = identity, internet, windows, record
+        self._identity, self._internet, self._windows, self._record = identity, internet, windows, record
         self._provider = PROVIDERS[identity.kind]
 
     def sign_in(self, member: Member) -> Session:
@@ -74,7 +75,7 @@ class Browse:
         password = person.password.reveal()
         outcome = login.sign_in(visitor, pages, self._provider, _site(party), person.username, password)
         self._windows.learn()
-        return Session(member, visitor, self._seen(f"the login to {party.name}", outcome, self._internet))
+        return Session(member, visitor, self._record(f"the login to {party.name}", outcome, self._internet))
 
     def sign_out(self, session: Session) -> SignedOut | Stuck | NetworkFailure:
         """Sign out of the application and of the identity provider in the same window, then start a login again."""
@@ -82,7 +83,7 @@ class Browse:
         pages, client = party.application.pages, party.planned.client_id
         issuer = self._identity.issuer_of(client)
         left = login.sign_out(session.visitor, pages, self._provider, _site(party), issuer, client)
-        return self._seen(f"{party.name} after {party.application.ends_session_by}", left, self._internet)
+        return self._record(f"{party.name} after {party.application.ends_session_by}", left, self._internet)
 
 
 def _site(party: Party) -> Site:
@@ -108,7 +109,7 @@ class AdminGroup:
 
 @pytest.fixture
 def admin_group(inventory: Planned, unsupported: SayUnsupported) -> AdminGroup:
-    """``admin_group("Gitea")``: the group whose members administer it. A scenario that needs one asks for this."""
+    """Return a function that looks up an application's admin group: ``admin_group("Gitea")``."""
     return AdminGroup(inventory, unsupported)
 
 
@@ -185,11 +186,12 @@ def is_no_administrator(session: Session) -> None:
 def account_matches(session: Session) -> None:
     party, person = session.member.party, session.member.person
     with blaming(ACCOUNT_DIFFERS, party.ref):
-        assert _recorded(party.account(person), party) == _expected(session)
+        account = (_recorded(party.account(person), party))
+        assert (account == _expected(session)), (describe_mismatch(f"the user's account in {party.name} differs", account, _expected(session)))
 
 
 def _recorded(account: Account | None, party: Party) -> dict[str, object]:
-    """Return what the application records of a user."""
+    """Return the account fields that the application stores."""
     with blaming(ACCOUNT_DIFFERS, party.ref):
         assert account is not None, f"{party.name} has no account for the user"
     found = {EMAIL: account.email, ROLE: account.administrator, SOURCE: bool(account.source)}
@@ -197,7 +199,7 @@ def _recorded(account: Account | None, party: Party) -> dict[str, object]:
 
 
 def _expected(session: Session) -> dict[str, object]:
-    """Return what it has to record: the provider's name and address, the shown role, and any login source."""
+    """Return the expected account fields: the provider's username and email, the role shown, a login source."""
     party, person = session.member.party, session.member.person
     shown = isinstance(session.outcome, Landed) and session.outcome.administrator
     expected = {EMAIL: person.email, ROLE: shown, SOURCE: True}
@@ -212,4 +214,5 @@ def _expected(session: Session) -> dict[str, object]:
 )
 def session_has_ended(signed_out: SignedOut | Stuck | NetworkFailure, member: Member) -> None:
     with blaming(SESSION_NOT_ENDED, member.party.ref):
-        assert signed_out == SignedOut(known=False, good=False, asked=True)
+        expected = (SignedOut(known=False, good=False, asked=True))
+        assert (signed_out == expected), (f"after signing out: {format_value(signed_out)}; expected: {format_value(expected)}")

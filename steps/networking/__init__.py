@@ -1,1 +1,1 @@
-"""Pods, services, load balancers, and the way from outside."""
+"""Pod networking, Services, load balancers, and access from the internet."""

@@ -17,12 +17,12 @@ from clusterspec.steps.wiring import At, InPod
 scenarios("networking/cilium.feature")
 
 SOON = "service_answers"
-"""Other scenarios create and delete pods and Services meanwhile, which the agents follow a moment later."""
+"""The timeout for agents to catch up with the pods and Services that other scenarios create and delete."""
 
 
 @pytest.fixture
 def installed(inventory: Planned) -> Cilium:
-    """The inventory's table."""
+    """The inventory's [cni.cilium] settings."""
     if inventory.cni.cilium is None:
         raise LeftOut("[cni.cilium]")
     return inventory.cni.cilium

@@ -21,6 +21,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.networking.rules import POD_NOT_REACHED, SERVICE_NOT_REACHED
 from clusterspec.steps.vocabulary import places, subjects
 from clusterspec.steps.vocabulary.load_balancers import CALLS, Balanced, ServiceCalls
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import CLUSTER_DNS_FAILS
 from clusterspec.steps.vocabulary.outside import Clients
 from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
@@ -94,7 +95,7 @@ def api_server_sends_request(greeters: Greeters, api: Api) -> Call:
 
 @then("that pod answers")
 def that_pod_answers(eventually: Wait, call: Call, greeters: Greeters) -> None:
-    # Each node programs the route to a new pod by itself, a busy one later than the pod is ready.
+    # A busy node may program the route to a new pod after the pod is ready.
     with blaming(POD_NOT_REACHED, subjects.first_named("Node", greeters.pods)):
         eventually(
             call,
@@ -113,7 +114,7 @@ def echo_pods_on_workers(start_greeters: StartGreeters, inventory: Planned) -> G
 def pods_call_service(
     greeters: Greeters, start_greeters: StartGreeters, api: Api, inventory: Planned, in_pod: InPod, how: str
 ) -> ServiceCalls:
-    # Not the pods behind the Service: whether a pod reaches itself through it (hairpin) is another question.
+    # Use separate client pods: a pod reaching itself through its Service (hairpin) is not tested here.
     pods = start_greeters([node.name for node in inventory.nodes], CLIENT).pods
     clients = {node: in_pod(pod.namespace, pod.name) for node, pod in pods.items()}
     return ServiceCalls(clients, HOSTS[how](_service(api, greeters)))
@@ -130,7 +131,7 @@ def _service(api: Api, greeters: Greeters) -> Service:
 
 @then("all echo pods answer, and no call fails")
 def echo_pods_answer(eventually: Wait, calls: ServiceCalls, greeters: Greeters) -> None:
-    # Each node programs a new Service by itself, a busy one later than the pods are ready.
+    # A busy node may program a new Service after its pods are ready.
     with blaming_last(
         SERVICE_NOT_REACHED,
         lambda found: subjects.first_differing(
@@ -187,7 +188,7 @@ def unknown_service(resolver: Resolver, greeters: Greeters, record: Recorder, rc
     )
     with blaming(CLUSTER_DNS_FAILS, subjects.host(resolver.server)):
         assert isinstance(answer, Answer), str(answer)
-        assert (answer.rcode, answer.records) == (rcode, ())
+        assert ((answer.rcode, answer.records) == (rcode, ())), (f"the DNS response for an unknown Service is {answer}; expected {rcode} without records")
 
 
 @then("cluster DNS resolves the ACME directory's host on every node")
@@ -199,11 +200,11 @@ def public_names_are_resolved(
         node.name: dns.query(at_node(node.name), server, acme.chosen.host, "A") for node in inventory.nodes
     }
     with blaming(CLUSTER_DNS_FAILS, subjects.host(server)):
-        assert {
+        assert ((failures := {
             name: str(answer)
             for name, answer in record(f"the answers for {acme.chosen.host}", answers, "every node").items()
             if not isinstance(answer, Answer) or not answer.data("A")
-        } == {}
+        }) == {}), (f"cluster DNS returned no address for the ACME server: {format_value(failures)}")
 
 
 @then("each pod resolves that host by its search list, and no wildcard answers for it")

@@ -35,6 +35,7 @@ from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import PORT, shown_at
 from clusterspec.steps.vocabulary.ingress import controller_pods, spread_as_planned
 from clusterspec.steps.vocabulary.ingress_answers import named, redirected
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
 from clusterspec.steps.vocabulary.websites import Websites, request_at
@@ -56,7 +57,7 @@ def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
         eventually(
             lambda: controller_pods(api, inventory),
             lambda pods: spread_as_planned(pods, inventory),
-            expected=f"{inventory.ingress.replicas} ready pods of the ingress controller, each on another node",
+            expected=f"{inventory.ingress.replicas} ready pods of the ingress controller, each on a different node",
             timeouts="pod_ready",
         )
 
@@ -65,9 +66,10 @@ def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
 def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     found = record("the IngressClasses", ingresses.classes(api))
     with blaming(DEFAULT_CLASS_DIFFERS, Ref("IngressClass", "", inventory.ingress.class_name)):
-        assert [ingress_class.name for ingress_class in found if ingress_class.default] == [
+        defaults = ([ingress_class.name for ingress_class in found if ingress_class.default])
+        assert (defaults == [
             inventory.ingress.class_name
-        ]
+        ]), (f"the default IngressClass is {format_value(defaults)}; the inventory expects {inventory.ingress.class_name}")
 
 
 @then("every Ingress has an existing IngressClass")
@@ -77,7 +79,7 @@ def classes_exist(api: Api, record: Recorder) -> None:
         ingress for ingress in existing("Ingress", _ingresses(api, record)) if ingress.class_name not in known
     ]
     with blaming(INGRESS_CLASS_MISSING, subjects.first("Ingress", unknown)):
-        assert [str(ingress) for ingress in unknown] == []
+        assert ([str(ingress) for ingress in unknown] == []), (f"Ingresses refer to an IngressClass that does not exist: {format_value(unknown)}")
 
 
 def _ingresses(api: Api, record: Recorder) -> tuple[ingresses.Ingress, ...]:
@@ -90,7 +92,7 @@ def service_has_vip(api: Api, inventory: Planned, record: Recorder) -> None:
     found = record("the Services of the ingress controller", kubernetes.services(api, namespace))
     with blaming(INGRESS_VIP_NOT_REACHED, subjects.host(vip)):
         assert [service.name for service in found if vip in service.external_addresses], (
-            f"none of them has {vip}"
+            f"no Service of the ingress controller has the address {vip}"
         )
 
 
@@ -99,11 +101,11 @@ def vip_accepts_connections(target: Target, inventory: Planned, record: Recorder
     vantage = target.vantages[VANTAGES[place]]
     found = {port: tcp.connect(vantage, str(inventory.vips.ingress), port) for port in PORTS}
     with blaming(INGRESS_VIP_NOT_REACHED, subjects.host(inventory.vips.ingress)):
-        assert not [
+        assert (not [
             outcome
             for outcome in record("the ingress VIP", found, vantage).values()
             if not isinstance(outcome, Connected)
-        ]
+        ]), (f"connections to the ingress VIP failed; results by port: {format_value(found)}")
 
 
 @when("a client requests an unknown host", target_fixture="answers")
@@ -119,8 +121,8 @@ def request_unknown_host(
 def answered_without_certificate(answers: Answers, websites: Websites, status: int) -> None:
     shown, response = answers
     with blaming(UNKNOWN_HOST_SERVED, Ref("IngressController", "", "")):
-        assert getattr(response, "status", None) == status, str(response)
-        assert named(shown, websites.hosts) == (), str(shown)
+        assert (getattr(response, "status", None) == status), (f"the response for an unknown host is {response}; expected HTTP {status}")
+        assert (named(shown, websites.hosts) == ()), (f"an unknown host receives a website's certificate: {shown}")
 
 
 @then("every website's host receives its own certificate")
@@ -134,14 +136,14 @@ def websites_have_certificates(
         if not named(handshake, (host,))
     }
     with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", wrong)):
-        assert wrong == {}
+        assert (wrong == {}), (f"hosts do not present their own certificate: {format_value(wrong)}")
 
 
 @then("every website has an Ingress with TLS")
 def websites_are_published(websites: Websites) -> None:
     lacking = websites.unpublished()
     with blaming(INGRESS_WITHOUT_TLS, subjects.first_named("Host", lacking)):
-        assert lacking == {}
+        assert (lacking == {}), (f"websites have no Ingress with TLS: {format_value(lacking)}")
 
 
 @then("the ingress VIP redirects every website from HTTP to HTTPS")
@@ -158,7 +160,7 @@ def http_is_redirected(
         if not redirected(host, answer)
     }
     with blaming(HTTP_NOT_REDIRECTED, subjects.first_named("Host", wrong)):
-        assert wrong == {}
+        assert (wrong == {}), (f"HTTP is not redirected to HTTPS: {format_value(wrong)}")
 
 
 @then("every host and path belongs to one Ingress")
@@ -168,7 +170,7 @@ def paths_are_unique(api: Api, record: Recorder, some: Some) -> None:
     with blaming(
         HOST_CLAIMED_TWICE, subjects.first_named("Host", (path.partition("/")[0] for path in repeated))
     ):
-        assert repeated == []
+        assert (repeated == []), (f"more than one Ingress defines {format_value(repeated)}")
 
 
 @then("no Ingress has a list of client addresses, which the VPS replaces by its own")
@@ -176,4 +178,4 @@ def clients_are_not_filtered(api: Api, record: Recorder) -> None:
     found = record("the Ingresses of the cluster", routes.every(api))
     filtered = [route for route in existing("Ingress or route", found) if route.filtered]
     with blaming(CLIENT_ADDRESS_FILTERED, subjects.first("Ingress", filtered)):
-        assert [str(route) for route in filtered] == []
+        assert ([str(route) for route in filtered] == []), (f"routes filter by client IP address: {format_value(filtered)}")

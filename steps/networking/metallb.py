@@ -18,6 +18,7 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.networking.rules import ADDRESS_NOT_AS_PLANNED, POOL_DIFFERS
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.load_balancers import AUTO_ASSIGNED, INGRESS, LoadBalancers
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
 from clusterspec.steps.vocabulary.power import switch
@@ -51,11 +52,11 @@ def pools_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
         pool.name: AddressPool(pool.name, tuple(map(str, pool.addresses))).ranges for pool in inventory.pools
     }
     with blaming(POOL_DIFFERS, subjects.first_differing("IPAddressPool", found, planned)):
-        assert found == planned
+        assert (found == planned), (describe_mismatch("the first and last addresses of MetalLB's pools differ from the inventory", found, planned))
 
 
 def _of_ipv4(pools: Mapping[str, Ranges]) -> Mapping[str, Ranges]:
-    """The inventory has neither ranges of IPv6, nor pools with only these."""
+    """Drop IPv6 ranges and IPv6-only pools, which the inventory does not list."""
     ipv4 = {
         name: frozenset(ends for ends in ranges if isinstance(ends[0], IPv4Address))
         for name, ranges in pools.items()
@@ -67,8 +68,8 @@ def _of_ipv4(pools: Mapping[str, Ranges]) -> Mapping[str, Ranges]:
 def pool_assigns(api: Api, record: Recorder, pool: str, how: str) -> None:
     pools = record("MetalLB's pools", {found.name: found for found in kubernetes.address_pools(api)})
     with blaming(POOL_DIFFERS, Ref("IPAddressPool", "", pool)):
-        assert pool in pools
-        assert pools[pool].auto_assign is AUTO_ASSIGN[how]
+        assert (pool in pools), (f"MetalLB has no pool {pool}; its pools are {format_value(list(pools))}")
+        assert (pools[pool].auto_assign is AUTO_ASSIGN[how]), (f"pool {pool} has autoAssign: {str(pools[pool].auto_assign).lower()}; it should assign addresses {how}")
 
 
 @when("a LoadBalancer Service is created", target_fixture="greeters")
@@ -99,7 +100,8 @@ def answers_inside_and_outside(
 ) -> None:
     for vantage in (workstation, vps):
         with blaming(SERVICE_NOT_ANSWERING, subjects.host(address)):
-            assert load_balancers.balances(vantage, address, greeters).failure is None
+            failure = (load_balancers.balances(vantage, address, greeters).failure)
+            assert (failure is None), (f"requests from {vantage.name} to {address} failed: {format_value(failure)}")
 
 
 @then("only Services that requested the ingress pool have its addresses")
@@ -111,7 +113,7 @@ def addresses_were_requested(eventually: Wait, load_balancers: LoadBalancers) ->
             expected=f"the addresses of {INGRESS} are assigned to Services that requested them",
             timeouts="address_assigned",
         )
-        assert load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(FIRST))
+        assert (load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(FIRST))), (f"a Service that requested no pool has an address outside {AUTO_ASSIGNED}")
 
 
 @when("the auto-assigned pool is exhausted", target_fixture="taken")
@@ -133,7 +135,7 @@ def next_has_none(
             expected=f"the Service {NEXT} has an event {reason}",
             timeouts="address_assigned",
         )
-        assert load_balancers.addresses(NEXT) == ()
+        assert ((addresses := load_balancers.addresses(NEXT)) == ()), (f"a new Service was assigned {format_value(addresses)} although the pool is exhausted")
 
 
 @when("another Service is deleted")
@@ -144,7 +146,7 @@ def delete_one(scratch: Scratch, taken: tuple[str, ...]) -> None:
 @then("the next Service gets an address")
 def next_has_an_address(load_balancers: LoadBalancers) -> None:
     with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
-        assert load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(NEXT))
+        assert (load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(NEXT))), (f"the new Service has an address outside {AUTO_ASSIGNED}")
 
 
 @given("a LoadBalancer Service answers the operator's workstation", target_fixture="announced")
@@ -175,4 +177,5 @@ def answers_again(
 def another_announces(load_balancers: LoadBalancers, announced: Announced) -> None:
     load_balancers.announcer(FIRST, other_than=[announced.announcer])
     with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
-        assert load_balancers.address(FIRST) == announced.address
+        address = (load_balancers.address(FIRST))
+        assert (address == announced.address), (f"the Service's address changed from {announced.address} to {address}")

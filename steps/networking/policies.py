@@ -30,7 +30,7 @@ ANSWERED: Mapping[str, tuple[str, ...]] = {
     "only the client": (CLIENT,),
 }
 HELD = 5.0
-"""Seconds, longer than a call waits: a single lost call must not count as enforcement."""
+"""Seconds for which a result must hold. Longer than a request timeout, so one lost request is not enforcement."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +41,7 @@ class Guarded:
     callers: Mapping[str, Vantage]
 
     def unexpected(self, answered: Collection[str]) -> Iterator[Finding]:
-        """Call from every pod; yield the server's node for each that is answered and should not be, or the reverse."""
+        """Call the server from every pod, and yield a finding for each call that is wrongly allowed or blocked."""
         node, pod = Ref("Node", "", self.server.node), f"{self.server.namespace}/{self.server.name}"
         for name, found in at_once(self._call, self.callers).items():
             if found.pods and name not in answered:

@@ -31,6 +31,7 @@ from clusterspec.steps.networking.rules import (
 )
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.logins import Visits, answers_of, is_answer, unprotected, visits_of
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.name_rules import (
     CERTIFICATE_NOT_ISSUED,
     OTHER_RECORD_CHANGED,
@@ -65,14 +66,14 @@ scenarios("networking/public_path.feature")
 WITHDRAWN = Timeouts(within=15.0, every=1.0)
 """Another scenario's host still has its record and its route for a moment after its Ingress was deleted."""
 HOPS = ("resolved by the primary", "resolved by the VPS", "certificate issued", "answers the public internet")
-SECRET = "new-tls"  # noqa: S105 - the name of one
+SECRET = "new-tls"  # noqa: S105 - a Secret's name
 GONE = "NXDOMAIN"
 MEGABYTE = 10**6
 
 
 @dataclass(frozen=True, slots=True)
 class Publication:
-    """A website on its way to the public. passed: the seconds from its creation to each hop."""
+    """A website being published. `passed` maps each completed stage to the seconds since its creation."""
 
     website: Website
     began: float = field(default_factory=SYSTEM.now)
@@ -178,7 +179,7 @@ def website_is_public(eventually: Wait, internet: Vantage, publication: Publicat
 def hops_are_reported(publication: Publication, record: Recorder, internet: Vantage) -> None:
     record("the hops of a new website", publication, internet)
     with blaming(UNEXPECTED_ANSWER, subjects.host(publication.website.host)):
-        assert tuple(publication.passed) == HOPS
+        assert (tuple(publication.passed) == HOPS), (f"the completed publication stages are {format_value(tuple(publication.passed))}; expected {format_value(HOPS)}")
 
 
 @given("the VPS resolves the hosts of two new Ingresses", target_fixture="neighbours")
@@ -233,7 +234,7 @@ def _records(
 
 
 def _answered(vantage: Vantage, server: str, host: str, kind: str) -> Answer:
-    """Fail without an answer: two equal failures would count as unchanged records."""
+    """Query a server and require a response, because two equal failures would count as unchanged records."""
     answer = dns.query(vantage, server, host, kind, recurse=False)
     with blaming(ZONE_NOT_SERVED, subjects.host(server)):
         assert isinstance(answer, Answer), str(answer)
@@ -293,7 +294,7 @@ def other_records_are_unchanged(
             "Host", (key[1].partition(" ")[0] for key in now if now[key] != neighbours.before.get(key))
         ),
     ):
-        assert now == neighbours.before
+        assert (now == neighbours.before), (describe_mismatch("the DNS records of other hosts changed", now, neighbours.before))
 
 
 @then("each website serves its own page to the public internet, with a trusted certificate")
@@ -306,7 +307,7 @@ def websites_are_public(
     }
     wrong = dict(_not_served(record("the websites", found, internet), own_answers, internet, acme))
     with blaming(UNEXPECTED_ANSWER, subjects.first_named("Host", wrong)):
-        assert wrong == {}
+        assert (wrong == {}), (f"websites do not serve their own page: {format_value(wrong)}")
 
 
 def _not_served(
@@ -328,7 +329,7 @@ def hosts_resolve_to_vps(internet: Vantage, inventory: Planned, websites: Websit
     }
     planned = {host: (_vps(inventory),) for host in websites.hosts}
     with blaming(UNEXPECTED_DNS_ANSWER, subjects.first_differing("Host", resolved, planned)):
-        assert record("the addresses of the hosts", resolved, internet) == planned
+        assert ((addresses := record("the addresses of the hosts", resolved, internet)) == planned), (describe_mismatch("the public resolver returns the wrong addresses", addresses, planned))
 
 
 @then("every host with a planned upload size accepts such a request from the public internet")
@@ -343,7 +344,7 @@ def uploads_are_accepted(internet: Vantage, inventory: Planned, acme: Acme, reco
         if not isinstance(answer, Announced) or not answer.accepted
     }
     with blaming(UPLOAD_NOT_ACCEPTED, subjects.first_named("Host", refused)):
-        assert refused == {}
+        assert (refused == {}), (f"uploads of the size in the inventory were not accepted: {format_value(refused)}")
 
 
 @then("of all Ingress hosts and all names of the zone, only the planned ones answer the public internet")
@@ -372,7 +373,7 @@ def only_planned_hosts_are_public(
 
 
 def _served(answers: Mapping[str, Response | NetworkFailure], own: OwnAnswers) -> list[str]:
-    """Return the hosts that answer otherwise than an unknown one."""
+    """Return the hosts whose response differs from the response for an unknown host."""
     return [
         host
         for host, answer in answers.items()
@@ -398,7 +399,7 @@ def _unplanned(websites: Websites, records: Iterable[Record], ours: Iterable[Ing
 @when("an anonymous client requests those that need a login, through the VPS", target_fixture="visits")
 def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites, record: Recorder) -> Visits:
     found = visits_of(Pinned(internet, _vps(inventory)), inventory.logins, websites.ingresses)
-    # As text: as facts, the planned ones would hide the cause.
+    # Record text, not typed facts: the expected responses would otherwise hide the root cause.
     record("the answers to anonymous requests", answers_of(found), internet)
     return found
 
@@ -407,11 +408,11 @@ def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites,
 def websites_answer(visits: Visits) -> None:
     silent = [host for host, found in visits.items() if not any(map(is_answer, found.values()))]
     with blaming(UNEXPECTED_ANSWER, subjects.first_named("Host", silent)):
-        assert silent == []
+        assert (silent == []), (f"websites did not respond: {format_value(silent)}")
 
 
 @then("it serves only its public paths without a login")
 def login_is_required(inventory: Planned, visits: Visits, record: Recorder) -> None:
     found = record("the paths that lack a login", unprotected(inventory.logins, visits))
     with blaming(PLANNED_LOGIN_MISSING, subjects.first_named("Host", (visit.host for visit in found))):
-        assert found == []
+        assert (found == []), (f"paths are served without a login: {format_value(found)}")

@@ -24,6 +24,7 @@ from clusterspec.steps.networking.rules import (
     VPS_ROUTE_DIFFERS,
 )
 from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.places import AddressOf
 from clusterspec.steps.vocabulary.record import Recorder
 
@@ -40,9 +41,7 @@ def pool_routes_use_tailnet(api: Api, vps: Vantage, inventory: Planned, record: 
         vps, sorted({str(end) for pool in pools for ends in pool.ranges for end in ends}), record
     )
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
-        assert {*sources.values()} == {inventory.address_of("vps", "tailnet_address")}, "; ".join(
-            f"to {address}: from {source}" for address, source in sources.items()
-        )
+        assert ({*sources.values()} == {inventory.address_of("vps", "tailnet_address")}), (f"the VPS's routes do not all use its tailnet address; source address by destination: {format_value(sources)}")
 
 
 def _sources(vps: Vantage, addresses: Sequence[str], record: Recorder) -> Mapping[str, str]:
@@ -55,9 +54,10 @@ def _sources(vps: Vantage, addresses: Sequence[str], record: Recorder) -> Mappin
 def vip_routes_use_tailnet(vps: Vantage, inventory: Planned, record: Recorder) -> None:
     vips = [str(vip) for vip in (inventory.vips.api, inventory.vips.ingress, inventory.vips.dns)]
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
-        assert _sources(vps, vips, record) == dict.fromkeys(
+        sources = (_sources(vps, vips, record))
+        assert (sources == (expected := dict.fromkeys(
             vips, inventory.address_of("vps", "tailnet_address")
-        )
+        ))), (describe_mismatch("the source addresses of the VPS's routes, by VIP", sources, expected))
 
 
 @then("its route to the public internet does not")
@@ -65,7 +65,7 @@ def internet_route_is_direct(vps: Vantage, address_of: AddressOf, record: Record
     route = record("the route to the public internet", routes.path_to(vps, address_of("internet")), vps)
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
         assert isinstance(route, NetworkPath), str(route)
-        assert route.source == address_of("vps")
+        assert (route.source == (expected := address_of("vps"))), (f"the VPS's route to the internet has source address {format_value(route.source)}; expected {format_value(expected)}")
 
 
 @then("the API VIP accepts its connection")
@@ -89,7 +89,7 @@ def internet_does_not_reach_vip(internet: Vantage, inventory: Planned, record: R
         "a connection to the API VIP", tcp.connect(internet, str(inventory.vips.api), API_PORT), internet
     )
     with blaming(API_VIP_PUBLIC, subjects.host(inventory.vips.api)):
-        assert isinstance(outcome, TimedOut | Unreachable), str(outcome)
+        assert (isinstance(outcome, TimedOut | Unreachable)), (f"a connection from the internet reached the API VIP: {outcome}")
 
 
 @then(parsers.parse("the VPS's route to the API VIP has MTU {size:d}"))

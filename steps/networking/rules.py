@@ -1,37 +1,36 @@
-"""The ways in which the steps about networking fail."""
+"""Rules reported by the networking steps."""
 
 from clusterspec.findings.rule import Rule
 
 POD_NOT_REACHED = Rule(
     "PodNotReached",
-    summary="A ready test pod does not answer another pod, a node or the API server, or not with all its data.",
+    summary="A ready test pod does not respond to another pod, a node or the API server, or its response is incomplete.",
     remediation="Read the log of the CNI's agent on the nodes of both ends, and check the firewall and the MTU "
     "between them.",
 )
 SERVICE_NOT_REACHED = Rule(
     "ServiceNotReached",
     summary="Calls to a Service fail on some node, or do not reach all its ready pods.",
-    remediation="Compare its EndpointSlices with its pods, and read the log of kube-proxy, or of the CNI that "
-    "replaces it, on the calling node. If only its name fails, read the log of CoreDNS.",
+    remediation="Compare the Service's EndpointSlices with its pods. On the calling node, read the log of kube-proxy or of the CNI plugin that replaces it. If only requests by DNS name fail, read the CoreDNS log.",
 )
 POLICY_NOT_ENFORCED = Rule(
     "PolicyNotEnforced",
     summary="A pod answers a client that its NetworkPolicy denies.",
-    remediation="Let the CNI enforce policies there, and look for a cluster-wide one that allows all.",
+    remediation="Enable NetworkPolicy enforcement in the CNI plugin on this node, and look for a cluster-wide policy that allows all traffic.",
 )
 ALLOWED_CLIENT_BLOCKED = Rule(
     "AllowedClientBlocked",
     summary="A pod does not answer a client that no NetworkPolicy of its namespace denies.",
-    remediation="Look for a cluster-wide policy that denies, and for drops in the CNI's log.",
+    remediation="Look for a cluster-wide deny policy, and for dropped packets in the CNI plugin's log.",
 )
 POLICY_UNSTEADY = Rule(
     "PolicyUnsteady",
-    summary="The connections to a pod do not follow its NetworkPolicy for several seconds in a row.",
+    summary="A pod's NetworkPolicy is not enforced consistently for several consecutive seconds.",
     remediation="Read the log of the CNI's agent on this node, and look for a cluster-wide policy.",
 )
 INGRESS_PODS_NOT_SPREAD = Rule(
     "IngressPodsNotSpread",
-    summary="The ingress controller does not have the planned number of ready pods, each on another node.",
+    summary="The ingress controller does not have the planned number of ready pods, each on a different node.",
     remediation="List the pods of this namespace with `-o wide`. Describe those that are not ready; if all are, "
     "compare the replicas with `ingress.replicas` in the inventory, and check the anti-affinity.",
 )
@@ -44,7 +43,7 @@ DEFAULT_CLASS_DIFFERS = Rule(
 INGRESS_CLASS_MISSING = Rule(
     "IngressClassMissing",
     summary="An Ingress names an IngressClass that does not exist.",
-    remediation="Name one of the classes that `kubectl get ingressclass` lists.",
+    remediation="Set `ingressClassName` to one of the classes that `kubectl get ingressclass` lists.",
 )
 INGRESS_VIP_NOT_REACHED = Rule(
     "IngressVipNotReached",
@@ -54,7 +53,7 @@ INGRESS_VIP_NOT_REACHED = Rule(
 )
 UNKNOWN_HOST_SERVED = Rule(
     "UnknownHostServed",
-    summary="The ingress controller does not answer an unknown host with 404 and a certificate of no website.",
+    summary="For an unknown host, the ingress controller does not return 404, or presents a real website's certificate.",
     remediation="Look for an Ingress without a host or with a wildcard, and at the controller's default backend "
     "and default certificate.",
 )
@@ -80,7 +79,7 @@ POOL_DIFFERS = Rule(
 )
 ADDRESS_NOT_AS_PLANNED = Rule(
     "AddressNotAsPlanned",
-    summary="MetalLB does not assign, keep or refuse the address of a Service as its pools say.",
+    summary="MetalLB assigns, changes or withholds a Service's address contrary to its pool configuration.",
     remediation="Check `autoAssign` and the ranges of the pools, and read the log of MetalLB's controller.",
 )
 UPLOAD_NOT_ACCEPTED = Rule(
@@ -91,12 +90,12 @@ UPLOAD_NOT_ACCEPTED = Rule(
 )
 UNPLANNED_HOST_PUBLIC = Rule(
     "UnplannedHostPublic",
-    summary="A host that the inventory does not plan answers the public internet.",
+    summary="A host that is not in the inventory is reachable from the public internet.",
     remediation="Remove its Ingress or its route at the VPS; if it is meant to be public, add it to the inventory.",
 )
 PLANNED_LOGIN_MISSING = Rule(
     "PlannedLoginMissing",
-    summary="A website serves an anonymous client a path for which the inventory plans a login.",
+    summary="A path that requires a login according to the inventory is served to anonymous clients.",
     remediation="Protect the path in its Ingress or its application; if it is meant to be public, say so under "
     "`logins` in the inventory.",
 )
@@ -115,7 +114,7 @@ VIP_NOT_REACHED = Rule(
 VPS_NOT_REACHED = Rule(
     "VpsNotReached",
     summary="The VPS does not answer the public internet.",
-    remediation="Check that it runs, that its proxy listens, and its provider's and its own firewall.",
+    remediation="Check that the VPS is running and its proxy is listening. Then check its firewall and the hosting provider's.",
 )
 API_VIP_PUBLIC = Rule(
     "ApiVipPublic",
@@ -127,11 +126,11 @@ VPS_CHAIN_DIFFERS = Rule(
     "VpsChainDiffers",
     summary="The VPS does not present the same certificates for a website as the ingress VIP.",
     remediation="Compare `openssl s_client -servername` at both addresses. The VPS' proxy must forward this host "
-    "by its SNI, without ending TLS.",
+    "by its SNI, without terminating TLS.",
 )
 VPS_DOES_NOT_ANSWER_ITSELF = Rule(
     "VpsDoesNotAnswerItself",
-    summary="The VPS does not answer by itself for its own websites, an unknown SNI or plain HTTP.",
+    summary="The VPS does not handle requests for its own websites, an unknown SNI or plain HTTP locally.",
     remediation="If both the VPS and the ingress VIP answer, check in the VPS' proxy that only TLS for the "
     "cluster's hosts is forwarded. Otherwise start with the one that does not answer.",
 )
@@ -149,10 +148,10 @@ WEBSITES_NOT_RECOVERED = Rule(
 TAILNET_BYPASSED = Rule(
     "TailnetBypassed",
     summary="A website still answers the public internet after the VPS has lost its tailnet route.",
-    remediation="On the VPS, run `ip route get` for the ingress VIP, and look for a second way to the cluster.",
+    remediation="On the VPS, run `ip route get` for the ingress VIP, and look for a second route to the cluster.",
 )
 VPS_CERTIFICATE_NOT_VALID = Rule(
     "VpsCertificateNotValid",
-    summary="The certificate of one of the VPS' own websites ends within `acme.days_left` days, or none is presented.",
-    remediation="On the VPS, read the log of the program that renews it, and check that the proxy has loaded it.",
+    summary="A website hosted on the VPS presents no certificate, or one that expires within `acme.days_left` days.",
+    remediation="On the VPS, read the ACME client's log, and check that the proxy has loaded the renewed certificate.",
 )

@@ -13,27 +13,27 @@ scenarios("networking/tailnet.feature")
 
 @then("the control server knows each machine exactly once")
 def one_node_per_machine(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
-    no_findings(record("what is wrong with the nodes", tailnet.membership(), vps))
+    no_findings(record("problems with the nodes", tailnet.membership(), vps))
 
 
 @then("the control server lists each machine as online")
 def machines_are_online(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
-    no_findings(record("what is wrong with the connections", tailnet.connections(), vps))
+    no_findings(record("problems with the connections", tailnet.connections(), vps))
 
 
 @then("the control-plane nodes, and no others, advertise the route and have it approved")
 def route_is_approved(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
-    no_findings(record("what is wrong with the routers", tailnet.routers(), vps))
+    no_findings(record("problems with the routers", tailnet.routers(), vps))
 
 
 @then("the node that serves the route is online, and its key is valid")
 def route_is_served(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
-    no_findings(record("what is wrong with the serving router", tailnet.holder(), vps))
+    no_findings(record("problems with the serving router", tailnet.holder(), vps))
 
 
 @then("Tailscale's client on the VPS runs, accepts routes, and has a peer for the route")
 def route_is_accepted(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
-    no_findings(record("what is wrong with the client", tailnet.acceptance(), vps))
+    no_findings(record("problems with the client", tailnet.acceptance(), vps))
 
 
 @given("the VIPs that accept a connection from the operator's workstation", target_fixture="open_vips")
@@ -48,14 +48,14 @@ def router_forwards(tailnet: Survey, open_vips: tuple[Place, ...], vps: Vantage,
 
 @then("every control-plane node answers a ping of the VPS on a direct path")
 def paths_are_direct(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
-    no_findings(record("what is wrong with the paths", tailnet.paths(), vps))
+    no_findings(record("problems with the paths", tailnet.paths(), vps))
 
 
 @then("the node keys and the API key are valid for the planned days")
 def keys_are_valid(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
-    no_findings(record("the keys that end soon", tailnet.keys(), vps))
+    no_findings(record("the keys that expire soon", tailnet.keys(), vps))
 
 
 @then("the VPS trusts the certificate of the control server, which is valid for the planned days")
 def certificate_is_valid(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
-    no_findings(record("what is wrong with the certificate", tailnet.certificate(), vps))
+    no_findings(record("problems with the certificate", tailnet.certificate(), vps))

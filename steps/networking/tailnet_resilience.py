@@ -22,7 +22,7 @@ from clusterspec.steps.wiring import Power, Wait
 scenarios("networking/tailnet_resilience.feature")
 
 WITHDRAWN, STOPPED = "route_not_approved", "control_server_stopped"
-"""Faults of the catalogue."""
+"""Names of faults in the fault catalogue."""
 SETTLES = Timeouts(within=120.0, every=1.0, hold=2.0)
 """A client waits up to 30 s between its attempts to connect."""
 
@@ -37,11 +37,11 @@ class Loss:
 
 @pytest.fixture
 def serving_router(tailnet: Survey, inventory: Planned, record: Recorder) -> Node:
-    """The node to which the VPS sends."""
+    """The subnet router that currently carries the VPS's traffic."""
     peer = record("the serving router", tailnet.vps.status().router(tailnet.plan.route), tailnet.vps.vantage)
     found = [node for node in inventory.controlplanes if peer and node.name == peer.name]
     with blaming(VIP_NOT_REACHED, Ref("TailnetRoute", "", str(tailnet.plan.route))):
-        assert found, f"no control-plane node serves the route, but {peer}"
+        assert found, f"the route is served by {peer or 'no node'}; expected a control-plane node"
     return found[0]
 
 
@@ -87,7 +87,7 @@ def route_fails_over(
     eventually(
         lambda: tailnet.failover(loss.router.name, vip_ports),
         nothing_found,
-        expected=f"the VPS reaches a VIP through another router than {loss.router.name}",
+        expected=f"the VPS reaches a VIP through a router other than {loss.router.name}",
         timeouts=Timeouts(within=inventory.tailnet.failover, every=0.5),
         vantage=tailnet.vps.vantage.name,
     )

@@ -27,6 +27,7 @@ from clusterspec.steps.networking.rules import (
 )
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import PORT, Shown, shown_at
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
 from clusterspec.steps.vocabulary.websites import (
@@ -68,7 +69,7 @@ class Handshakes:
         return default or self.vps.fingerprints == self.ingress.fingerprints
 
     def __str__(self) -> str:
-        return f"SNI {self.sni}: the VPS presents {self.vps}; the ingress VIP presents {self.ingress}"
+        return f"SNI {self.sni or 'omitted'}: the VPS presents {self.vps}; the ingress VIP presents {self.ingress}"
 
 
 def _vps(inventory: Planned) -> str:
@@ -102,12 +103,12 @@ def chains_are_the_same(
             ("the VPS", internet, _vps(inventory)),
         )
     )
-    # Two equal failures are no identical chains.
+    # Two equal failures must not count as identical chains.
     wrong = {
         host: chain for host, chain in outside.items() if isinstance(chain, str) or chain != inside[host]
     }
     with blaming(VPS_CHAIN_DIFFERS, subjects.first_named("Host", wrong)):
-        assert wrong == {}
+        assert (wrong == {}), (f"the VPS does not present the ingress VIP's certificate chain: {format_value(wrong)}")
 
 
 @when(parsers.parse("a public client connects to the VPS with {sni}"), target_fixture="handshakes")
@@ -129,7 +130,7 @@ def _handshakes(internet: Vantage, workstation: Vantage, inventory: Planned, sni
 
 @then("the VPS does not forward it to the cluster")
 def not_forwarded(handshakes: Handshakes) -> None:
-    # A refused handshake is an answer of the VPS; a time-out is none.
+    # A rejected handshake still shows that the VPS responded; a timeout does not.
     with blaming(VPS_DOES_NOT_ANSWER_ITSELF, Ref("VPS", "", "")):
         assert isinstance(handshakes.vps, Handshake | TlsFailed | Reset | Truncated), str(handshakes)
         assert isinstance(handshakes.ingress, Handshake), str(handshakes)
@@ -148,7 +149,7 @@ def own_sites_are_served(
         name: _own_sites_at(vantage, at, name, inventory, record) for name, (vantage, at) in places.items()
     }
     with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_vps(inventory))):
-        assert shown == {"the VPS": inventory.vps.own_sites, "the ingress VIP": ()}
+        assert (shown == (expected := {"the VPS": inventory.vps.own_sites, "the ingress VIP": ()})), (describe_mismatch("certificates presented for the VPS's own websites", shown, expected))
 
 
 def _own_sites_at(
@@ -169,7 +170,7 @@ def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme
     shown = shown_at(internet, _vps(inventory), existing("own website", inventory.vps.own_sites), None)
     ending = _ending(record("the VPS' own certificates", shown, internet), acme.days_left)
     with blaming(VPS_CERTIFICATE_NOT_VALID, subjects.first_named("Host", ending)):
-        assert ending == {}
+        assert (ending == {}), (f"certificates on the VPS are missing or expire within {acme.days_left} days: {format_value(ending)}")
 
 
 def _ending(shown: Shown, days: int) -> dict[str, str]:
@@ -253,8 +254,8 @@ def vps_answers_itself(
             },
             workstation,
         )
-        assert [
+        assert ((hosts := [
             host
             for host, response in cluster.items()
             if not isinstance(response, Response) or alike(answer, response)
-        ] == []
+        ]) == []), (f"the ingress VIP gives no response, or the same response as the VPS, for {format_value(hosts)}")

@@ -36,7 +36,7 @@ HOLD = 5.0
 FAULT = "advertised_route_missing"
 """The fault of the catalogue that removes the tailnet route from the VPS."""
 WITH_TAILSCALE = "routes_not_accepted"
-"""The one that does so by Tailscale's client, also on a live cluster."""
+"""The fault that removes the route through the Tailscale client, which also works on a live cluster."""
 
 
 @given("every website answers the public internet", target_fixture="monitor")
@@ -92,7 +92,7 @@ def ingress_pods_run_again(eventually: Wait, api: Api, inventory: Planned) -> No
         eventually(
             lambda: controller_pods(api, inventory),
             lambda pods: spread_as_planned(pods, inventory),
-            expected=f"{inventory.ingress.replicas} ready pods of the ingress controller, each on another node",
+            expected=f"{inventory.ingress.replicas} ready pods of the ingress controller, each on a different node",
             timeouts="workload",
         )
 
@@ -110,7 +110,7 @@ def announcer_off(
 def another_announces(eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...]) -> None:
     moved = announcer(api, inventory, eventually, ingress_service(api, inventory), other_than=switched)
     with blaming(ADDRESS_NOT_ANNOUNCED, subjects.host(inventory.vips.ingress)):
-        assert moved not in switched
+        assert (moved not in switched), (f"{moved.name} still announces the ingress VIP after being powered off")
 
 
 @when("the node is powered on again")

@@ -1,1 +1,1 @@
-"""The machines, their control plane, and the loss of one of them."""
+"""Nodes, the control plane, and recovery from node failures."""

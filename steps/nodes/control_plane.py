@@ -31,6 +31,7 @@ from clusterspec.steps.nodes.rules import (
     LEASE_NOT_RENEWED,
 )
 from clusterspec.steps.vocabulary import etcd
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.record import Recorder, Some
 from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last, first_differing, first_named
 from clusterspec.steps.wiring import Target, Wait
@@ -47,7 +48,7 @@ PATHS = {"the cluster's secrets": "/api/v1/secrets", "its own health": "/readyz"
 
 @dataclass(frozen=True, slots=True)
 class Requested:
-    """What an anonymous client requested. answers: by the name of a kubelet's node, or by an API server's address."""
+    """An anonymous request and its responses, keyed by a kubelet's node name or an API server's address."""
 
     endpoint: str
     path: str
@@ -55,7 +56,7 @@ class Requested:
 
     @property
     def kind(self) -> str:
-        """The kind of what the keys of its answers name."""
+        """The kind of object that the keys of `answers` identify."""
         return "Node" if self.endpoint == KUBELETS else "Host"
 
 
@@ -134,7 +135,7 @@ def only_the_operator_is_authorized(
     with blaming(
         ACCESS_DIFFERS, first_differing(requested.kind, got, _refusals(got, status, target.inventory))
     ):
-        assert got == _refusals(got, status, target.inventory)
+        assert (got == _refusals(got, status, target.inventory)), (describe_mismatch(f"HTTP status of anonymous requests for {requested.path}", got, _refusals(got, status, target.inventory)))
     with blaming_last(
         ACCESS_DIFFERS, lambda statuses: first_differing(requested.kind, statuses, dict.fromkeys(got, ok))
     ):
@@ -164,7 +165,7 @@ def _operator_requests(
 ) -> int | NetworkFailure:
     """Return the HTTP status of an API server, or of a kubelet through the API's node proxy."""
     kubelet = requested.endpoint == KUBELETS
-    # A request on a connection that has just died is repeated before the timeouts ends.
+    # The short timeout lets a request on a dead connection be retried before the wait expires.
     api = Api(kubeconfig, workstation, address=None if kubelet else name, timeout=3.0)
     path = f"/api/v1/nodes/{name}/proxy{requested.path}" if kubelet else requested.path
     reply = api.request("GET", path, what=f"{requested.path} of {name}")
@@ -203,21 +204,22 @@ def only_its_own_node(
     own = inventory.workers[0].name
     some(f"node that the user system:node:{own} may change", Allowed() in annotating.values())
     with blaming(ACCESS_DIFFERS, Ref("User", "", f"system:node:{own}")):
-        assert annotating == {name: Allowed() if name == own else Denied(status) for name in annotating}
+        assert (annotating == (expected := {name: Allowed() if name == own else Denied(status) for name in annotating})), (describe_mismatch(f"permission of the kubelet on {own} to annotate each node", annotating, expected))
 
 
 @when("a service account without rights lists all Secrets", target_fixture="account_answer")
 def account_lists_secrets(api: Api, record: Recorder) -> Allowed | Denied:
     account = Identity.of_account("default", NOBODY)
-    return record("the answer to a service account without rights", access.may_read_secrets(api, account))
+    return record("the response to a ServiceAccount without permissions", access.may_read_secrets(api, account))
 
 
 @then(parsers.parse('the answer is "{status:d} Forbidden", but the operator may list them'))
 def only_the_operator_may(api: Api, account_answer: Allowed | Denied, status: int) -> None:
     with blaming(ACCESS_DIFFERS, Ref("ServiceAccount", "default", NOBODY)):
-        assert account_answer == Denied(status)
+        assert (account_answer == Denied(status)), (f"listing Secrets as a ServiceAccount without permissions: {format_value(account_answer)}; expected HTTP {status}")
     with blaming(ACCESS_DIFFERS, CLUSTER):
-        assert access.may_read_secrets(api) == Allowed()
+        response = (access.may_read_secrets(api))
+        assert (response == Allowed()), (f"the operator cannot list Secrets: {format_value(response)}")
 
 
 @then(parsers.parse("every kubelet refuses connections on port {port:d}, but answers the API server"))
@@ -226,21 +228,28 @@ def kubelets_have_no_port(
 ) -> None:
     found = {node.name: tcp.connect(workstation, str(node.address), port) for node in inventory.nodes}
     some(
-        f"way to port {port} of every node",
+        f"network path to port {port} of every node",
         _is_decided(record(f"connections to port {port}", found, workstation)),
     )
     with blaming(
         ACCESS_DIFFERS, first_differing("Node", states := _states(api, found), dict.fromkeys(found, _CLOSED))
     ):
-        assert states == dict.fromkeys(found, _CLOSED)
+        assert (states == dict.fromkeys(found, _CLOSED)), (f"kubelets must refuse connections on port {port} and respond to the API server: {_describe_kubelets(found, states)}")
 
+
+def _describe_kubelets(connections: Mapping[str, object], states: Mapping[str, tuple[type, bool]]) -> str:
+    return "; ".join(
+        f"{name}: {connections[name]}, health check {'passed' if is_healthy else 'failed'}"
+        for name, (outcome, is_healthy) in states.items()
+        if (outcome, is_healthy) != _CLOSED
+    )
 
 def _states(api: Api, answers: Mapping[str, object]) -> dict[str, tuple[type, bool]]:
     return {name: (type(answer), _is_healthy(api, name)) for name, answer in answers.items()}
 
 
 def _is_decided(answers: Mapping[str, tcp.Connected | NetworkFailure]) -> bool:
-    """A packet filter hides whether a program listens behind it."""
+    """Return whether the connection attempts are conclusive. A firewall hides whether a port is open."""
     kinds = set(map(type, answers.values()))
     return tcp.Connected in kinds or kinds == {Refused}
 
@@ -258,4 +267,4 @@ def tokens_expire(api: Api, record: Recorder) -> None:
         BOOTSTRAP_TOKEN_PERMANENT,
         first_named("Secret", (f"kube-system/{token.secret}" for token in permanent)),
     ):
-        assert [str(token) for token in permanent] == []
+        assert ([str(token) for token in permanent] == []), (f"bootstrap tokens never expire: {format_value(permanent)}")

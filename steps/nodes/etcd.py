@@ -15,6 +15,7 @@ from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.nodes.rules import ACCESS_DIFFERS, ETCD_STATE_DIFFERS
 from clusterspec.steps.vocabulary import etcd
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("nodes/etcd.feature")
@@ -29,7 +30,7 @@ def members_are_planned(
     )
     with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
         assert isinstance(found, tuple), str(found)
-        assert sorted(map(_started, found)) == sorted(str(node.address) for node in inventory.controlplanes)
+        assert ((addresses := sorted(map(_started, found))) == (expected := sorted(str(node.address) for node in inventory.controlplanes))), (f"the started etcd members are at {format_value(addresses)}; the inventory expects {format_value(expected)}")
 
 
 def _started(member: Member) -> str:
@@ -44,10 +45,10 @@ def clients_need_a_certificate(
     answers = record("etcd's answers without a certificate", _anonymous(workstation, inventory), workstation)
     operator = etcd.states(workstation, inventory, etcd_certificates)
     with blaming(ACCESS_DIFFERS, etcd.ETCD):
-        assert {
+        assert ((responded := {
             name: (isinstance(answer, Response), isinstance(operator[name], Status))
             for name, answer in answers.items()
-        } == dict.fromkeys(operator, (False, True))
+        }) == dict.fromkeys(operator, (False, True))), (describe_mismatch("whether each etcd member responds without and with a client certificate", responded, dict.fromkeys(operator, (False, True))))
 
 
 def _anonymous(workstation: Vantage, inventory: Planned) -> Mapping[str, Response | NetworkFailure]:

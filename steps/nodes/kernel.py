@@ -21,6 +21,7 @@ from clusterspec.steps.nodes.rules import (
     NODE_SERVICE_DOWN,
     SYSCTLS_DIFFER,
 )
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS, TEST_POD_NOT_READY
 from clusterspec.steps.vocabulary.subjects import blaming_last, first_differing, first_named
@@ -96,7 +97,7 @@ def _require_value(pods: Mapping[str, Pod], in_pod: InPod, sysctl: str, value: s
     found = {name: in_pod(pod.namespace, pod.name).run(read).stdout.strip() for name, pod in pods.items()}
     expected = dict.fromkeys(pods, value)
     with blaming(SYSCTLS_DIFFER, first_differing("Node", found, expected)):
-        assert found == expected
+        assert (found == expected), (describe_mismatch(f"the value of {sysctl} in the test pod, by node", found, expected))
 
 
 @then(parsers.parse("the other fails with {reason}"))
@@ -128,12 +129,12 @@ def sysctls_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     allowed = {machine.name: node.unsafe_sysctls(api, machine.name) for machine in inventory.nodes}
     planned = dict.fromkeys(allowed, frozenset(inventory.node.unsafe_sysctls))
     with blaming(SYSCTLS_DIFFER, first_differing("Node", allowed, planned)):
-        assert record("the unsafe sysctls that the kubelets allow", allowed) == planned
+        assert ((sysctls := record("the unsafe sysctls that the kubelets allow", allowed)) == planned), (describe_mismatch("the unsafe sysctls that each kubelet allows", sysctls, planned))
 
 
 @then(parsers.parse("every node's clock is within {seconds:d} second of the operator's workstation"))
 def clocks_agree(eventually: Wait, inventory: Planned, api: Api, seconds: int) -> None:
-    # The uncertainty is the time of two answers: a busy node is asked again, until it does not matter.
+    # Slow responses make the measurement uncertain, so retry until the result is conclusive.
     with blaming(NONE_EXISTS, Ref("Node", "", "")):
         offsets = eventually(
             lambda: _offsets(inventory, api, seconds),
@@ -143,7 +144,7 @@ def clocks_agree(eventually: Wait, inventory: Planned, api: Api, seconds: int) -
         )
     wrong = {name: str(offset) for name, offset in offsets.items() if abs(offset.seconds) > seconds}
     with blaming(CLOCK_DIFFERS, first_named("Node", wrong)):
-        assert wrong == {}
+        assert (wrong == {}), (f"node clocks are more than {seconds} s off the workstation's: {format_value(wrong)}")
 
 
 def _offsets(inventory: Planned, api: Api, seconds: int) -> Mapping[str, ClockOffset]:
@@ -151,7 +152,7 @@ def _offsets(inventory: Planned, api: Api, seconds: int) -> Mapping[str, ClockOf
     found = {machine.name: node.clock(api, machine.name) for machine in inventory.nodes}
     slow = [f"{name}: {offset}" for name, offset in found.items() if undecided(offset, seconds)]
     if slow:
-        because = f"they answer too slowly: {', '.join(slow)}"
+        because = f"the nodes respond too slowly: {', '.join(slow)}"
         raise CannotObserve("the clocks of the nodes", "the operator's workstation", because)
     return found
 
@@ -167,16 +168,16 @@ def services_run(inventory: Planned, services_on: ServicesOn, record: Recorder) 
         "the nodes' services", {machine.name: services_on(machine.name) for machine in inventory.nodes}
     )
     with blaming(NODE_SERVICE_DOWN, first_named("Node", _ailing(services, inventory.node.services))):
-        assert {
+        assert ((stopped := {
             name: _without(found, inventory.node.services) for name, found in services.items()
-        } == dict.fromkeys(services, frozenset())
-        assert [
+        }) == dict.fromkeys(services, frozenset())), (describe_mismatch("essential services that are not running, by node", stopped, dict.fromkeys(services, frozenset())))
+        assert ((unhealthy := [
             f"{name}: {service}" for name in services for service in services[name] if not service.well
-        ] == []
+        ]) == []), (f"node services are unhealthy: {format_value(unhealthy)}")
 
 
 def _ailing(services: Mapping[str, tuple[NodeService, ...]], init: str) -> Iterator[str]:
-    """Yield the nodes on which a vital service does not run, or any service is not well."""
+    """Yield the nodes on which an essential service is not running or any service is unhealthy."""
     for name, found in services.items():
         if _without(found, init) or not all(service.well for service in found):
             yield name
@@ -192,7 +193,7 @@ def one_address_a_node(inventory: Planned, on_node: OnNode, record: Recorder) ->
     own = record(f"the IPv4 addresses of {inventory.node.interface}", _own_addresses(inventory, on_node))
     planned = {machine.name: (str(machine.address),) for machine in inventory.nodes}
     with blaming(NODE_ADDRESS_DIFFERS, first_differing("Node", own, planned)):
-        assert own == planned
+        assert (own == planned), (describe_mismatch(f"the IPv4 addresses of {inventory.node.interface}, by node", own, planned))
 
 
 def _own_addresses(inventory: Planned, on_node: OnNode) -> dict[str, tuple[str, ...]]:
@@ -204,7 +205,10 @@ def _own_addresses(inventory: Planned, on_node: OnNode) -> dict[str, tuple[str, 
 
 
 def addresses_of(interfaces: tuple[Interface, ...], name: str, *, but: str) -> tuple[str, ...]:
-    """Return the IPv4 addresses of one interface without `but`. Others have their own: lo on Talos, kube-ipvs0."""
+    """Return one interface's IPv4 addresses, except `but`.
+
+    Other interfaces, such as lo on Talos and kube-ipvs0, legitimately have further addresses.
+    """
     return tuple(
         address
         for interface in interfaces

@@ -35,6 +35,7 @@ from clusterspec.steps.nodes.rules import (
     POD_RANGE_DIFFERS,
     against_plan,
 )
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.nodes import present_nodes
 from clusterspec.steps.vocabulary.pods import Greeters
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings, nothing_found
@@ -44,9 +45,9 @@ from clusterspec.steps.wiring import At, InPod, JudgedObjects, OnNode, Unhealthy
 scenarios("nodes/nodes.feature")
 
 Resolvers = Mapping[str, tuple[resolvers.Resolver, ...]]
-"""By the node's name."""
+"""DNS resolvers by node name."""
 Addresses = Mapping[str, tuple[str, ...]]
-"""Likewise."""
+"""IP addresses by node name."""
 API = "the API"
 CONTROL_PLANE = "control-plane"
 NEUTRAL = node_risks.NEUTRAL
@@ -63,7 +64,7 @@ def stay_ready(
 
 
 def _hold(holds: Wait, api: Api, inventory: Planned, snapshot: Snapshot) -> None:
-    """A node that flaps may be Ready in a snapshot. An optional one may leave at any time."""
+    """Require the non-optional nodes to stay Ready, because a flapping node may be Ready in a single snapshot."""
     steady = [node.name for node in inventory.nodes if not may_be_away(snapshot, node.name)]
     if inventory.patience["stays_ready"].hold:
         holds(
@@ -88,7 +89,8 @@ def pods_say_their_names(greeters: Greeters, in_pod: InPod, record: Recorder) ->
         POD_HOSTNAME_DIFFERS,
         first_named("Node", (name for name, pod in greeters.pods.items() if hostnames[pod.name] != pod.name)),
     ):
-        assert record("the pods' hostnames", hostnames) == {name: name for name in hostnames}
+        actual = (record("the pods' hostnames", hostnames))
+        assert (actual == (expected := {name: name for name in hostnames})), (describe_mismatch("the hostname that each test pod reports", actual, expected))
 
 
 @then("every node has the planned InternalIP", target_fixture="addresses")
@@ -98,7 +100,7 @@ def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> Address
         NODE_ADDRESS_DIFFERS,
         first_differing("Node", _with_planned_address(found, inventory), _all(inventory)),
     ):
-        assert _with_planned_address(found, inventory) == _all(inventory)
+        assert (_with_planned_address(found, inventory) == _all(inventory)), (f"the nodes' InternalIPs are {format_value(found)}; the inventory expects {format_value({machine.name: machine.address for machine in inventory.nodes})}")
     return found
 
 
@@ -116,15 +118,15 @@ def no_second_address(addresses: Addresses, inventory: Planned) -> None:
     if inventory.conventions:
         several = {name: own for name, own in addresses.items() if len(own) > 1}
         with blaming(NODE_ADDRESS_DIFFERS, first_named("Node", several)):
-            assert several == {}
+            assert (several == {}), (f"nodes have more than one IPv4 InternalIP: {format_value(several)}")
 
 
 @then("every network card has only its planned address, and one the API VIP too")
 def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record: Recorder) -> None:
     cards = record("the addresses of the network cards", _cards(inventory, on_node))
     with blaming(NODE_ADDRESS_DIFFERS, first_named("Node", _without_own_address(cards, inventory))):
-        assert _without_own_address(cards, inventory) == []
-    # The nodes are asked one after another: while the VIP moves, none of them may have it, or two.
+        assert ((nodes := _without_own_address(cards, inventory)) == []), (f"interface {inventory.node.interface} lacks the address in the inventory on {format_value(nodes)}")
+    # The nodes are queried in sequence, so a moving VIP may appear on no node or on two.
     with blaming_last(NODE_ADDRESS_DIFFERS, lambda more: _with_stray_address(more, str(inventory.vips.api))):
         eventually(
             lambda: _more(_cards(inventory, on_node), inventory),
@@ -151,7 +153,7 @@ def _without_own_address(cards: Addresses, inventory: Planned) -> list[str]:
 
 
 def _with_stray_address(more: Mapping[str, set[str]], vip: str) -> Ref:
-    """Return a node with a further address; if there is only the VIP, that is on the wrong nodes."""
+    """Return the first node with an unexpected address, or else the VIP, which must then be on the wrong nodes."""
     return next((Ref("Node", "", name) for name in more if more[name] - {vip}), Ref("Host", "", vip))
 
 
@@ -169,7 +171,7 @@ def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
     )
     found = {name: (CONTROL_PLANE in roles, taints) for name, (roles, taints) in nodes.items()}
     with blaming(NODE_ROLE_DIFFERS, first_differing("Node", found, _roles(inventory))):
-        assert found == _roles(inventory)
+        assert (found == _roles(inventory)), (describe_mismatch("control-plane role and taints, by node", found, _roles(inventory)))
 
 
 def _roles(inventory: Planned) -> dict[str, tuple[bool, tuple[str, ...]]]:
@@ -189,7 +191,7 @@ def planned_versions(api: Api, inventory: Planned, record: Recorder) -> Mapping[
         KUBERNETES_VERSION_DIFFERS,
         _other_version(found, inventory.cluster.kubernetes_version, _unsupported(found)),
     ):
-        assert (found[API], _unsupported(found)) == (inventory.cluster.kubernetes_version, {})
+        assert ((found[API], _unsupported(found)) == (inventory.cluster.kubernetes_version, {})), (f"the API server runs {found[API]} and the inventory expects {inventory.cluster.kubernetes_version}; kubelets with an unsupported version skew: {format_value(_unsupported(found))}")
     return found
 
 
@@ -213,7 +215,7 @@ def no_version_skew(versions: Mapping[str, str], inventory: Planned) -> None:
         names = (API, *(machine.name for machine in inventory.nodes))
         planned = dict.fromkeys(names, inventory.cluster.kubernetes_version)
         with blaming(KUBERNETES_VERSION_DIFFERS, first_differing("Node", versions, planned)):
-            assert versions == planned
+            assert (versions == planned), (describe_mismatch("Kubernetes versions differ from the inventory", versions, planned))
 
 
 @then("all pod CIDRs are in the pod network, without overlap")
@@ -221,7 +223,7 @@ def planned_pod_cidrs(api: Api, inventory: Planned, record: Recorder, some: Some
     cidrs = some("node with a pod CIDR", _given(record("the pod CIDRs", pod_ranges(api))))
     _require_inside(cidrs, api, inventory)
     with blaming(POD_RANGE_DIFFERS, first_named("Node", (name for (name, _), _ in _overlapping(cidrs)))):
-        assert _overlapping(cidrs) == []
+        assert (_overlapping(cidrs) == []), (f"pod CIDRs overlap: {format_value(_overlapping(cidrs))}")
 
 
 def _require_inside(cidrs: Mapping[str, tuple[str, ...]], api: Api, inventory: Planned) -> None:
@@ -229,7 +231,7 @@ def _require_inside(cidrs: Mapping[str, tuple[str, ...]], api: Api, inventory: P
         node.name: _inside(cidrs.get(node.name, ()), inventory) for node in present_nodes(api, inventory)
     }
     with blaming(POD_RANGE_DIFFERS, first_differing("Node", inside, _all(inventory))):
-        assert inside == _all(inventory)
+        assert (inside == _all(inventory)), (describe_mismatch(f"whether each node has pod CIDRs inside {inventory.cluster.pod_network}", inside, _all(inventory)))
 
 
 def _given(cidrs: Mapping[str, tuple[str, ...]]) -> Mapping[str, tuple[str, ...]]:
@@ -260,7 +262,7 @@ def workers_announce_addresses(api: Api, inventory: Planned, record: Recorder) -
     with blaming(
         NODE_ROLE_DIFFERS, first_named("Node", (worker.name for worker in found if not worker.balanced))
     ):
-        assert [node.name for node in existing("worker", found) if not node.balanced] == []
+        assert ((excluded := [node.name for node in existing("worker", found) if not node.balanced]) == []), (f"workers are labelled as excluded from load balancers: {format_value(excluded)}")
 
 
 @pytest.fixture
@@ -291,7 +293,7 @@ def nodes_resolve_public_names(node_resolvers: Resolvers) -> None:
         for name, configured in node_resolvers.items()
     }
     with blaming(NODE_RESOLVER_UNFIT, first_named("Node", (name for name in works if not works[name]))):
-        assert works == dict.fromkeys(node_resolvers, True)
+        assert (works == dict.fromkeys(node_resolvers, True)), (f"nodes have no DNS resolver, or one that fails: {format_value({name: node_resolvers[name] for name in works if not works[name]})}")
 
 
 @then("every node has a resolver outside the cluster")
@@ -299,12 +301,12 @@ def resolvers_are_outside(node_resolvers: Resolvers, inventory: Planned) -> None
     own = inventory.own_networks
     dependent = [name for name, found in node_resolvers.items() if only_in(own, name, found)]
     with blaming(NODE_RESOLVER_UNFIT, first_named("Node", dependent)):
-        assert dependent == []
+        assert (dependent == []), (f"nodes have no DNS resolver outside the cluster: {format_value(dependent)}")
 
 
 def only_in(networks: tuple[IPv4Network, ...], name: str, found: tuple[resolvers.Resolver, ...]) -> bool:
-    """A cache on the node itself is no resolver outside the cluster: those behind it count."""
+    """Return whether all of a node's resolvers are in these networks, ignoring a cache on the node itself."""
     behind, what = [resolver for resolver in found if not resolver.is_local], "the resolvers"
     if found and not behind:
-        raise CannotObserve(what, name, f"those behind {found[0].address} are not known")
+        raise CannotObserve(what, name, f"the upstream servers of {found[0].address} are not known")
     return all(resolver.is_in(networks) for resolver in behind)

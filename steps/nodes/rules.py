@@ -1,4 +1,4 @@
-"""The ways in which the scenarios about nodes and the control plane fail."""
+"""Rules reported by the node and control plane steps."""
 
 from __future__ import annotations
 
@@ -18,17 +18,16 @@ ETCD_STATE_DIFFERS = Rule(
 API_NOT_READY = Rule(
     "ApiNotReady",
     summary="An API server, or the API's VIP, does not answer as ready or does not accept a write in time.",
-    remediation="Ask `/readyz?verbose` at that address. Check etcd, and for the VIP which node has it.",
+    remediation="Request `/readyz?verbose` at that address, and check etcd. If the address is the VIP, check which node holds it.",
 )
 WRITE_WITHOUT_QUORUM = Rule(
     "WriteWithoutQuorum",
-    summary="While etcd has no quorum, the API servers do not refuse writes or stay silent as expected.",
+    summary="While etcd has no quorum, a running API server does not reject writes, or a stopped one still responds.",
     remediation="Check which machines are really off, and which etcd members each API server uses.",
 )
 ACCESS_DIFFERS = Rule(
     "AccessDiffers",
-    summary="An API server, a kubelet or etcd does not refuse a client without rights, or does not answer the "
-    "operator.",
+    summary="An API server, a kubelet or etcd accepts an unauthorized client, or does not respond to the operator.",
     remediation="Read the answers in the report, and check the server's settings for authentication and "
     "authorization.",
 )
@@ -39,13 +38,12 @@ LEASE_NOT_RENEWED = Rule(
 )
 BOOTSTRAP_TOKEN_PERMANENT = Rule(
     "BootstrapTokenPermanent",
-    summary="A token by which nodes join has no expiration.",
-    remediation="Delete it if no node is to join with it, or give it an expiration.",
+    summary="A bootstrap token for joining nodes never expires.",
+    remediation="Set an expiration on the token, or delete it if no more nodes will join with it.",
 )
 SYSCTLS_DIFFER = Rule(
     "SysctlsDiffer",
-    summary="A kubelet allows other unsafe sysctls than the inventory has, or a pod does not get the value that"
-    " it sets.",
+    summary="A kubelet's allowed unsafe sysctls differ from the inventory, or a pod does not get the sysctl value that it sets.",
     remediation="Compare allowedUnsafeSysctls in the kubelet's configuration with node.unsafe_sysctls in the "
     "inventory.",
 )
@@ -61,20 +59,18 @@ NODE_SERVICE_DOWN = Rule(
 )
 NODE_ADDRESS_DIFFERS = Rule(
     "NodeAddressDiffers",
-    summary="A node has other addresses than the inventory has, or the API's VIP is not on exactly one "
-    "control-plane node.",
+    summary="A node's IP addresses differ from the inventory, or the API VIP is not on exactly one control-plane node.",
     remediation="Compare the node's network configuration and its kubelet's node IP with the inventory; look for a "
     "DHCP lease.",
 )
 NODE_ROLE_DIFFERS = Rule(
     "NodeRoleDiffers",
-    summary="A node's role, taints or labels are not those of its role in the inventory.",
-    remediation="Compare its labels and taints with the inventory: `kubectl describe`",
+    summary="A node's role, taints or labels do not match its role in the inventory.",
+    remediation="Run `kubectl describe node`, and compare the labels and taints with the inventory.",
 )
 KUBERNETES_VERSION_DIFFERS = Rule(
     "KubernetesVersionDiffers",
-    summary="The API or a kubelet has another version than the inventory has, or one that the API does not "
-    "support.",
+    summary="The version of the API server or a kubelet differs from the inventory, or their version skew is unsupported.",
     remediation="Finish the upgrade, or correct cluster.kubernetes_version in the inventory.",
 )
 POD_RANGE_DIFFERS = Rule(
@@ -96,12 +92,12 @@ NODE_RESOLVER_UNFIT = Rule(
 )
 UNMET_CONDITION = Rule(
     "UnmetCondition",
-    summary="Talos on a node waits for its time, its network, a service, a static pod or its Node.",
+    summary="Talos is waiting for time synchronization, the network, a service, a static pod or the Node object.",
     remediation="Read `talosctl dmesg` of that node.",
 )
 OTHER_VERSION = Rule(
     "OtherVersion",
-    summary="A node runs another version of Talos than the inventory has.",
+    summary="A node's Talos version differs from the inventory.",
     remediation="Upgrade the node to the planned image (`talosctl upgrade --image`), or correct [talos] in the "
     "inventory.",
 )
@@ -125,12 +121,12 @@ API_OPEN = Rule(
 NO_NEW_BOOT = Rule(
     "NoNewBoot",
     summary="The kubelet of a node reports no new boot after a reboot was requested.",
-    remediation="Look at the machine's console, and at the way to its port 50000.",
+    remediation="Check the machine's console and the network path to its port 50000.",
 )
 NODE_ADDRESS_CHANGED = Rule(
     "NodeAddressChanged",
     summary="A node returns from a reboot at another address.",
-    remediation="Give it a static address without DHCP, and set kubelet.nodeIP.validSubnets.",
+    remediation="Give the node a static address without DHCP, and set kubelet.nodeIP.validSubnets.",
     former_reasons=("AddressChanged",),
 )
 NODE_UNPLANNED = Rule(
@@ -146,7 +142,7 @@ NODE_MISSING = Rule(
 
 
 def against_plan(snapshot: Snapshot, planned: Collection[str]) -> Iterator[Finding]:
-    """Yield the nodes that only the inventory has, or only the cluster. An optional one may be in either."""
+    """Yield a finding for each non-optional node that is in only one of the inventory and the cluster."""
     present = {node.name for node in snapshot.of("Node")}
     for name in sorted(present.symmetric_difference(planned)):
         if may_be_away(snapshot, name):

@@ -59,7 +59,10 @@ class Machines:
         look: Callable[[Vantage, str, Path | None], T],
         judge: Callable[[Node, T], Iterable[Finding]],
     ) -> list[Finding]:
-        """Return the findings on all nodes. One that cannot be observed hides none, but leaves no pass either."""
+        """Probe and evaluate every node, and return the findings.
+
+        If there are no findings but a node could not be observed, raise its CannotObserve instead of passing.
+        """
 
         def tried(node: Node) -> T | CannotObserve:
             try:
@@ -90,7 +93,7 @@ def machines(
 
 @pytest.fixture
 def planned_image(inventory: Planned) -> Talos:
-    return cast("Talos", inventory.talos)  # the scenarios need it
+    return cast("Talos", inventory.talos)  # these scenarios run only if [talos] is set
 
 
 def _ref(node: Node) -> Ref:
@@ -206,7 +209,10 @@ def strangers_are_refused(machines: Machines) -> None:
 
 
 def _witnessed(workstation: Vantage, address: str, talosconfig: Path | None) -> Stranger:
-    """A refusal counts only where the operator is answered: a closed port or another server refuses too."""
+    """Connect without a client certificate.
+
+    A rejection counts only if the operator gets a response, since a closed port or another server also rejects.
+    """
     found = talos_api.stranger(workstation, address)
     if isinstance(found, NetworkFailure):
         raise CannotObserve(f"Talos' API at {address}", workstation.name, str(found))
@@ -258,7 +264,7 @@ def worker_returns(
 
 
 def _not_back(api: Api, rebooted: Rebooted) -> list[Finding]:
-    """A node that returns quickly never becomes NotReady, so only the id of its boot shows the reboot."""
+    """Return why a node has not recovered yet. Uses the boot ID, since a quick reboot never shows as NotReady."""
     node = rebooted.node
     if boots.boot_id(api, node.name) == rebooted.boot:
         return [Finding.of(NO_NEW_BOOT, _ref(node), "its kubelet has reported no boot since the request")]

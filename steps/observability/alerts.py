@@ -32,7 +32,7 @@ POD = "failing"
 @given("alerts about the scenario's pods reach the test receiver and nobody else", target_fixture="alert")
 def own_route(eventually: Wait, monitoring: Monitoring, scratch: Scratch, workstation: Vantage) -> Followed:
     alert = _followed(monitoring, scratch.namespace, workstation)
-    # No acceptance applies: the pod would page somebody.
+    # Ignore [[accepted]] here: a misrouted test alert would page a real person.
     Settles(eventually)(
         lambda: alert.misrouted({"pod": POD, "container": POD}),
         f"{alert.name} would reach only {alert.receiver}",
@@ -66,7 +66,7 @@ def pod_fails(scratch: Scratch, pod_image: str, api: Api, eventually: Wait, time
 
 
 def _lifetime(timeouts: Table) -> int:
-    """Return the seconds until the scenario deletes the pod at the latest: it starts, fires, and is delivered."""
+    """Return the pod's maximum lifetime in seconds: enough for it to start and its alert to fire and be delivered."""
     waits = (timeouts[name] for name in ("pod_ready", "alert", "alert"))
     return math.ceil(sum(deadlines.compute_cap(wait.within) + wait.hold for wait in waits))
 
@@ -83,7 +83,7 @@ def pod_is_deleted(scratch: Scratch) -> None:
 
 @then("its alert ends")
 def alert_ends(settles: Settles, alert: Followed) -> None:
-    settles(alert.still_firing, f"{alert.name} fires no more", timeouts="alert")
+    settles(alert.still_firing, f"{alert.name} stops firing", timeouts="alert")
 
 
 @then(parsers.re("the receiver is told that it is (?P<state>firing|resolved)"))
@@ -153,7 +153,7 @@ def notifications_are_steady(
         lambda: flows.of_notifications(
             _counting(monitoring, unsupported), _alertmanager(monitoring), past, time.time()
         ),
-        "notifications flow as they used to",
+        "notifications are sent at their usual rate",
         timeouts=SETTING,
     )
 

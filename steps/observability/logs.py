@@ -30,7 +30,7 @@ scenarios("observability/logs.feature")
 
 @pytest.fixture
 def pipeline(monitoring: Monitoring, inventory: Planned, api: Api) -> Callable[[], Pipeline]:
-    """``pipeline()``: the log store as it runs now, with its collector."""
+    """Return a function that locates the running log store and its collector."""
     table = inventory.logs
     labels = Labels(table.namespace_label, table.pod_label, table.node_label)
     return lambda: Pipeline(api, logs.store(table.kind, monitoring.logs()), labels, table.collector)
@@ -38,7 +38,7 @@ def pipeline(monitoring: Monitoring, inventory: Planned, api: Api) -> Callable[[
 
 @dataclass(frozen=True, slots=True)
 class Printers:
-    """Starts pods that print."""
+    """Starts test pods that write log lines."""
 
     api: Api
     scratch: Scratch
@@ -66,7 +66,7 @@ class Printers:
 def printers(
     api: Api, scratch: Scratch, pod_image: str, settles: Settles, pipeline: Callable[[], Pipeline]
 ) -> Printers:
-    """Starts pods that print, in the scenario's namespace."""
+    """Return a function that starts log-writing pods in the scenario's namespace."""
     return Printers(api, scratch, pod_image, settles, pipeline)
 
 
@@ -95,14 +95,14 @@ def one_pod_prints_long_lines(printers: Printers, inventory: Planned) -> Printed
 def lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], printed: Printed, count: int) -> None:
     settles(
         lambda: pipeline().numbered(printed, count, time.time()),
-        f"none of {count} lines is lost or doubled",
+        f"none of {count} lines is lost or duplicated",
         timeouts="line_found",
     )
 
 
 @then("both are found in time and whole")
 def long_lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], printed: Printed) -> None:
-    settles(lambda: pipeline().long(printed, time.time()), "no line is cut", timeouts="line_found")
+    settles(lambda: pipeline().long(printed, time.time()), "no line is truncated", timeouts="line_found")
 
 
 @then("the store has lines of every namespace in which a pod has printed in the last hour")
@@ -130,7 +130,7 @@ def lines_are_steady(
     label = inventory.logs.namespace_label
     settles(
         lambda: flows.of_lines(pipeline().store, label, past, shipping.running(api), time.time()),
-        "lines flow as they used to",
+        "log lines arrive at their usual rate",
         timeouts=SETTING,
     )
 
@@ -145,7 +145,7 @@ def lines_are_kept(settles: Settles, pipeline: Callable[[], Pipeline], inventory
     table = inventory.logs
     settles(
         lambda: retention.logs_lost(pipeline().store, table.namespace_label, table.retention, time.time()),
-        f"no line of {span(table.retention)} is lost",
+        f"the logs of the last {span(table.retention)} are retained",
         timeouts=SETTING,
     )
 
@@ -154,7 +154,7 @@ def lines_are_kept(settles: Settles, pipeline: Callable[[], Pipeline], inventory
 def lines_fit(
     settles: Settles, monitoring: Monitoring, record: Recorder, unsupported: SayUnsupported
 ) -> None:
-    settles(lambda: _cramped(monitoring, record, unsupported), "no limit is too small", timeouts=SETTING)
+    settles(lambda: _cramped(monitoring, record, unsupported), "the log store has enough space for its retention period", timeouts=SETTING)
 
 
 def _cramped(monitoring: Monitoring, record: Recorder, unsupported: SayUnsupported) -> Iterator[Finding]:
@@ -166,6 +166,6 @@ def _cramped(monitoring: Monitoring, record: Recorder, unsupported: SayUnsupport
     )
     usage = retention.of_logs(store, metrics, time.time())
     if usage is None:
-        unsupported("no Prometheus has the kubelet's figures of a volume of the log store")
+        unsupported("Prometheus has no kubelet volume metrics for the log store")
     usage = retention.on_volume(usage, monitoring.api, store.server, metrics)
-    return retention.cramped(record("its space", usage), table.retention)
+    return retention.cramped(record("the log store's disk usage", usage), table.retention)

@@ -24,7 +24,7 @@ scenarios("observability/metrics.feature")
 
 @pytest.fixture
 def node_jobs(monitoring: Monitoring, inventory: Planned, requires: Requires) -> tuple[str, ...]:
-    """The jobs with a target on every node: those that the inventory promises, or those that it seems to have."""
+    """The scrape jobs that must cover every node, taken from the inventory or detected in Prometheus."""
     jobs = inventory.metrics.node_jobs
     if jobs == NODE_JOBS and not inventory.conventions:
         with contextlib.suppress(Failed):
@@ -67,7 +67,7 @@ def rules_have_series(settles: Settles, monitoring: Monitoring, requires: Requir
 def series_are_steady(settles: Settles, monitoring: Monitoring, past: Past, api: Api) -> None:
     settles(
         lambda: flows.of_series(monitoring.metrics(), past, shipping.running(api), time.time()),
-        "series flow as they used to",
+        "the number of series is within its usual range",
     )
 
 
@@ -93,20 +93,20 @@ def samples_are_kept(settles: Settles, monitoring: Monitoring, inventory: Planne
     promised = inventory.metrics.retention
     settles(
         lambda: retention.metrics_lost(monitoring.metrics(), promised, time.time()),
-        f"no sample of {span(promised)} is lost",
+        f"the samples of the last {span(promised)} are retained",
         timeouts=SETTING,
     )
 
 
 @then("the samples of its retention fit into Prometheus' size limit and its volume")
 def samples_fit(settles: Settles, monitoring: Monitoring, record: Recorder) -> None:
-    settles(lambda: _cramped(monitoring, record), "no limit is too small", timeouts=SETTING)
+    settles(lambda: _cramped(monitoring, record), "Prometheus has enough space for its retention period", timeouts=SETTING)
 
 
 def _cramped(monitoring: Monitoring, record: Recorder) -> Iterator[Finding]:
     server = monitoring.metrics()
     usage = retention.on_volume(retention.of_metrics(server, time.time()), monitoring.api, server, server)
-    return retention.cramped(record("its space", usage), monitoring.inventory.metrics.retention)
+    return retention.cramped(record("the disk usage of Prometheus", usage), monitoring.inventory.metrics.retention)
 
 
 @then("every PrometheusRule is loaded, and every rule is evaluated in time and without error")

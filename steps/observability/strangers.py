@@ -26,7 +26,7 @@ _PRODUCTS = {"metrics": "prometheus", "alerts": "alertmanager", "dashboards": "g
     )
 )
 def strangers_get_nothing(settles: Settles, monitoring: Monitoring, target: Target, store: str) -> None:
-    settles(lambda: _open(monitoring, target, store), "no address is open to strangers", timeouts=SETTING)
+    settles(lambda: _open(monitoring, target, store), "no address allows anonymous access", timeouts=SETTING)
 
 
 def _open(monitoring: Monitoring, target: Target, store: str) -> Iterator[Finding]:
@@ -35,7 +35,7 @@ def _open(monitoring: Monitoring, target: Target, store: str) -> Iterator[Findin
     found = strangers.entrances(monitoring.api, server.namespace, next(iter(monitoring.nodes.values())))
     lan = target.vantages["workstation"]
     if "internet" not in target.vantages:
-        # The workstation stands in for a stranger, and is meant to reach the internal hosts.
+        # The workstation acts as the anonymous client here, but it is allowed to reach internal hosts.
         hosts = published.of_objects(routes.listed(monitoring.api))
         internal = {name for name, host in hosts.items() if host.internal}
         found = tuple(entrance for entrance in found if urlsplit(entrance.url).hostname not in internal)

@@ -1,1 +1,1 @@
-"""What the roadmap plans and is not built yet."""
+"""Steps for roadmap features that are not built yet."""

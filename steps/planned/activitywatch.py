@@ -39,13 +39,13 @@ class Buckets(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """An event with this text, among those of this URL."""
+    """A test event: its unique text, and the URL that lists it."""
 
     url: str
     text: str
 
     def is_in(self, page: Page | NetworkFailure) -> bool:
-        """Whether an answer has it."""
+        """Return whether a response contains this event."""
         return isinstance(page, Page) and self.text in page.text
 
 
@@ -59,7 +59,7 @@ def _first_visit(user: Walker, inventory: Planned) -> Page | NetworkFailure:
 
 
 def _signed_in(user: Walker, inventory: Planned, people: People) -> Page | Denied | NetworkFailure:
-    """Return the page after the login. Where none is asked for, the last step names what is wrong."""
+    """Sign in and return the resulting page. If no login is required, the scenario's last step reports that."""
     page = _first_visit(user, inventory)
     if not isinstance(page, Page) or not page.location:
         return page
@@ -100,6 +100,6 @@ def stranger_is_refused(inventory: Planned, internet: Vantage, record: Recorder,
         "the events, without a login", Walker(internet, inventory.public_roots).get(event.url), internet
     )
     if not isinstance(page, Page) or page.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
-        raise CannotObserve("what a stranger gets", internet.name, str(page))
+        raise CannotObserve("the response to an anonymous user", internet.name, str(page))
     with blaming(OPEN_TO_STRANGERS, _site(inventory)):
-        assert not event.is_in(page), f"a stranger reads {event.url}"
+        assert not event.is_in(page), f"an anonymous user can read {event.url}"

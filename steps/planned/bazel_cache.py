@@ -19,6 +19,7 @@ from clusterspec.steps.planned.rules import (
     DATA_NOT_STORED,
     OPEN_TO_STRANGERS,
 )
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.products import host_of
 from clusterspec.steps.vocabulary.record import Recorder
 
@@ -60,7 +61,7 @@ def client_stores(internet: Vantage, record: Recorder, remote_cache: Cache) -> E
 
 
 def _known(what: str, vantage: Vantage, answers: Answers) -> Answers:
-    """A cache that is down has refused nobody."""
+    """Return the responses, or raise CannotObserve if the cache is down: an outage is not a rejection."""
     if any(status is None or status >= HTTPStatus.INTERNAL_SERVER_ERROR for status in _statuses(answers)):
         raise CannotObserve(what, vantage.name, "; ".join(map(str, answers)))
     return answers
@@ -69,7 +70,7 @@ def _known(what: str, vantage: Vantage, answers: Answers) -> Answers:
 @when("a stranger on the public internet sends a file and the result of an action", target_fixture="entries")
 def stranger_sends(internet: Vantage, record: Recorder, remote_cache: Cache) -> Entries:
     entries, answers = remote_cache.store(internet, stranger=True)
-    record("the answers to the stranger", _known("whether a stranger may write", internet, answers), internet)
+    record("the responses to the anonymous client", _known("whether an anonymous client can write", internet, answers), internet)
     return entries
 
 
@@ -78,13 +79,13 @@ def another_gets(workstation: Vantage, record: Recorder, remote_cache: Cache, en
     answers = record("the entries", remote_cache.fetch(workstation, entries))
     wrong = [str(each) for each in answers if not (isinstance(each, Response) and entries.text in each.body)]
     with blaming(DATA_NOT_STORED, Ref("Host", "", remote_cache.host)):
-        assert not wrong, "; ".join(wrong)
+        assert (not wrong), (f"the cache did not return the stored entries: {format_value(wrong)}")
 
 
 @then("the cache has neither")
 def has_neither(workstation: Vantage, record: Recorder, remote_cache: Cache, entries: Entries) -> None:
-    answers = record("the stranger's entries", remote_cache.fetch(workstation, entries))
+    answers = record("the anonymous client's entries", remote_cache.fetch(workstation, entries))
     with blaming(OPEN_TO_STRANGERS, Ref("Host", "", remote_cache.host)):
-        assert HTTPStatus.OK not in _statuses(answers), "the cache serves what a stranger has sent"
+        assert HTTPStatus.OK not in _statuses(answers), "the cache serves entries that an anonymous client uploaded"
     if _statuses(answers) != {HTTPStatus.NOT_FOUND}:
-        raise CannotObserve("the stranger's entries", workstation.name, "; ".join(map(str, answers)))
+        raise CannotObserve("the anonymous client's entries", workstation.name, "; ".join(map(str, answers)))
