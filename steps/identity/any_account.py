@@ -49,15 +49,17 @@ class Session:
 
 @given("the test account", target_fixture="account")
 def the_account(inventory: Planned, credential: CredentialFile, request: pytest.FixtureRequest) -> Account:
-    return _account(inventory, credential, request)
+    return _get_or_create_account(inventory, credential, request)
 
 
-def _account(inventory: Planned, credential: CredentialFile, request: pytest.FixtureRequest) -> Account:
+def _get_or_create_account(
+    inventory: Planned, credential: CredentialFile, request: pytest.FixtureRequest
+) -> Account:
     """Return the inventory's test account, or create one through the provider's admin API."""
-    written = as_written(inventory)
-    provider = signin.provider_of(written.sign_in, written.identity)
-    if written.sign_in and written.sign_in.account:
-        return Account(provider, written.sign_in.account, Kept(credential(signin.TEST_ACCOUNT)).reveal())
+    declared = as_written(inventory)
+    provider = signin.provider_of(declared.sign_in, declared.identity)
+    if declared.sign_in and declared.sign_in.account:
+        return Account(provider, declared.sign_in.account, Kept(credential(signin.TEST_ACCOUNT)).reveal())
     people: People = request.getfixturevalue("people")
     person = people.make()
     return Account(provider, person.username, person.password.reveal())
@@ -68,14 +70,18 @@ def account_signs_in(
     account: Account, follow_logins: FollowLogins, windows: Windows, record: Recorder
 ) -> Sequence[Session]:
     logins = follow_logins()
-    why = f"no published host redirects to {account.provider}; add a URL that does to sign_in.websites"
-    return list(_sessions(account, _websites(logins) or logins.none(why), windows, record))
+    reason = f"no published host redirects to {account.provider}; add a URL that does to sign_in.websites"
+    return list(
+        _sign_in_everywhere(account, _select_websites(logins) or logins.none(reason), windows, record)
+    )
 
 
-def _websites(logins: Logins) -> list[Website]:
-    found = entrances.websites([website.entrance for website in logins.websites], logins.provider)
-    promised = [website for website in logins.websites if website.promised]
-    websites = promised or [website for website in logins.websites if website.entrance in found]
+def _select_websites(logins: Logins) -> list[Website]:
+    provider_entrances = entrances.websites(
+        [website.entrance for website in logins.websites], logins.provider
+    )
+    required = [website for website in logins.websites if website.promised]
+    websites = required or [website for website in logins.websites if website.entrance in provider_entrances]
     if logins.inventory.sign_in and logins.inventory.sign_in.account:
         return websites
     # Only the inventory's relying parties support deleting the account of a temporary user.
@@ -83,49 +89,56 @@ def _websites(logins: Logins) -> list[Website]:
     return [website for website in websites if website.entrance.host in parties]
 
 
-def _sessions(
+def _sign_in_everywhere(
     account: Account, websites: Sequence[Website], windows: Windows, record: Recorder
 ) -> Iterator[Session]:
     finished: Visitor | None = None
     for website in websites:
         if finished is not None:
             finished.page.close()  # dozens of open applications would fill the memory
-        stranger, url = website.stranger, website.entrance.url
-        visitor = windows.open(stranger.vantage)
+        client, url = website.stranger, website.entrance.url
+        visitor = windows.open(client.vantage)
         try:
-            outcome = any_login.sign_in(visitor, url, account, stranger.is_served)
+            outcome = any_login.sign_in(visitor, url, account, client.is_served)
         finally:
             windows.learn()
-        record(f"the login to {bare(url)}", outcome, stranger.vantage)
+        record(f"the login to {bare(url)}", outcome, client.vantage)
         yield Session(
-            website, outcome, _cookies(visitor, url), _cookies(visitor, website.entrance.login or url)
+            website,
+            outcome,
+            _read_cookies(visitor, url),
+            _read_cookies(visitor, website.entrance.login or url),
         )
         if account.in_doubt:
             return
         finished = visitor if isinstance(outcome, Arrived) else None
 
 
-def _cookies(visitor: Visitor, url: str) -> Cookies:
+def _read_cookies(visitor: Visitor, url: str) -> Cookies:
     return [(cookie.get("name", ""), cookie.get("value", "")) for cookie in visitor.context.cookies(url)]
 
 
 @then("it arrives at each of them")
 def account_arrives(sessions: Sequence[Session], account: Account) -> None:
-    no_findings(_refusals(sessions, account))
-    _all_arrived(sessions)
+    no_findings(_find_rejections(sessions, account))
+    _require_completed_logins(sessions)
 
 
-def _refusals(sessions: Sequence[Session], account: Account) -> Iterator[Finding]:
+def _find_rejections(sessions: Sequence[Session], account: Account) -> Iterator[Finding]:
     for session in sessions:
         if isinstance(session.outcome, Refused) and session.outcome.by == THE_PROVIDER:
             yield Finding.of(
                 TEST_ACCOUNT_REFUSED,
                 Ref("IdentityProvider", "", account.provider),
-                f"the provider rejected the test account at the login of {session.website.entrance.host}; the account is not tried again in this run: {session.outcome.message!r}",
+                (
+                    "the provider rejected the test account at the login of "
+                    f"{session.website.entrance.host}; the account is not tried again in this run: "
+                    f"{session.outcome.message!r}"
+                ),
             )
 
 
-def _all_arrived(sessions: Sequence[Session]) -> None:
+def _require_completed_logins(sessions: Sequence[Session]) -> None:
     """Fail if a login did not complete. This is an assertion, not a finding, so that its root cause is traced."""
     failed = [session for session in sessions if not isinstance(session.outcome, Arrived | NeedsPerson)]
     with blaming(
@@ -134,28 +147,28 @@ def _all_arrived(sessions: Sequence[Session]) -> None:
         assert not failed, "\n".join(map(repr, failed))
     for session in sessions:
         if isinstance(session.outcome, NeedsPerson):
-            why = f"{session.outcome}; name a test account that needs only its password"
-            what = f"a login to {session.website.entrance.host}"
-            raise CannotObserve(what, session.website.stranger.vantage.name, why)
+            reason = f"{session.outcome}; name a test account that needs only its password"
+            subject = f"a login to {session.website.entrance.host}"
+            raise CannotObserve(subject, session.website.stranger.vantage.name, reason)
 
 
 @then("the cookies of its sessions open nothing once they are altered")
 def altered_sessions_are_refused(sessions: Sequence[Session], record: Recorder) -> None:
-    no_findings(finding for session in sessions for finding in _altered(session, record))
+    no_findings(finding for session in sessions for finding in _check_altered_cookies(session, record))
 
 
-def _altered(session: Session, record: Recorder) -> Iterator[Finding]:
+def _check_altered_cookies(session: Session, record: Recorder) -> Iterator[Finding]:
     """Yield a finding if a website accepts altered session cookies.
 
     The real cookies are the positive control. A session is skipped if they do not work outside the browser.
     """
-    stranger, url = session.website.stranger, session.website.entrance.url
-    real = forgeries.present(stranger, url, "its session", forgeries.cookie_header(session.cookies))
-    record(f"the cookies for {bare(url)}, outside the browser", str(real), stranger.vantage)
-    if real.opens:
+    client, url = session.website.stranger, session.website.entrance.url
+    control = forgeries.present(client, url, "its session", forgeries.cookie_header(session.cookies))
+    record(f"the cookies for {bare(url)}, outside the browser", str(control), client.vantage)
+    if control.opens:
         headers = forgeries.cookie_header(forgeries.altered(session.cookies))
-        altered = forgeries.present(stranger, url, forgeries.COOKIE, headers)
-        record(f"the altered cookies for {bare(url)}", str(altered), stranger.vantage)
+        altered = forgeries.present(client, url, forgeries.COOKIE, headers)
+        record(f"the altered cookies for {bare(url)}", str(altered), client.vantage)
         if altered.opens:
             yield Finding.of(
                 FORGED_IDENTITY_ACCEPTED,
@@ -167,15 +180,15 @@ def _altered(session: Session, record: Recorder) -> Iterator[Finding]:
 
 @then("its provider redirects to no foreign address now that it is signed in")
 def foreign_redirects_are_refused(sessions: Sequence[Session], record: Recorder) -> None:
-    no_findings(finding for session in sessions for finding in _foreign_redirect(session, record))
+    no_findings(finding for session in sessions for finding in _check_foreign_redirect(session, record))
 
 
-def _foreign_redirect(session: Session, record: Recorder) -> Sequence[Finding]:
+def _check_foreign_redirect(session: Session, record: Recorder) -> Sequence[Finding]:
     """Try unregistered redirect URIs while signed in, because some providers check them only after the login."""
-    stranger, entrance = session.website.stranger, session.website.entrance
+    client, entrance = session.website.stranger, session.website.entrance
     if entrance.request is None:
         return ()
     with_session = forgeries.cookie_header(session.provider_cookies)
-    result = authorization.foreign_redirect(stranger, entrance.login, with_session)
-    record(f"foreign redirect URIs in the login of {entrance.host}", str(result), stranger.vantage)
+    result = authorization.foreign_redirect(client, entrance.login, with_session)
+    record(f"foreign redirect URIs in the login of {entrance.host}", str(result), client.vantage)
     return result.findings

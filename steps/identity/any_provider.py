@@ -47,24 +47,24 @@ class Followed:
     replies: Sequence[tuple[Website, Reply]]
 
 
-def _of_each(look: Callable[[Website], T], websites: Sequence[Website]) -> list[tuple[Website, T]]:
-    found = at_once(lambda number: look(websites[number]), range(len(websites)), most=AT_ONCE)
-    return list(zip(websites, found.values(), strict=True))
+def _probe_websites(probe: Callable[[Website], T], websites: Sequence[Website]) -> list[tuple[Website, T]]:
+    outcomes = at_once(lambda number: probe(websites[number]), range(len(websites)), most=AT_ONCE)
+    return list(zip(websites, outcomes.values(), strict=True))
 
 
-def _or_unseen(look: Callable[[Website], T]) -> Callable[[Website], T | CannotObserve]:
+def _catch_unobservable(probe: Callable[[Website], T]) -> Callable[[Website], T | CannotObserve]:
     """Wrap a probe to return CannotObserve, so that one unobservable website does not hide another's failure."""
 
-    def guarded(website: Website) -> T | CannotObserve:
+    def run_probe(website: Website) -> T | CannotObserve:
         try:
-            return look(website)
+            return probe(website)
         except CannotObserve as error:
             return error
 
-    return guarded
+    return run_probe
 
 
-def _all_seen(results: Sequence[tuple[Website, object]]) -> None:
+def _require_all_observed(results: Sequence[tuple[Website, object]]) -> None:
     for _, result in results:
         if isinstance(result, CannotObserve):
             raise result
@@ -73,14 +73,14 @@ def _all_seen(results: Sequence[tuple[Website, object]]) -> None:
 @when("a visitor without a cookie follows the login of every website", target_fixture="followed")
 def logins_are_followed(follow_logins: FollowLogins, record: Recorder) -> Followed:
     logins = follow_logins()
-    replies = _of_each(
+    replies = _probe_websites(
         lambda website: authorization.reply(website.stranger, website.entrance.login), logins.clients
     )
-    return _recorded(Followed(logins, replies), record)
+    return _record_logins(Followed(logins, replies), record)
 
 
-def _recorded(followed: Followed, record: Recorder) -> Followed:
-    if not (followed.replies or any(_outages(followed)) or any(_login_findings(followed))):
+def _record_logins(followed: Followed, record: Recorder) -> Followed:
+    if not (followed.replies or any(_find_outages(followed)) or any(_check_logins(followed))):
         others = sorted({website.entrance.provider for website in followed.logins.websites} - {""})
         elsewhere = (
             f"logins lead only to {', '.join(others)}; set sign_in.issuer to a provider that may be tested"
@@ -93,12 +93,12 @@ def _recorded(followed: Followed, record: Recorder) -> Followed:
 
 @then("every website and every provider answers")
 def logins_are_answered(followed: Followed) -> None:
-    outages = list(_outages(followed))
+    outages = list(_find_outages(followed))
     with blaming(LOGIN_UNAVAILABLE, first_named("Host", (host for host, _ in outages))):
         assert not outages, "\n".join(text for _, text in outages)
 
 
-def _outages(followed: Followed) -> Iterator[tuple[str, str]]:
+def _find_outages(followed: Followed) -> Iterator[tuple[str, str]]:
     """Yield the host and message of each outage. Outages are not findings, so that their root cause is traced."""
     for website in followed.logins.websites:
         if website.is_broken:
@@ -110,18 +110,18 @@ def _outages(followed: Followed) -> Iterator[tuple[str, str]]:
 
 @then("each login is at a public HTTPS address, and its provider does not reject it")
 def logins_are_accepted(followed: Followed) -> None:
-    no_findings(_login_findings(followed))
+    no_findings(_check_logins(followed))
 
 
-def _login_findings(followed: Followed) -> Iterator[Finding]:
+def _check_logins(followed: Followed) -> Iterator[Finding]:
     for website in followed.logins.websites:
-        yield from _of_entrance(website, followed.logins.provider)
+        yield from _check_entrance(website, followed.logins.provider)
     for website, reply in followed.replies:
         if reply.refuses:
             yield sign_in.rejection(website.entrance, reply)
 
 
-def _of_entrance(website: Website, provider: str) -> Iterator[Finding]:
+def _check_entrance(website: Website, provider: str) -> Iterator[Finding]:
     entrance = website.entrance
     if entrance.login and sign_in.is_internal(entrance) and (entrance.request or website.promised):
         yield Finding.of(
@@ -138,7 +138,7 @@ def _of_entrance(website: Website, provider: str) -> Iterator[Finding]:
 @when("the discovery document and the keys of every provider are requested", target_fixture="providers")
 def providers_are_described(follow_logins: FollowLogins, record: Recorder) -> Sequence[Provider]:
     logins = follow_logins()
-    providers = _providers(logins) or logins.none(
+    providers = _discover_providers(logins) or logins.none(
         "no discovery document was found; name its issuer in sign_in.issuer"
     )
     return [
@@ -146,26 +146,26 @@ def providers_are_described(follow_logins: FollowLogins, record: Recorder) -> Se
     ]
 
 
-def _providers(logins: Logins) -> list[Provider]:
+def _discover_providers(logins: Logins) -> list[Provider]:
     """Discover the providers in the inventory, and the provider of each client that none of those serves."""
     if logins.websites and not logins.is_reached:
         return []
     clients = [party.client_id for party in logins.inventory.relying_parties.values()]
-    named = {issuers.of_client(logins.issuer, client) for client in clients} | {logins.issuer}
+    issuer_urls = {issuers.of_client(logins.issuer, client) for client in clients} | {logins.issuer}
     at_provider = (
         website.stranger for website in logins.websites if website.entrance.host == logins.provider
     )
-    stranger = next(at_provider, logins.stranger)
-    found = {
-        issuer: issuers.named(stranger, issuer)
-        for issuer in sorted(named)
+    anonymous_client = next(at_provider, logins.stranger)
+    providers = {
+        issuer: issuers.named(anonymous_client, issuer)
+        for issuer in sorted(issuer_urls)
         if issuer and issuers.CLIENT not in issuer
     }
     for website in logins.clients:
-        if not any(provider.serves(website.entrance) for provider in found.values()):
+        if not any(provider.serves(website.entrance) for provider in providers.values()):
             provider = issuers.search(website.stranger, website.entrance, logins.issuer)
-            found |= {provider.issuer: provider} if provider and provider.issuer not in found else {}
-    return list(found.values())
+            providers |= {provider.issuer: provider} if provider and provider.issuer not in providers else {}
+    return list(providers.values())
 
 
 @then("every provider answers")
@@ -196,15 +196,17 @@ Redirects = Sequence[tuple[Website, ForeignRedirect | CannotObserve]]
 @when("the request of every login is repeated with foreign redirect URIs", target_fixture="redirects")
 def requests_are_altered(follow_logins: FollowLogins, record: Recorder) -> Redirects:
     logins = follow_logins()
-    asking = [website for website in logins.clients if website.entrance.request]
-    return _decided(_of_each(_or_unseen(_foreign_redirect), asking), logins, record)
+    oidc_websites = [website for website in logins.clients if website.entrance.request]
+    return _require_conclusive(
+        _probe_websites(_catch_unobservable(_try_foreign_redirect), oidc_websites), logins, record
+    )
 
 
-def _foreign_redirect(website: Website) -> ForeignRedirect:
+def _try_foreign_redirect(website: Website) -> ForeignRedirect:
     return authorization.foreign_redirect(website.stranger, website.entrance.login)
 
 
-def _decided(redirects: Redirects, logins: Logins, record: Recorder) -> Redirects:
+def _require_conclusive(redirects: Redirects, logins: Logins, record: Recorder) -> Redirects:
     for website, result in redirects:
         record(
             f"foreign redirect URIs in the login of {website.entrance.host}",
@@ -223,9 +225,9 @@ def _decided(redirects: Redirects, logins: Logins, record: Recorder) -> Redirect
 
 @then("no provider redirects to one of them")
 def foreign_redirects_are_refused(redirects: Redirects) -> None:
-    seen = (result for _, result in redirects if isinstance(result, ForeignRedirect))
-    no_findings(finding for result in seen for finding in result.findings)
-    _all_seen(redirects)
+    observed = (result for _, result in redirects if isinstance(result, ForeignRedirect))
+    no_findings(finding for result in observed for finding in result.findings)
+    _require_all_observed(redirects)
 
 
 Forgeries = Sequence[tuple[Website, Sequence[Tried] | CannotObserve]]
@@ -237,26 +239,28 @@ Forgeries = Sequence[tuple[Website, Sequence[Tried] | CannotObserve]]
 )
 def forgeries_are_presented(follow_logins: FollowLogins, record: Recorder) -> Forgeries:
     logins = follow_logins()
-    closed = [website for website in logins.websites if forgeries.is_closed(website.entrance)]
-    return _presented(closed or logins.none("no published host asks for a login"), logins.inventory, record)
+    protected = [website for website in logins.websites if forgeries.is_closed(website.entrance)]
+    return _send_forgeries(
+        protected or logins.none("no published host asks for a login"), logins.inventory, record
+    )
 
 
-def _presented(websites: Sequence[Website], inventory: Inventory, record: Recorder) -> Forgeries:
+def _send_forgeries(websites: Sequence[Website], inventory: Inventory, record: Recorder) -> Forgeries:
     def present(website: Website) -> Sequence[Tried]:
         entrance = website.entrance
-        forged = forgeries.forged(entrance, _username(inventory, entrance.host))
+        forged = forgeries.forged(entrance, _guess_username(inventory, entrance.host))
         return [forgeries.present(website.stranger, entrance.url, *forgery) for forgery in forged.items()]
 
     # A forged token belongs to no user, so its rejection cannot lock an account.
     with refusals.expected():
-        tried = _of_each(_or_unseen(present), websites)
-    for website, result in tried:
+        attempts = _probe_websites(_catch_unobservable(present), websites)
+    for website, result in attempts:
         answers = str(result) if isinstance(result, CannotObserve) else [str(answer) for answer in result]
         record(f"forgeries at {bare(website.entrance.url)}", answers, website.stranger.vantage)
-    return tried
+    return attempts
 
 
-def _username(inventory: Inventory, host: str) -> str:
+def _guess_username(inventory: Inventory, host: str) -> str:
     """Return a username that probably exists, because a website may trust a header only for known users."""
     for name, party in inventory.relying_parties.items():
         administrator = party.administrator or APPLICATIONS[name].administrator
@@ -274,4 +278,4 @@ def forgeries_are_refused(tried: Forgeries) -> None:
         for answer in result
         if answer.opens
     )
-    _all_seen(tried)
+    _require_all_observed(tried)

@@ -31,10 +31,10 @@ class Exchanges:
     @property
     def results(self) -> dict[str, str]:
         """For each request "tokens", or the error code."""
-        return {request: _result(answer) for request, answer in self.answers.items()}
+        return {request: _summarize_exchange(answer) for request, answer in self.answers.items()}
 
 
-def _result(exchanged: Exchanged) -> str:
+def _summarize_exchange(exchanged: Exchanged) -> str:
     """Return "tokens", or the error code."""
     if isinstance(exchanged, Tokens):
         return "tokens"
@@ -47,30 +47,32 @@ def _result(exchanged: Exchanged) -> str:
 )
 def exchanged_with_verifiers(as_client: GetClient, name: str, person: Person, record: Recorder) -> Exchanges:
     client = as_client(name)
-    found = {verifier: _exchange(client, person, verifier) for verifier in ("another", "none", "right")}
-    return Exchanges(client.ref, record("the exchange by code_verifier", found, client.internet))
+    responses = {verifier: _exchange(client, person, verifier) for verifier in ("another", "none", "right")}
+    return Exchanges(client.ref, record("the exchange by code_verifier", responses, client.internet))
 
 
 def _exchange(client: AsClient, person: Person, verifier: str) -> Exchanged:
-    right = tokens.new_verifier()
-    sent = {"another": tokens.new_verifier(), "none": None, "right": right}[verifier]
-    return client.exchange(client.code(person, right).callback, sent)
+    correct_verifier = tokens.new_verifier()
+    sent = {"another": tokens.new_verifier(), "none": None, "right": correct_verifier}[verifier]
+    return client.exchange(client.code(person, correct_verifier).callback, sent)
 
 
 @then("only the right code_verifier succeeds, and the others fail with invalid_grant")
 def only_right_verifier_succeeds(exchanges: Exchanges) -> None:
     with blaming(CODE_EXCHANGE_DIFFERS, exchanges.client):
-        expected = ({"another": "invalid_grant", "none": "invalid_grant", "right": "tokens"})
-        assert (exchanges.results == expected), (describe_mismatch("code exchange results, by code_verifier", exchanges.results, expected))
+        expected = {"another": "invalid_grant", "none": "invalid_grant", "right": "tokens"}
+        assert exchanges.results == expected, describe_mismatch(
+            "code exchange results, by code_verifier", exchanges.results, expected
+        )
 
 
 @when(parsers.parse("the user's code for {name:w} is exchanged twice"), target_fixture="exchanges")
 def exchanged_twice(as_client: GetClient, name: str, person: Person, record: Recorder) -> Exchanges:
     client = as_client(name)
-    return Exchanges(client.ref, record("each exchange", _twice(client, person), client.internet))
+    return Exchanges(client.ref, record("each exchange", _exchange_twice(client, person), client.internet))
 
 
-def _twice(client: AsClient, person: Person) -> dict[str, Exchanged]:
+def _exchange_twice(client: AsClient, person: Person) -> dict[str, Exchanged]:
     callback = client.code(person).callback
     return {time: client.exchange(callback) for time in ("first", "second")}
 
@@ -78,8 +80,10 @@ def _twice(client: AsClient, person: Person) -> dict[str, Exchanged]:
 @then("the first exchange succeeds, and the second fails with invalid_grant")
 def only_first_exchange_succeeds(exchanges: Exchanges) -> None:
     with blaming(CODE_EXCHANGE_DIFFERS, exchanges.client):
-        expected = ({"first": "tokens", "second": "invalid_grant"})
-        assert (exchanges.results == expected), (describe_mismatch("results of exchanging the same code twice", exchanges.results, expected))
+        expected = {"first": "tokens", "second": "invalid_grant"}
+        assert exchanges.results == expected, describe_mismatch(
+            "results of exchanging the same code twice", exchanges.results, expected
+        )
 
 
 @when(
@@ -90,18 +94,22 @@ def exchanged_late(
     as_client: GetClient, name: str, person: Person, expire: Expire, record: Recorder
 ) -> Exchanges:
     client = as_client(name)
-    given = client.code(person)
+    grant = client.code(person)
     return Exchanges(
-        client.ref, {"late": record("the late exchange", _late(client, given, expire), client.internet)}
+        client.ref,
+        {"late": record("the late exchange", _exchange_after_expiry(client, grant, expire), client.internet)},
     )
 
 
-def _late(client: AsClient, given: Given, expire: Expire) -> Exchanged:
-    expire(given.at)
-    return client.exchange(given.callback)
+def _exchange_after_expiry(client: AsClient, grant: Given, expire: Expire) -> Exchanged:
+    expire(grant.at)
+    return client.exchange(grant.callback)
 
 
 @then("the exchange fails with invalid_grant")
 def late_exchange_fails(exchanges: Exchanges) -> None:
     with blaming(CODE_EXCHANGE_DIFFERS, exchanges.client):
-        assert (exchanges.results["late"] == "invalid_grant"), (f"the exchange of an expired code returned {format_value(exchanges.results['late'])}; expected invalid_grant")
+        assert exchanges.results["late"] == "invalid_grant", (
+            f"the exchange of an expired code returned {format_value(exchanges.results['late'])}; "
+            "expected invalid_grant"
+        )

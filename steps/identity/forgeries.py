@@ -35,8 +35,8 @@ UNKNOWN_CLIENT = frozenset({"invalid_client", "unauthorized_client"})
 UNAUTHORIZED = frozenset({400, 401, 403})
 REASONS = {"the state": STATE, "the code": CODE, "the audience": AUDIENCE}
 ALTERATIONS: Mapping[str, Callable[[str], str]] = {
-    "another host": lambda uri: uri.replace(_host(uri), f"not-{_host(uri)}", 1),
-    "another path": lambda uri: f"https://{_host(uri)}/",
+    "another host": lambda uri: uri.replace(_get_host(uri), f"not-{_get_host(uri)}", 1),
+    "another path": lambda uri: f"https://{_get_host(uri)}/",
     "no TLS": lambda uri: uri.replace("https:", "http:", 1),
     "a longer path": lambda uri: f"{uri}/more",
 }
@@ -54,11 +54,11 @@ class AlteredLogins:
     answers: Answers
 
 
-def _host(uri: str) -> str:
+def _get_host(uri: str) -> str:
     return urlsplit(uri).netloc
 
 
-def _return(attempt: Attempt, record: Recorder) -> SignedIn | Refusal | NetworkFailure:
+def _complete_login(attempt: Attempt, record: Recorder) -> SignedIn | Refusal | NetworkFailure:
     return record(f"the answer of {attempt.party.name}", attempt.returns(), attempt.party.internet)
 
 
@@ -75,7 +75,9 @@ def wrong_secret_is_rejected(attempt: Attempt, as_client: GetClient, record: Rec
     thief = as_client.with_wrong_secret(attempt.party.name)
     answer = record("the exchange with a wrong secret", thief.exchange(attempt.callback), thief.internet)
     with blaming(INVALID_LOGIN_NOT_REJECTED, thief.ref):
-        assert (_is_unknown_client(answer)), (f"the token endpoint did not reject the wrong client secret: {answer}")
+        assert _is_unknown_client(answer), (
+            f"the token endpoint did not reject the wrong client secret: {answer}"
+        )
 
 
 def _is_unknown_client(answer: object) -> bool:
@@ -86,8 +88,11 @@ def _is_unknown_client(answer: object) -> bool:
 @then(parsers.parse("the same code still signs the user in to {name:w}"))
 def code_still_works(attempt: Attempt, person: Person, record: Recorder) -> None:
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
-        outcome = (_return(attempt, record))
-        assert (outcome == SignedIn(attempt.party.username_of(person))), (f"the login with the same code ended with: {format_value(outcome)}; expected: {format_value(SignedIn(attempt.party.username_of(person)))}")
+        outcome = _complete_login(attempt, record)
+        assert outcome == SignedIn(attempt.party.username_of(person)), (
+            f"the login with the same code ended with: {format_value(outcome)}; expected: "
+            f"{format_value(SignedIn(attempt.party.username_of(person)))}"
+        )
 
 
 @when(
@@ -100,13 +105,16 @@ def redirect_uri_is_altered(
     relying_party: GetParty, inventory: Planned, name: str, record: Recorder
 ) -> AlteredLogins:
     party = relying_party(name)
-    found = {how: _altered_login(party, inventory.identity, alter) for how, alter in ALTERATIONS.items()}
+    responses = {
+        alteration: _start_altered_login(party, inventory.identity, alter)
+        for alteration, alter in ALTERATIONS.items()
+    }
     return AlteredLogins(
-        party.client_ref, record("the provider's answer by alteration", found, party.internet)
+        party.client_ref, record("the provider's answer by alteration", responses, party.internet)
     )
 
 
-def _altered_login(
+def _start_altered_login(
     party: Party, identity: Identity, alter: Callable[[str], str]
 ) -> LoginPage | Callback | Denied | NetworkFailure:
     visitor = party.visitor()
@@ -120,12 +128,12 @@ def _altered_login(
 @then("the provider rejects each of them and does not redirect")
 def altered_redirect_uris_are_rejected(altered: AlteredLogins) -> None:
     accepted = {
-        how: str(answer)
-        for how, answer in altered.answers.items()
+        alteration: str(answer)
+        for alteration, answer in altered.answers.items()
         if not isinstance(answer, Denied) or answer.why != REDIRECT_URI
     }
     with blaming(INVALID_LOGIN_NOT_REJECTED, altered.client, _EXACT_URIS):
-        assert (accepted == {}), (f"the provider did not reject altered redirect URIs: {format_value(accepted)}")
+        assert accepted == {}, f"the provider did not reject altered redirect URIs: {format_value(accepted)}"
 
 
 @when(
@@ -154,9 +162,9 @@ def returns_with_expired_code(
     target_fixture="attempt",
 )
 def returns_with_foreign_code(sign_in: SignIn, relying_party: GetParty, name: str, person: Person) -> Attempt:
-    own = sign_in(relying_party(name), person)
-    other = sign_in(relying_party.another(name), person)
-    return own.forged(code=other.callback.code)
+    attempt = sign_in(relying_party(name), person)
+    other_attempt = sign_in(relying_party.another(name), person)
+    return attempt.forged(code=other_attempt.callback.code)
 
 
 @then(parsers.parse("{name:w} rejects the login because of {what}"))
@@ -183,7 +191,10 @@ def returns_with_foreign_audience(
 
 @then(parsers.parse("without that scope {name:w} signs the user in"))
 def own_audience_is_accepted(sign_in: SignIn, attempt: Attempt, person: Person, record: Recorder) -> None:
-    again = sign_in(attempt.party, person)
+    second_attempt = sign_in(attempt.party, person)
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
-        outcome = (_return(again, record))
-        assert (outcome == SignedIn(attempt.party.username_of(person))), (f"the login without the extra scope ended with: {format_value(outcome)}; expected: {format_value(SignedIn(attempt.party.username_of(person)))}")
+        outcome = _complete_login(second_attempt, record)
+        assert outcome == SignedIn(attempt.party.username_of(person)), (
+            f"the login without the extra scope ended with: {format_value(outcome)}; expected: "
+            f"{format_value(SignedIn(attempt.party.username_of(person)))}"
+        )

@@ -62,54 +62,54 @@ class SignedIn:
     def published(self) -> Keys:
         """The provider's published keys."""
         uri = self.as_client.described.url("jwks_uri")
-        found = keys.keys(self.as_client.internet, uri, self.as_client.roots)
+        key_set = keys.keys(self.as_client.internet, uri, self.as_client.roots)
         with blaming(PROVIDER_ENDPOINT_FAILS, self.as_client.provider):
-            assert isinstance(found, Keys), f"the provider publishes no keys: {found}"
-        return found
+            assert isinstance(key_set, Keys), f"the provider publishes no keys: {key_set}"
+        return key_set
 
 
 @when("the discovery document of every relying party's issuer is requested", target_fixture="described")
 def documents_are_requested(as_client: GetClient, inventory: Planned) -> Descriptions:
-    found = {name: as_client.describe(party) for name, party in inventory.relying_parties.items()}
+    responses = {name: as_client.describe(party) for name, party in inventory.relying_parties.items()}
     with blaming(
         NONE_EXISTS, Ref("Client", "", ""), "Add the applications to [relying_parties] in the inventory."
     ):
-        assert found, "the inventory has no relying party"
-    return _all_described(found, inventory)
+        assert responses, "the inventory has no relying party"
+    return _require_documents(responses, inventory)
 
 
-def _all_described(
-    found: Mapping[str, Discovery | Response | NetworkFailure], inventory: Planned
+def _require_documents(
+    responses: Mapping[str, Discovery | Response | NetworkFailure], inventory: Planned
 ) -> Descriptions:
-    described = {name: answer for name, answer in found.items() if isinstance(answer, Discovery)}
+    described = {name: answer for name, answer in responses.items() if isinstance(answer, Discovery)}
     issuers = (inventory.identity.issuer_of(party.client_id) for party in inventory.relying_parties.values())
     with blaming(PROVIDER_ENDPOINT_FAILS, first_named("IdentityProvider", map(host_of, issuers))):
-        failures = ({name: str(answer) for name, answer in found.items() if name not in described})
-        assert (failures == {}), (f"the OIDC discovery document could not be read: {format_value(failures)}")
+        failures = {name: str(answer) for name, answer in responses.items() if name not in described}
+        assert failures == {}, f"the OIDC discovery document could not be read: {format_value(failures)}"
     return described
 
 
-def _provider(described: Descriptions) -> Ref:
+def _get_provider_ref(described: Descriptions) -> Ref:
     """Return a reference to the identity provider, which hosts the issuers of all relying parties."""
     return first_named("IdentityProvider", (host_of(document.asked) for document in described.values()))
 
 
 @then("each has the required metadata")
 def documents_are_complete(described: Descriptions) -> None:
-    with blaming(DISCOVERY_UNUSABLE, _provider(described)):
-        missing = ({name: document.missing for name, document in described.items() if document.missing})
-        assert (missing == {}), (f"the discovery document lacks required fields: {format_value(missing)}")
+    with blaming(DISCOVERY_UNUSABLE, _get_provider_ref(described)):
+        missing = {name: document.missing for name, document in described.items() if document.missing}
+        assert missing == {}, f"the discovery document lacks required fields: {format_value(missing)}"
 
 
 @then("each names the requested issuer")
 def issuers_are_equal(described: Descriptions) -> None:
-    wrong = {
+    mismatches = {
         name: f"{document.issuer} (expected {document.asked})"
         for name, document in described.items()
         if document.issuer != document.asked
     }
-    with blaming(DISCOVERY_UNUSABLE, _provider(described)):
-        assert (wrong == {}), (f"the discovery document names the wrong issuer: {format_value(wrong)}")
+    with blaming(DISCOVERY_UNUSABLE, _get_provider_ref(described)):
+        assert mismatches == {}, f"the discovery document names the wrong issuer: {format_value(mismatches)}"
 
 
 @then("each supports authorization codes, and PKCE with S256")
@@ -121,52 +121,63 @@ def codes_are_supported(described: Descriptions) -> None:
         )
         for name, document in described.items()
     }
-    with blaming(DISCOVERY_UNUSABLE, _provider(described)):
-        assert (supported == dict.fromkeys(described, (True, True))), (describe_mismatch("support for authorization codes and for PKCE with S256", supported, dict.fromkeys(described, (True, True))))
+    with blaming(DISCOVERY_UNUSABLE, _get_provider_ref(described)):
+        assert supported == dict.fromkeys(described, (True, True)), describe_mismatch(
+            "support for authorization codes and for PKCE with S256",
+            supported,
+            dict.fromkeys(described, (True, True)),
+        )
 
 
 @then("every endpoint has an HTTPS URL on the issuer's host")
 def endpoints_are_public(described: Descriptions) -> None:
-    elsewhere = {
+    foreign_endpoints = {
         f"{name}'s {endpoint}": url
         for name, document in described.items()
         for endpoint, url in document.endpoints.items()
         if urlsplit(url)[:2] != ("https", urlsplit(document.asked).netloc)
     }
-    with blaming(DISCOVERY_UNUSABLE, _provider(described)):
-        assert (elsewhere == {}), (f"endpoints are not HTTPS URLs on the issuer's host: {format_value(elsewhere)}")
+    with blaming(DISCOVERY_UNUSABLE, _get_provider_ref(described)):
+        assert foreign_endpoints == {}, (
+            f"endpoints are not HTTPS URLs on the issuer's host: {format_value(foreign_endpoints)}"
+        )
 
 
 @then("the host has a certificate of the configured ACME environment")
 def certificate_is_trusted(described: Descriptions, internet: Vantage, acme: Acme, record: Recorder) -> None:
     hosts = {urlsplit(document.asked).hostname or "" for document in described.values()}
-    found = {host: tls.handshake(internet, host, PORT, host, acme.chosen.roots) for host in sorted(hosts)}
+    handshakes = {
+        host: tls.handshake(internet, host, PORT, host, acme.chosen.roots) for host in sorted(hosts)
+    }
     with blaming(
-        UNEXPECTED_CERTIFICATE, first_named("Host", (host for host in found if not verified(found[host])))
+        UNEXPECTED_CERTIFICATE,
+        first_named("Host", (host for host in handshakes if not verified(handshakes[host]))),
     ):
-        assert ((untrusted := {
-            host: str(shown)
-            for host, shown in record("the certificate", found, internet).items()
-            if not verified(shown)
-        }) == {}), (f"the identity provider's certificate could not be verified: {format_value(untrusted)}")
+        assert (
+            untrusted := {
+                host: str(handshake)
+                for host, handshake in record("the certificate", handshakes, internet).items()
+                if not verified(handshake)
+            }
+        ) == {}, f"the identity provider's certificate could not be verified: {format_value(untrusted)}"
 
 
 @when(parsers.parse("the user's code for {name:w} is exchanged"), target_fixture="signed_in")
 def code_is_exchanged(as_client: GetClient, name: str, person: Person, record: Recorder) -> SignedIn:
     client = as_client(name)
-    given = client.code(person)
-    return _signed_in(client, given, record)
+    grant = client.code(person)
+    return _exchange_code(client, grant, record)
 
 
 def _now() -> float:
     return datetime.now(UTC).timestamp()
 
 
-def _signed_in(client: AsClient, given: Given, record: Recorder) -> SignedIn:
-    exchanged = record("the exchange of the code", client.exchange(given.callback), client.internet)
+def _exchange_code(client: AsClient, grant: Given, record: Recorder) -> SignedIn:
+    exchanged = record("the exchange of the code", client.exchange(grant.callback), client.internet)
     with blaming(CODE_EXCHANGE_DIFFERS, client.ref):
         assert isinstance(exchanged, Tokens), f"the code is not exchanged: {exchanged}"
-    return SignedIn(client, given, exchanged, _now())
+    return SignedIn(client, grant, exchanged, _now())
 
 
 @then("the provider publishes signing keys, and none is symmetric")
@@ -174,15 +185,21 @@ def keys_are_published(signed_in: SignedIn, record: Recorder) -> None:
     published = record("the provider's keys", signed_in.published, signed_in.as_client.internet)
     with blaming(SIGNING_KEYS_UNUSABLE, signed_in.as_client.ref):
         assert published.signing, "the provider publishes no signing key"
-        assert ((symmetric_keys := [str(key) for key in published.found if key.kty in SYMMETRIC]) == []), (f"the provider publishes symmetric keys: {format_value(symmetric_keys)}")
+        assert (symmetric_keys := [str(key) for key in published.found if key.kty in SYMMETRIC]) == [], (
+            f"the provider publishes symmetric keys: {format_value(symmetric_keys)}"
+        )
 
 
 @then("one of them signed the ID token with RS256")
 def token_is_signed(signed_in: SignedIn, record: Recorder) -> None:
     signed = record("the ID token", signed_in.signed, signed_in.as_client.internet)
     with blaming(SIGNING_KEYS_UNUSABLE, signed_in.as_client.ref):
-        assert ((signed.alg, signed.why_not) == ("RS256", "")), (f"the ID token has no valid RS256 signature: {signed}")
-        assert (signed.kid in {key.kid for key in signed_in.published.signing}), (f"the ID token's key ID is {format_value(signed.kid)}, which is not a published signing key")
+        assert (signed.alg, signed.why_not) == ("RS256", ""), (
+            f"the ID token has no valid RS256 signature: {signed}"
+        )
+        assert signed.kid in {key.kid for key in signed_in.published.signing}, (
+            f"the ID token's key ID is {format_value(signed.kid)}, which is not a published signing key"
+        )
 
 
 @then("the ID token names the issuer, only this client, and the user")
@@ -190,14 +207,19 @@ def token_is_for_the_client(signed_in: SignedIn, person: Person) -> None:
     claims, client = signed_in.signed.claims, signed_in.as_client
     audience = claims.get("aud") if isinstance(claims.get("aud"), list) else [claims.get("aud")]
     with blaming(TOKEN_CLAIMS_DIFFER, client.ref):
-        assert ((actual := (claims.get("iss"), audience, _user(signed_in))) == (expected := (
-            client.described.asked,
-            [client.client.client_id],
-            (True, person.email),
-        ))), (f"the ID token's issuer, audience, subject match with userinfo, and email are {format_value(actual)}; expected {format_value(expected)}")
+        assert (actual := (claims.get("iss"), audience, _check_userinfo(signed_in))) == (
+            expected := (
+                client.described.asked,
+                [client.client.client_id],
+                (True, person.email),
+            )
+        ), (
+            "the ID token's issuer, audience, subject match with userinfo, and email are "
+            f"{format_value(actual)}; expected {format_value(expected)}"
+        )
 
 
-def _user(signed_in: SignedIn) -> tuple[bool, object]:
+def _check_userinfo(signed_in: SignedIn) -> tuple[bool, object]:
     """Return whether ID token and userinfo have the same subject (Core 5.3.2), and its email address."""
     client = signed_in.as_client
     info = tokens.userinfo(
@@ -214,16 +236,16 @@ def _user(signed_in: SignedIn) -> tuple[bool, object]:
 @then("the callback has the state of the request")
 def state_is_unchanged(signed_in: SignedIn) -> None:
     # Not compared in the assertion itself: a failure would show both.
-    same = signed_in.given.callback.state == signed_in.given.request.state
+    is_unchanged = signed_in.given.callback.state == signed_in.given.request.state
     with blaming(TOKEN_CLAIMS_DIFFER, signed_in.as_client.ref):
-        assert same, "the callback's state differs from the request's"
+        assert is_unchanged, "the callback's state differs from the request's"
 
 
 @then("the ID token has the nonce of the request")
 def nonce_is_unchanged(signed_in: SignedIn) -> None:
-    same = signed_in.signed.claims.get("nonce") == signed_in.given.request.nonce
+    is_unchanged = signed_in.signed.claims.get("nonce") == signed_in.given.request.nonce
     with blaming(TOKEN_CLAIMS_DIFFER, signed_in.as_client.ref):
-        assert same, "the ID token's nonce is missing or differs from the request's"
+        assert is_unchanged, "the ID token's nonce is missing or differs from the request's"
 
 
 @then(parsers.parse("the ID token was issued at most {seconds:d} seconds from now"))
@@ -242,4 +264,6 @@ def times_are_valid(signed_in: SignedIn) -> None:
     with blaming(TOKEN_TIMES_WRONG, signed_in.as_client.provider):
         assert float(claims.get("exp", 0)) > now, "the ID token has expired"
         # A second of rounding.
-        assert ((future_claims := [name for name in TIMES if float(claims.get(name, 0)) > now + 1]) == []), (f"ID token claims have a time in the future: {format_value(future_claims)}")
+        assert (future_claims := [name for name in TIMES if float(claims.get(name, 0)) > now + 1]) == [], (
+            f"ID token claims have a time in the future: {format_value(future_claims)}"
+        )

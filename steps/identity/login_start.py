@@ -46,7 +46,7 @@ class Begun:
         return self.answer
 
 
-def _begin(party: Party, record: Recorder) -> Begun:
+def _start_login(party: Party, record: Recorder) -> Begun:
     visitor = party.visitor()
     answer = record(f"the start of a login to {party.name}", party.begin(visitor), party.internet)
     return Begun(party, visitor, answer)
@@ -54,18 +54,23 @@ def _begin(party: Party, record: Recorder) -> Begun:
 
 @when(parsers.parse("an anonymous client starts a login to {name:w}"), target_fixture="begun")
 def client_starts_login(relying_party: GetParty, name: str, record: Recorder) -> Begun:
-    return _begin(relying_party(name), record)
+    return _start_login(relying_party(name), record)
 
 
 @then("it is redirected to the issuer's public host over HTTPS")
 def redirected_to_issuer(begun: Begun, inventory: Planned) -> None:
     issuer = inventory.identity.issuer_of(begun.party.planned.client_id)
     with blaming(AUTHORIZATION_REQUEST_DIFFERS, begun.party.ref):
-        assert ((actual := (begun.start.host, begun.start.location.partition(":")[0])) == (host_of(issuer), "https")), (f"the login redirects to host {actual[0]} over {actual[1]}; expected {host_of(issuer)} over https")
-        assert (not _internal(begun.start.host)), (f"the login redirects to {begun.start.host}, which is not a public hostname")
+        assert (actual := (begun.start.host, begun.start.location.partition(":")[0])) == (
+            host_of(issuer),
+            "https",
+        ), f"the login redirects to host {actual[0]} over {actual[1]}; expected {host_of(issuer)} over https"
+        assert not _is_internal(begun.start.host), (
+            f"the login redirects to {begun.start.host}, which is not a public hostname"
+        )
 
 
-def _internal(host: str) -> bool:
+def _is_internal(host: str) -> bool:
     """Whether this is an IP address, a name without a domain, or one that only the cluster resolves."""
     return "." not in host or host.endswith(INTERNAL) or ".svc." in host or host.replace(".", "").isdigit()
 
@@ -75,7 +80,10 @@ def request_is_as_planned(begun: Begun) -> None:
     planned, start = begun.party.planned, begun.start
     sent = (start.client_id, start.redirect_uri, set(start.scopes), start.response_type)
     with blaming(AUTHORIZATION_REQUEST_DIFFERS, begun.party.ref):
-        assert (sent == (expected := (planned.client_id, planned.redirect_uri, set(planned.scopes), "code"))), (f"the login's client ID, redirect URI, scopes and response type are {format_value(sent)}; the inventory expects {format_value(expected)}")
+        assert sent == (expected := (planned.client_id, planned.redirect_uri, set(planned.scopes), "code")), (
+            f"the login's client ID, redirect URI, scopes and response type are {format_value(sent)}; "
+            f"the inventory expects {format_value(expected)}"
+        )
 
 
 @then("the provider shows its login page")
@@ -89,7 +97,7 @@ def provider_shows_login_page(begun: Begun, inventory: Planned, record: Recorder
 @when(parsers.parse("two anonymous clients start a login to {name:w}"), target_fixture="both")
 def two_clients_start_login(relying_party: GetParty, name: str, record: Recorder) -> tuple[Begun, Begun]:
     party = relying_party(name)
-    return _begin(party, record), _begin(party, record)
+    return _start_login(party, record), _start_login(party, record)
 
 
 @then(parsers.parse("their states differ, and have at least {size:d} characters"))

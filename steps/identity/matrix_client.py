@@ -58,19 +58,25 @@ def provider_is_offered(offered: Offered, relying_party: GetParty) -> None:
     provider = relying_party(MATRIX).planned.login_start.rpartition("/")[2]
     with blaming(LOGIN_NOT_STARTED, relying_party(MATRIX).ref):
         assert isinstance(offered, tuple), f"Matrix does not answer with login flows: {offered}"
-        assert (provider in offered), (f"Matrix offers the identity providers {format_value(offered)}; expected {provider}")
+        assert provider in offered, (
+            f"Matrix offers the identity providers {format_value(offered)}; expected {provider}"
+        )
 
 
 @when("the user signs in to Matrix by a client", target_fixture="client")
 def signs_in_by_client(sign_in: SignIn, relying_party: GetParty, person: Person) -> Client:
     party = relying_party(MATRIX)
-    once = partial(_client, sign_in, party, person)
+    try_login = partial(_sign_in_client, sign_in, party, person)
     return admitted(
-        once(), once, party.eventually, lambda client: next(reversed(client.exchanges), None), logins=2
+        try_login(),
+        try_login,
+        party.eventually,
+        lambda client: next(reversed(client.exchanges), None),
+        logins=2,
     )
 
 
-def _client(sign_in: SignIn, party: Party, person: Person) -> Client:
+def _sign_in_client(sign_in: SignIn, party: Party, person: Person) -> Client:
     """Sign in, and send the login token twice at once: later it would be rejected for its age."""
     attempt = sign_in(party, person)
     client = Client(party, api.login_token(attempt.visitor, attempt.callback.url))
@@ -92,12 +98,16 @@ def client_has_login_token(client: Client) -> None:
 def token_opens_session(client: Client, person: Person, record: Recorder) -> None:
     session = record("the session of the login token", client.exchanges[0], client.party.internet)
     with blaming(LOGIN_NOT_COMPLETED, client.party.ref):
-        assert (session == SignedIn(client.party.username_of(person))), (f"the login token exchange ended with: {format_value(session)}; expected: {format_value(SignedIn(client.party.username_of(person)))}")
+        assert session == SignedIn(client.party.username_of(person)), (
+            f"the login token exchange ended with: {format_value(session)}; expected: "
+            f"{format_value(SignedIn(client.party.username_of(person)))}"
+        )
 
 
 @then("Matrix rejects a second exchange")
 def second_exchange_is_rejected(client: Client, record: Recorder) -> None:
     answer = record("the second exchange", client.exchanges[1], client.party.internet)
     with blaming(INVALID_LOGIN_NOT_REJECTED, client.party.ref):
-        assert (isinstance(answer, Refusal) and answer.why == CODE), (  # noqa: PT018 - one claim
-f"Matrix did not reject the reused login token as invalid: {answer}")
+        assert isinstance(answer, Refusal) and answer.why == CODE, (  # noqa: PT018 - one claim
+            f"Matrix did not reject the reused login token as invalid: {answer}"
+        )

@@ -29,10 +29,12 @@ def right_password(sign_in: SignIn, relying_party: GetParty, name: str, person: 
 
 @then(parsers.parse("the provider rejects the {reason}"))
 def provider_rejects(attempt: Attempt, inventory: Planned, reason: str) -> None:
-    why = codes.REPORTED_AS.get((inventory.identity.kind, REASONS[reason]), REASONS[reason])
+    expected_reason = codes.REPORTED_AS.get((inventory.identity.kind, REASONS[reason]), REASONS[reason])
     with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.client_ref):
         assert isinstance(attempt.ended, Denied), f"the provider does not reject the login: {attempt.ended}"
-        assert attempt.ended.why == why, f"the provider rejects it for another reason: {attempt.ended}"
+        assert attempt.ended.why == expected_reason, (
+            f"the provider rejects it for another reason: {attempt.ended}"
+        )
 
 
 @then(parsers.parse("the provider accepts a user in the allowed group for {name:w}"))
@@ -40,4 +42,6 @@ def allowed_user_is_accepted(sign_in: SignIn, relying_party: GetParty, name: str
     # Positive control: a provider that rejects every user may give the same reason.
     party = relying_party(name)
     with blaming(CODE_NOT_ISSUED, party.client_ref):
-        assert (sign_in(party, people.make()).callback.code), ("the provider issued no authorization code for a user in the allowed group")
+        assert sign_in(party, people.make()).callback.code, (
+            "the provider issued no authorization code for a user in the allowed group"
+        )

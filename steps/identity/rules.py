@@ -12,7 +12,8 @@ TEST_ACCOUNT_REFUSED = Rule(
 FORGED_IDENTITY_ACCEPTED = Rule(
     "ForgedIdentityAccepted",
     summary="A website that requires a login accepts a forged cookie, an unsigned token or an identity header.",
-    remediation="Configure the application to verify cookies and tokens, and its proxy to remove identity headers from requests.",
+    remediation="Configure the application to verify cookies and tokens, and its proxy to remove identity headers "
+    "from requests.",
 )
 LOGIN_MISSING = Rule(
     "LoginMissing",
@@ -21,7 +22,8 @@ LOGIN_MISSING = Rule(
 )
 LOGIN_AT_OTHER_PROVIDER = Rule(
     "LoginAtOtherProvider",
-    summary="A website listed in sign_in.websites redirects to a different identity provider than the one in the inventory.",
+    summary="A website listed in sign_in.websites redirects to a different identity provider than the one in "
+    "the inventory.",
     remediation="Correct the issuer in the application's settings, or in the inventory.",
 )
 AUTHORIZATION_REQUEST_DIFFERS = Rule(
@@ -71,14 +73,17 @@ CODE_EXCHANGE_DIFFERS = Rule(
 )
 ACCOUNT_DIFFERS = Rule(
     "AccountDiffers",
-    summary="An application's user account is missing after a login, exists before the first login, or differs from the identity provider's data.",
+    summary="An application's user account is missing after a login, exists before the first login, or differs "
+    "from the identity provider's data.",
     remediation="Check which claims the application takes for name, email address and role, and what the provider "
     "puts into them.",
 )
 ROLE_DIFFERS = Rule(
     "RoleDiffers",
-    summary="A browser login fails, or the user does not get the role that matches their groups at the identity provider.",
-    remediation="If only the role is wrong, check the groups claim and the application's admin group. Otherwise read the logs of the application and the identity provider.",
+    summary="A browser login fails, or the user does not get the role that matches their groups at the "
+    "identity provider.",
+    remediation="If only the role is wrong, check the groups claim and the application's admin group. Otherwise "
+    "read the logs of the application and the identity provider.",
 )
 SESSION_NOT_ENDED = Rule(
     "SessionNotEnded",

@@ -66,14 +66,14 @@ class Browse:
 
     def sign_in(self, member: Member) -> Session:
         """Sign in, in a new window without cookies; a rate limit is waited out."""
-        once = partial(self._sign_in, member)
-        return admitted(once(), once, member.party.eventually, lambda session: session.outcome)
+        try_login = partial(self._sign_in, member)
+        return admitted(try_login(), try_login, member.party.eventually, lambda session: session.outcome)
 
     def _sign_in(self, member: Member) -> Session:
         party, person = member.party, member.person
         visitor, pages = self._windows.open(self._internet), party.application.pages
         password = person.password.reveal()
-        outcome = login.sign_in(visitor, pages, self._provider, _site(party), person.username, password)
+        outcome = login.sign_in(visitor, pages, self._provider, _build_site(party), person.username, password)
         self._windows.learn()
         return Session(member, visitor, self._record(f"the login to {party.name}", outcome, self._internet))
 
@@ -82,11 +82,13 @@ class Browse:
         party = session.member.party
         pages, client = party.application.pages, party.planned.client_id
         issuer = self._identity.issuer_of(client)
-        left = login.sign_out(session.visitor, pages, self._provider, _site(party), issuer, client)
-        return self._record(f"{party.name} after {party.application.ends_session_by}", left, self._internet)
+        outcome = login.sign_out(session.visitor, pages, self._provider, _build_site(party), issuer, client)
+        return self._record(
+            f"{party.name} after {party.application.ends_session_by}", outcome, self._internet
+        )
 
 
-def _site(party: Party) -> Site:
+def _build_site(party: Party) -> Site:
     return Site(party.planned.login_start, party.planned.role or "")
 
 
@@ -102,8 +104,8 @@ class AdminGroup:
         self._inventory, self._unsupported = inventory, unsupported
 
     def __call__(self, name: str) -> str:
-        if why := lacking(name, self._inventory, admin_group=True):
-            self._unsupported(why)
+        if reason := lacking(name, self._inventory, admin_group=True):
+            self._unsupported(reason)
         return self._inventory.relying_parties[name.lower()].admin_group or ""
 
 
@@ -113,7 +115,7 @@ def admin_group(inventory: Planned, unsupported: SayUnsupported) -> AdminGroup:
     return AdminGroup(inventory, unsupported)
 
 
-def _new(party: Party, person: Person) -> Member:
+def _require_new_member(party: Party, person: Person) -> Member:
     account = party.account(person)
     with blaming(ACCOUNT_DIFFERS, party.ref):
         assert account is None, f"{party.name} has an account before the first login: {account}"
@@ -123,12 +125,12 @@ def _new(party: Party, person: Person) -> Member:
 @given(parsers.parse("a new user in the admin group of {name:w}"), target_fixture="member")
 def new_administrator(relying_party: GetParty, admin_group: AdminGroup, people: People, name: str) -> Member:
     group = admin_group(name)
-    return _new(relying_party(name), people.make(group))
+    return _require_new_member(relying_party(name), people.make(group))
 
 
 @given(parsers.parse("a new user of {name:w}"), target_fixture="member")
 def new_user(relying_party: GetParty, people: People, name: str) -> Member:
-    return _new(relying_party(name), people.make())
+    return _require_new_member(relying_party(name), people.make())
 
 
 @given("the user has signed in as an administrator")
@@ -186,23 +188,25 @@ def is_no_administrator(session: Session) -> None:
 def account_matches(session: Session) -> None:
     party, person = session.member.party, session.member.person
     with blaming(ACCOUNT_DIFFERS, party.ref):
-        account = (_recorded(party.account(person), party))
-        assert (account == _expected(session)), (describe_mismatch(f"the user's account in {party.name} differs", account, _expected(session)))
+        account = _get_account_fields(party.account(person), party)
+        assert account == _build_expected_fields(session), describe_mismatch(
+            f"the user's account in {party.name} differs", account, _build_expected_fields(session)
+        )
 
 
-def _recorded(account: Account | None, party: Party) -> dict[str, object]:
+def _get_account_fields(account: Account | None, party: Party) -> dict[str, object]:
     """Return the account fields that the application stores."""
     with blaming(ACCOUNT_DIFFERS, party.ref):
         assert account is not None, f"{party.name} has no account for the user"
-    found = {EMAIL: account.email, ROLE: account.administrator, SOURCE: bool(account.source)}
-    return {"username": account.username, **{key: found[key] for key in party.application.records}}
+    fields = {EMAIL: account.email, ROLE: account.administrator, SOURCE: bool(account.source)}
+    return {"username": account.username, **{key: fields[key] for key in party.application.records}}
 
 
-def _expected(session: Session) -> dict[str, object]:
+def _build_expected_fields(session: Session) -> dict[str, object]:
     """Return the expected account fields: the provider's username and email, the role shown, a login source."""
     party, person = session.member.party, session.member.person
-    shown = isinstance(session.outcome, Landed) and session.outcome.administrator
-    expected = {EMAIL: person.email, ROLE: shown, SOURCE: True}
+    is_admin = isinstance(session.outcome, Landed) and session.outcome.administrator
+    expected = {EMAIL: person.email, ROLE: is_admin, SOURCE: True}
     return {
         "username": party.username_of(person),
         **{key: expected[key] for key in party.application.records},
@@ -214,5 +218,7 @@ def _expected(session: Session) -> dict[str, object]:
 )
 def session_has_ended(signed_out: SignedOut | Stuck | NetworkFailure, member: Member) -> None:
     with blaming(SESSION_NOT_ENDED, member.party.ref):
-        expected = (SignedOut(known=False, good=False, asked=True))
-        assert (signed_out == expected), (f"after signing out: {format_value(signed_out)}; expected: {format_value(expected)}")
+        expected = SignedOut(known=False, good=False, asked=True)
+        assert signed_out == expected, (
+            f"after signing out: {format_value(signed_out)}; expected: {format_value(expected)}"
+        )

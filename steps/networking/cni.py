@@ -65,16 +65,16 @@ def echo_pod_on(start_greeters: StartGreeters, inventory: Planned, where: str) -
 def pod_sends_request(
     greeters: Greeters, start_greeters: StartGreeters, inventory: Planned, in_pod: InPod, where: str
 ) -> Call:
-    client = _client(start_greeters, inventory, where)
-    return _call(greeters, in_pod(client.namespace, client.name))
+    client = _start_client(start_greeters, inventory, where)
+    return _prepare_request(greeters, in_pod(client.namespace, client.name))
 
 
-def _client(start_greeters: StartGreeters, inventory: Planned, where: str) -> Pod:
+def _start_client(start_greeters: StartGreeters, inventory: Planned, where: str) -> Pod:
     node = places.pod_node(inventory, where).name
     return start_greeters([node], CLIENT).pods[node]
 
 
-def _call(greeters: Greeters, vantage: Vantage) -> Call:
+def _prepare_request(greeters: Greeters, vantage: Vantage) -> Call:
     (pod,) = greeters.pods.values()
     return lambda: greeting.ask(vantage, pod.ip)
 
@@ -84,7 +84,7 @@ def _call(greeters: Greeters, vantage: Vantage) -> Call:
     target_fixture="call",
 )
 def node_sends_request(greeters: Greeters, inventory: Planned, at_node: At, where: str) -> Call:
-    return _call(greeters, at_node(places.pod_node(inventory, where).name))
+    return _prepare_request(greeters, at_node(places.pod_node(inventory, where).name))
 
 
 @when("the API server sends a request to its IP", target_fixture="call")
@@ -117,16 +117,16 @@ def pods_call_service(
     # Use separate client pods: a pod reaching itself through its Service (hairpin) is not tested here.
     pods = start_greeters([node.name for node in inventory.nodes], CLIENT).pods
     clients = {node: in_pod(pod.namespace, pod.name) for node, pod in pods.items()}
-    return ServiceCalls(clients, HOSTS[how](_service(api, greeters)))
+    return ServiceCalls(clients, HOSTS[how](_get_service(api, greeters)))
 
 
-def _service(api: Api, greeters: Greeters) -> Service:
-    (found,) = (
+def _get_service(api: Api, greeters: Greeters) -> Service:
+    (echo_service,) = (
         service
         for service in kubernetes.services(api, greeters.namespace)
         if service.name == greeters.service
     )
-    return found
+    return echo_service
 
 
 @then("all echo pods answer, and no call fails")
@@ -134,13 +134,13 @@ def echo_pods_answer(eventually: Wait, calls: ServiceCalls, greeters: Greeters) 
     # A busy node may program a new Service after its pods are ready.
     with blaming_last(
         SERVICE_NOT_REACHED,
-        lambda found: subjects.first_differing(
-            "Node", found, dict.fromkeys(found, Balanced(greeters.greetings()))
+        lambda responses: subjects.first_differing(
+            "Node", responses, dict.fromkeys(responses, Balanced(greeters.greetings()))
         ),
     ):
         eventually(
             lambda: calls.answers(CALLS * len(greeters.pods), greeters.pods),
-            lambda found: {*found.values()} == {Balanced(greeters.greetings())},
+            lambda responses: {*responses.values()} == {Balanced(greeters.greetings())},
             expected=f"each node's calls to {calls.host} reach every echo pod, and none fails",
             timeouts="service_answers",
             vantage="a pod on every node",
@@ -149,11 +149,11 @@ def echo_pods_answer(eventually: Wait, calls: ServiceCalls, greeters: Greeters) 
 
 @when("a pod on the last worker queries cluster DNS", target_fixture="resolver")
 def pod_queries_dns(start_greeters: StartGreeters, inventory: Planned, api: Api, in_pod: InPod) -> Resolver:
-    client = _client(start_greeters, inventory, "the last worker")
-    return Resolver(in_pod(client.namespace, client.name), _dns_server(api, inventory))
+    client = _start_client(start_greeters, inventory, "the last worker")
+    return Resolver(in_pod(client.namespace, client.name), _find_dns_server(api, inventory))
 
 
-def _dns_server(api: Api, inventory: Planned) -> str:
+def _find_dns_server(api: Api, inventory: Planned) -> str:
     namespace = inventory.services["coredns"].namespace
     service = kubernetes.service(api, namespace, DNS_SERVICE)
     others = () if service or inventory.conventions else kubernetes.services(api, namespace)
@@ -169,7 +169,7 @@ def _serves_dns(service: Service) -> bool:
 
 @then("the echo Service resolves to its cluster IP")
 def service_resolves(eventually: Wait, resolver: Resolver, api: Api, greeters: Greeters) -> None:
-    address = _service(api, greeters).cluster_ip
+    address = _get_service(api, greeters).cluster_ip
     # CoreDNS watches Services: a new one is in its answers a moment later.
     with blaming(CLUSTER_DNS_FAILS, subjects.host(resolver.server)):
         eventually(
@@ -188,23 +188,29 @@ def unknown_service(resolver: Resolver, greeters: Greeters, record: Recorder, rc
     )
     with blaming(CLUSTER_DNS_FAILS, subjects.host(resolver.server)):
         assert isinstance(answer, Answer), str(answer)
-        assert ((answer.rcode, answer.records) == (rcode, ())), (f"the DNS response for an unknown Service is {answer}; expected {rcode} without records")
+        assert (answer.rcode, answer.records) == (rcode, ()), (
+            f"the DNS response for an unknown Service is {answer}; expected {rcode} without records"
+        )
 
 
 @then("cluster DNS resolves the ACME directory's host on every node")
 def public_names_are_resolved(
     api: Api, inventory: Planned, acme: Acme, at_node: At, record: Recorder
 ) -> None:
-    server = _dns_server(api, inventory)
+    server = _find_dns_server(api, inventory)
     answers = {
         node.name: dns.query(at_node(node.name), server, acme.chosen.host, "A") for node in inventory.nodes
     }
     with blaming(CLUSTER_DNS_FAILS, subjects.host(server)):
-        assert ((failures := {
-            name: str(answer)
-            for name, answer in record(f"the answers for {acme.chosen.host}", answers, "every node").items()
-            if not isinstance(answer, Answer) or not answer.data("A")
-        }) == {}), (f"cluster DNS returned no address for the ACME server: {format_value(failures)}")
+        assert (
+            failures := {
+                name: str(answer)
+                for name, answer in record(
+                    f"the answers for {acme.chosen.host}", answers, "every node"
+                ).items()
+                if not isinstance(answer, Answer) or not answer.data("A")
+            }
+        ) == {}, f"cluster DNS returned no address for the ACME server: {format_value(failures)}"
 
 
 @then("each pod resolves that host by its search list, and no wildcard answers for it")

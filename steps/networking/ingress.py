@@ -64,34 +64,39 @@ def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
 
 @then("only the planned IngressClass is a default")
 def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> None:
-    found = record("the IngressClasses", ingresses.classes(api))
+    classes = record("the IngressClasses", ingresses.classes(api))
     with blaming(DEFAULT_CLASS_DIFFERS, Ref("IngressClass", "", inventory.ingress.class_name)):
-        defaults = ([ingress_class.name for ingress_class in found if ingress_class.default])
-        assert (defaults == [
-            inventory.ingress.class_name
-        ]), (f"the default IngressClass is {format_value(defaults)}; the inventory expects {inventory.ingress.class_name}")
+        defaults = [ingress_class.name for ingress_class in classes if ingress_class.default]
+        assert defaults == [inventory.ingress.class_name], (
+            f"the default IngressClass is {format_value(defaults)}; the inventory expects "
+            f"{inventory.ingress.class_name}"
+        )
 
 
 @then("every Ingress has an existing IngressClass")
 def classes_exist(api: Api, record: Recorder) -> None:
-    known = {"", *(found.name for found in ingresses.classes(api))}
+    class_names = {"", *(ingress_class.name for ingress_class in ingresses.classes(api))}
     unknown = [
-        ingress for ingress in existing("Ingress", _ingresses(api, record)) if ingress.class_name not in known
+        ingress
+        for ingress in existing("Ingress", _list_ingresses(api, record))
+        if ingress.class_name not in class_names
     ]
     with blaming(INGRESS_CLASS_MISSING, subjects.first("Ingress", unknown)):
-        assert ([str(ingress) for ingress in unknown] == []), (f"Ingresses refer to an IngressClass that does not exist: {format_value(unknown)}")
+        assert [str(ingress) for ingress in unknown] == [], (
+            f"Ingresses refer to an IngressClass that does not exist: {format_value(unknown)}"
+        )
 
 
-def _ingresses(api: Api, record: Recorder) -> tuple[ingresses.Ingress, ...]:
+def _list_ingresses(api: Api, record: Recorder) -> tuple[ingresses.Ingress, ...]:
     return record("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
 
 
 @then("the ingress controller's Service has the ingress VIP")
 def service_has_vip(api: Api, inventory: Planned, record: Recorder) -> None:
     namespace, vip = inventory.services["ingress"].namespace, str(inventory.vips.ingress)
-    found = record("the Services of the ingress controller", kubernetes.services(api, namespace))
+    services = record("the Services of the ingress controller", kubernetes.services(api, namespace))
     with blaming(INGRESS_VIP_NOT_REACHED, subjects.host(vip)):
-        assert [service.name for service in found if vip in service.external_addresses], (
+        assert [service.name for service in services if vip in service.external_addresses], (
             f"no Service of the ingress controller has the address {vip}"
         )
 
@@ -99,13 +104,13 @@ def service_has_vip(api: Api, inventory: Planned, record: Recorder) -> None:
 @then(parsers.parse("it accepts connections from {place} on ports 80 and 443"))
 def vip_accepts_connections(target: Target, inventory: Planned, record: Recorder, place: str) -> None:
     vantage = target.vantages[VANTAGES[place]]
-    found = {port: tcp.connect(vantage, str(inventory.vips.ingress), port) for port in PORTS}
+    connections = {port: tcp.connect(vantage, str(inventory.vips.ingress), port) for port in PORTS}
     with blaming(INGRESS_VIP_NOT_REACHED, subjects.host(inventory.vips.ingress)):
-        assert (not [
+        assert not [
             outcome
-            for outcome in record("the ingress VIP", found, vantage).values()
+            for outcome in record("the ingress VIP", connections, vantage).values()
             if not isinstance(outcome, Connected)
-        ]), (f"connections to the ingress VIP failed; results by port: {format_value(found)}")
+        ], f"connections to the ingress VIP failed; results by port: {format_value(connections)}"
 
 
 @when("a client requests an unknown host", target_fixture="answers")
@@ -113,69 +118,77 @@ def request_unknown_host(
     unknown_host: str, workstation: Vantage, inventory: Planned, record: Recorder
 ) -> Answers:
     vip = str(inventory.vips.ingress)
-    shown = record("the TLS handshake", tls.handshake(workstation, vip, PORT, unknown_host), workstation)
-    return shown, record("the response", request_at(workstation, vip, unknown_host), workstation)
+    handshake = record("the TLS handshake", tls.handshake(workstation, vip, PORT, unknown_host), workstation)
+    return handshake, record("the response", request_at(workstation, vip, unknown_host), workstation)
 
 
 @then(parsers.parse("it receives status {status:d} and no website's certificate"))
 def answered_without_certificate(answers: Answers, websites: Websites, status: int) -> None:
-    shown, response = answers
+    handshake, response = answers
     with blaming(UNKNOWN_HOST_SERVED, Ref("IngressController", "", "")):
-        assert (getattr(response, "status", None) == status), (f"the response for an unknown host is {response}; expected HTTP {status}")
-        assert (named(shown, websites.hosts) == ()), (f"an unknown host receives a website's certificate: {shown}")
+        assert getattr(response, "status", None) == status, (
+            f"the response for an unknown host is {response}; expected HTTP {status}"
+        )
+        assert named(handshake, websites.hosts) == (), (
+            f"an unknown host receives a website's certificate: {handshake}"
+        )
 
 
 @then("every website's host receives its own certificate")
 def websites_have_certificates(
     websites: Websites, workstation: Vantage, inventory: Planned, record: Recorder
 ) -> None:
-    shown = shown_at(workstation, str(inventory.vips.ingress), websites.hosts, None)
-    wrong = {
+    handshakes = shown_at(workstation, str(inventory.vips.ingress), websites.hosts, None)
+    failures = {
         host: str(handshake)
-        for host, handshake in record("the websites' certificates", shown, workstation).items()
+        for host, handshake in record("the websites' certificates", handshakes, workstation).items()
         if not named(handshake, (host,))
     }
-    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", wrong)):
-        assert (wrong == {}), (f"hosts do not present their own certificate: {format_value(wrong)}")
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", failures)):
+        assert failures == {}, f"hosts do not present their own certificate: {format_value(failures)}"
 
 
 @then("every website has an Ingress with TLS")
 def websites_are_published(websites: Websites) -> None:
-    lacking = websites.unpublished()
-    with blaming(INGRESS_WITHOUT_TLS, subjects.first_named("Host", lacking)):
-        assert (lacking == {}), (f"websites have no Ingress with TLS: {format_value(lacking)}")
+    unpublished = websites.unpublished()
+    with blaming(INGRESS_WITHOUT_TLS, subjects.first_named("Host", unpublished)):
+        assert unpublished == {}, f"websites have no Ingress with TLS: {format_value(unpublished)}"
 
 
 @then("the ingress VIP redirects every website from HTTP to HTTPS")
 def http_is_redirected(
     workstation: Vantage, inventory: Planned, websites: Websites, record: Recorder
 ) -> None:
-    found = {
+    responses = {
         host: request_at(workstation, str(inventory.vips.ingress), host, websites.path(host))
         for host in websites.hosts
     }
-    wrong = {
+    failures = {
         host: str(answer)
-        for host, answer in record("the answers to HTTP", found, workstation).items()
+        for host, answer in record("the answers to HTTP", responses, workstation).items()
         if not redirected(host, answer)
     }
-    with blaming(HTTP_NOT_REDIRECTED, subjects.first_named("Host", wrong)):
-        assert (wrong == {}), (f"HTTP is not redirected to HTTPS: {format_value(wrong)}")
+    with blaming(HTTP_NOT_REDIRECTED, subjects.first_named("Host", failures)):
+        assert failures == {}, f"HTTP is not redirected to HTTPS: {format_value(failures)}"
 
 
 @then("every host and path belongs to one Ingress")
 def paths_are_unique(api: Api, record: Recorder, some: Some) -> None:
-    paths = Counter(path for ingress in some("Ingress", _ingresses(api, record)) for path in ingress.paths)
+    paths = Counter(
+        path for ingress in some("Ingress", _list_ingresses(api, record)) for path in ingress.paths
+    )
     repeated = [path for path, number in paths.items() if number > 1]
     with blaming(
         HOST_CLAIMED_TWICE, subjects.first_named("Host", (path.partition("/")[0] for path in repeated))
     ):
-        assert (repeated == []), (f"more than one Ingress defines {format_value(repeated)}")
+        assert repeated == [], f"more than one Ingress defines {format_value(repeated)}"
 
 
 @then("no Ingress has a list of client addresses, which the VPS replaces by its own")
 def clients_are_not_filtered(api: Api, record: Recorder) -> None:
-    found = record("the Ingresses of the cluster", routes.every(api))
-    filtered = [route for route in existing("Ingress or route", found) if route.filtered]
+    all_routes = record("the Ingresses of the cluster", routes.every(api))
+    filtered = [route for route in existing("Ingress or route", all_routes) if route.filtered]
     with blaming(CLIENT_ADDRESS_FILTERED, subjects.first("Ingress", filtered)):
-        assert ([str(route) for route in filtered] == []), (f"routes filter by client IP address: {format_value(filtered)}")
+        assert [str(route) for route in filtered] == [], (
+            f"routes filter by client IP address: {format_value(filtered)}"
+        )

@@ -45,17 +45,19 @@ class Announced:
 
 @then("MetalLB has exactly the planned pools and ranges")
 def pools_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
-    found = _of_ipv4(
+    pools = _keep_ipv4_ranges(
         record("MetalLB's pools", {pool.name: pool.ranges for pool in kubernetes.address_pools(api)})
     )
     planned = {
         pool.name: AddressPool(pool.name, tuple(map(str, pool.addresses))).ranges for pool in inventory.pools
     }
-    with blaming(POOL_DIFFERS, subjects.first_differing("IPAddressPool", found, planned)):
-        assert (found == planned), (describe_mismatch("the first and last addresses of MetalLB's pools differ from the inventory", found, planned))
+    with blaming(POOL_DIFFERS, subjects.first_differing("IPAddressPool", pools, planned)):
+        assert pools == planned, describe_mismatch(
+            "the first and last addresses of MetalLB's pools differ from the inventory", pools, planned
+        )
 
 
-def _of_ipv4(pools: Mapping[str, Ranges]) -> Mapping[str, Ranges]:
+def _keep_ipv4_ranges(pools: Mapping[str, Ranges]) -> Mapping[str, Ranges]:
     """Drop IPv6 ranges and IPv6-only pools, which the inventory does not list."""
     ipv4 = {
         name: frozenset(ends for ends in ranges if isinstance(ends[0], IPv4Address))
@@ -66,10 +68,14 @@ def _of_ipv4(pools: Mapping[str, Ranges]) -> Mapping[str, Ranges]:
 
 @then(parsers.re(rf"(?P<pool>\S+) assigns addresses (?P<how>{'|'.join(AUTO_ASSIGN)})"))
 def pool_assigns(api: Api, record: Recorder, pool: str, how: str) -> None:
-    pools = record("MetalLB's pools", {found.name: found for found in kubernetes.address_pools(api)})
+    pools = record(
+        "MetalLB's pools", {address_pool.name: address_pool for address_pool in kubernetes.address_pools(api)}
+    )
     with blaming(POOL_DIFFERS, Ref("IPAddressPool", "", pool)):
-        assert (pool in pools), (f"MetalLB has no pool {pool}; its pools are {format_value(list(pools))}")
-        assert (pools[pool].auto_assign is AUTO_ASSIGN[how]), (f"pool {pool} has autoAssign: {str(pools[pool].auto_assign).lower()}; it should assign addresses {how}")
+        assert pool in pools, f"MetalLB has no pool {pool}; its pools are {format_value(list(pools))}"
+        assert pools[pool].auto_assign is AUTO_ASSIGN[how], (
+            f"pool {pool} has autoAssign: {str(pools[pool].auto_assign).lower()}; it should assign addresses {how}"
+        )
 
 
 @when("a LoadBalancer Service is created", target_fixture="greeters")
@@ -100,8 +106,10 @@ def answers_inside_and_outside(
 ) -> None:
     for vantage in (workstation, vps):
         with blaming(SERVICE_NOT_ANSWERING, subjects.host(address)):
-            failure = (load_balancers.balances(vantage, address, greeters).failure)
-            assert (failure is None), (f"requests from {vantage.name} to {address} failed: {format_value(failure)}")
+            failure = load_balancers.balances(vantage, address, greeters).failure
+            assert failure is None, (
+                f"requests from {vantage.name} to {address} failed: {format_value(failure)}"
+            )
 
 
 @then("only Services that requested the ingress pool have its addresses")
@@ -109,11 +117,13 @@ def addresses_were_requested(eventually: Wait, load_balancers: LoadBalancers) ->
     with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
         eventually(
             lambda: load_balancers.holders(INGRESS),
-            lambda found: bool(found) and all(holder.requested for holder in found.values()),
+            lambda holders: bool(holders) and all(holder.requested for holder in holders.values()),
             expected=f"the addresses of {INGRESS} are assigned to Services that requested them",
             timeouts="address_assigned",
         )
-        assert (load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(FIRST))), (f"a Service that requested no pool has an address outside {AUTO_ASSIGNED}")
+        assert load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(FIRST)), (
+            f"a Service that requested no pool has an address outside {AUTO_ASSIGNED}"
+        )
 
 
 @when("the auto-assigned pool is exhausted", target_fixture="taken")
@@ -135,7 +145,9 @@ def next_has_none(
             expected=f"the Service {NEXT} has an event {reason}",
             timeouts="address_assigned",
         )
-        assert ((addresses := load_balancers.addresses(NEXT)) == ()), (f"a new Service was assigned {format_value(addresses)} although the pool is exhausted")
+        assert (addresses := load_balancers.addresses(NEXT)) == (), (
+            f"a new Service was assigned {format_value(addresses)} although the pool is exhausted"
+        )
 
 
 @when("another Service is deleted")
@@ -146,7 +158,9 @@ def delete_one(scratch: Scratch, taken: tuple[str, ...]) -> None:
 @then("the next Service gets an address")
 def next_has_an_address(load_balancers: LoadBalancers) -> None:
     with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
-        assert (load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(NEXT))), (f"the new Service has an address outside {AUTO_ASSIGNED}")
+        assert load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(NEXT)), (
+            f"the new Service has an address outside {AUTO_ASSIGNED}"
+        )
 
 
 @given("a LoadBalancer Service answers the operator's workstation", target_fixture="announced")
@@ -167,8 +181,8 @@ def announcer_off(power: Power, announced: Announced) -> None:
 def answers_again(
     load_balancers: LoadBalancers, workstation: Vantage, announced: Announced, timeouts: Table
 ) -> None:
-    bound = Timeouts(within=timeouts["balancer_recovers"].within, every=0.25)
-    answer = load_balancers.answered(workstation, announced.address, announced.greeters, bound)
+    recovery_timeouts = Timeouts(within=timeouts["balancer_recovers"].within, every=0.25)
+    answer = load_balancers.answered(workstation, announced.address, announced.greeters, recovery_timeouts)
     with blaming(POWER_NOT_SWITCHED, Ref("Node", "", announced.announcer.name)):
         assert getattr(answer, "node", None) != announced.announcer.name, "a pod of the failed node answers"
 
@@ -177,5 +191,7 @@ def answers_again(
 def another_announces(load_balancers: LoadBalancers, announced: Announced) -> None:
     load_balancers.announcer(FIRST, other_than=[announced.announcer])
     with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
-        address = (load_balancers.address(FIRST))
-        assert (address == announced.address), (f"the Service's address changed from {announced.address} to {address}")
+        address = load_balancers.address(FIRST)
+        assert address == announced.address, (
+            f"the Service's address changed from {announced.address} to {address}"
+        )

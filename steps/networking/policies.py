@@ -43,14 +43,14 @@ class Guarded:
     def unexpected(self, answered: Collection[str]) -> Iterator[Finding]:
         """Call the server from every pod, and yield a finding for each call that is wrongly allowed or blocked."""
         node, pod = Ref("Node", "", self.server.node), f"{self.server.namespace}/{self.server.name}"
-        for name, found in at_once(self._call, self.callers).items():
-            if found.pods and name not in answered:
+        for name, outcome in at_once(self._call, self.callers).items():
+            if outcome.pods and name not in answered:
                 yield Finding.of(
                     POLICY_NOT_ENFORCED, node, f"{pod} answers the {name}, whom its NetworkPolicy denies"
                 )
-            elif not found.pods and name in answered:
+            elif not outcome.pods and name in answered:
                 yield Finding.of(
-                    ALLOWED_CLIENT_BLOCKED, node, f"{pod} does not answer the {name}: {found.failure}"
+                    ALLOWED_CLIENT_BLOCKED, node, f"{pod} does not answer the {name}: {outcome.failure}"
                 )
 
     def _call(self, name: str) -> Balanced:
@@ -59,7 +59,7 @@ class Guarded:
         return balanced(self.callers[name].run(["sh", "-c", REPEATED, "call", url, "1"], timeout=60.0))
 
 
-def _started(start_greeters: StartGreeters, inventory: Planned, in_pod: InPod) -> Guarded:
+def _start_pods(start_greeters: StartGreeters, inventory: Planned, in_pod: InPod) -> Guarded:
     first, last = inventory.pod_nodes[0].name, inventory.pod_nodes[-1].name
     server = start_greeters([last], SERVER).pods[last]
     # Both on one node, so that only their labels tell them apart.
@@ -71,7 +71,7 @@ def _started(start_greeters: StartGreeters, inventory: Planned, in_pod: InPod) -
 def server_answers_everybody(
     start_greeters: StartGreeters, inventory: Planned, in_pod: InPod, eventually: Wait
 ) -> Guarded:
-    guarded = _started(start_greeters, inventory, in_pod)
+    guarded = _start_pods(start_greeters, inventory, in_pod)
     eventually(
         lambda: tuple(guarded.unexpected(guarded.callers)),
         nothing_found,
@@ -98,11 +98,11 @@ def policy_is_deleted(scratch: Scratch) -> None:
 
 @then(parsers.re(f"the server answers (?P<whom>{'|'.join(ANSWERED)})"))
 def server_answers(eventually: Wait, inventory: Planned, guarded: Guarded, whom: str) -> None:
-    usual = inventory.timeouts["service_answers"]
+    base_timeouts = inventory.timeouts["service_answers"]
     with blaming(POLICY_UNSTEADY, Ref("Node", "", guarded.server.node)):
         eventually(
             lambda: tuple(guarded.unexpected(ANSWERED[whom])),
             nothing_found,
             expected=f"the server answers {whom}",
-            timeouts=replace(usual, within=usual.within + HELD, hold=HELD),
+            timeouts=replace(base_timeouts, within=base_timeouts.within + HELD, hold=HELD),
         )

@@ -95,11 +95,11 @@ class Neighbours:
     before: Mapping[tuple[str, str], tuple[str, ...]]
 
 
-def _primary(inventory: Planned) -> str:
+def _get_primary_address(inventory: Planned) -> str:
     return str(inventory.vips.dns)
 
 
-def _vps(inventory: Planned) -> str:
+def _get_vps_address(inventory: Planned) -> str:
     return inventory.address_of("vps")
 
 
@@ -114,8 +114,8 @@ def primary_resolves(
 ) -> None:
     with blaming(RECORD_NOT_WRITTEN, subjects.host(publication.website.host)):
         eventually(
-            lambda: resolve(workstation, _primary(inventory), publication.website.host),
-            lambda answer: resolves_to(answer, _vps(inventory)),
+            lambda: resolve(workstation, _get_primary_address(inventory), publication.website.host),
+            lambda answer: resolves_to(answer, _get_vps_address(inventory)),
             expected=f"the primary resolves {publication.website.host} to the VPS",
             timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
             vantage=workstation.name,
@@ -131,10 +131,10 @@ def vps_resolves(
     publication: Publication,
     within_refresh: Timeouts,
 ) -> None:
-    with blaming(ZONE_NOT_TRANSFERRED, subjects.host(_vps(inventory))):
+    with blaming(ZONE_NOT_TRANSFERRED, subjects.host(_get_vps_address(inventory))):
         eventually(
-            lambda: resolve(internet, _vps(inventory), publication.website.host),
-            lambda answer: resolves_to(answer, _vps(inventory)),
+            lambda: resolve(internet, _get_vps_address(inventory), publication.website.host),
+            lambda answer: resolves_to(answer, _get_vps_address(inventory)),
             expected=f"the VPS resolves {publication.website.host} to itself",
             timeouts=within_refresh,
             vantage=internet.name,
@@ -152,9 +152,9 @@ def certificate_is_issued(eventually: Wait, api: Api, publication: Publication) 
                 *cert_manager.certificate_resources(api, namespace),
                 *cert_manager.issuance_steps(api, namespace),
             ),
-            lambda found: any(
+            lambda resources: any(
                 isinstance(resource, cert_manager.CertificateResource) and resource.ready
-                for resource in found
+                for resource in resources
             ),
             expected=f"the certificate of {publication.website.host} is issued",
             timeouts="certificate_issued",
@@ -179,7 +179,10 @@ def website_is_public(eventually: Wait, internet: Vantage, publication: Publicat
 def hops_are_reported(publication: Publication, record: Recorder, internet: Vantage) -> None:
     record("the hops of a new website", publication, internet)
     with blaming(UNEXPECTED_ANSWER, subjects.host(publication.website.host)):
-        assert (tuple(publication.passed) == HOPS), (f"the completed publication stages are {format_value(tuple(publication.passed))}; expected {format_value(HOPS)}")
+        assert tuple(publication.passed) == HOPS, (
+            f"the completed publication stages are {format_value(tuple(publication.passed))}; expected "
+            f"{format_value(HOPS)}"
+        )
 
 
 @given("the VPS resolves the hosts of two new Ingresses", target_fixture="neighbours")
@@ -194,7 +197,7 @@ def two_ingresses(
     timeouts: Table,
 ) -> Neighbours:
     first, second = make_website("first"), make_website("second")
-    _await_both(
+    _wait_for_records(
         eventually,
         internet,
         inventory,
@@ -203,37 +206,39 @@ def two_ingresses(
     )
     return Neighbours(
         first,
-        _records(workstation, internet, inventory, (second.host, *websites.hosts)),
+        _query_records(workstation, internet, inventory, (second.host, *websites.hosts)),
     )
 
 
-def _await_both(
+def _wait_for_records(
     eventually: Wait, internet: Vantage, inventory: Planned, sites: tuple[Website, ...], within: float
 ) -> None:
-    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(_vps(inventory))):
+    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(_get_vps_address(inventory))):
         eventually(
-            lambda: {site.host: resolve(internet, _vps(inventory), site.host) for site in sites},
-            lambda found: all(resolves_to(answer, _vps(inventory)) for answer in found.values()),
+            lambda: {site.host: resolve(internet, _get_vps_address(inventory), site.host) for site in sites},
+            lambda responses: all(
+                resolves_to(answer, _get_vps_address(inventory)) for answer in responses.values()
+            ),
             expected="the VPS resolves the hosts of both Ingresses",
             timeouts=Timeouts(within),
             vantage=internet.name,
         )
 
 
-def _records(
+def _query_records(
     workstation: Vantage, internet: Vantage, inventory: Planned, hosts: tuple[str, ...]
 ) -> Mapping[tuple[str, str], tuple[str, ...]]:
     """Return the A and TXT records of these hosts at the primary and at the VPS."""
-    servers = ((workstation, _primary(inventory)), (internet, _vps(inventory)))
+    servers = ((workstation, _get_primary_address(inventory)), (internet, _get_vps_address(inventory)))
     return {
-        (server, f"{host} {kind}"): _answered(vantage, server, host, kind).data(kind)
+        (server, f"{host} {kind}"): _require_response(vantage, server, host, kind).data(kind)
         for vantage, server in servers
         for host in hosts
         for kind in ("A", "TXT")
     }
 
 
-def _answered(vantage: Vantage, server: str, host: str, kind: str) -> Answer:
+def _require_response(vantage: Vantage, server: str, host: str, kind: str) -> Answer:
     """Query a server and require a response, because two equal failures would count as unchanged records."""
     answer = dns.query(vantage, server, host, kind, recurse=False)
     with blaming(ZONE_NOT_SERVED, subjects.host(server)):
@@ -241,7 +246,7 @@ def _answered(vantage: Vantage, server: str, host: str, kind: str) -> Answer:
     return answer
 
 
-def _data(answer: Answer | NetworkFailure, kind: str) -> tuple[str, ...]:
+def _extract_data(answer: Answer | NetworkFailure, kind: str) -> tuple[str, ...]:
     return answer.data(kind) if isinstance(answer, Answer) else (str(answer),)
 
 
@@ -256,15 +261,15 @@ def host_is_gone_at_primary(
 ) -> None:
     with blaming(RECORD_LEFT_BEHIND, subjects.host(neighbours.first.host)):
         eventually(
-            lambda: resolve(workstation, _primary(inventory), neighbours.first.host),
-            _gone,
+            lambda: resolve(workstation, _get_primary_address(inventory), neighbours.first.host),
+            _is_nxdomain,
             expected=f"the primary answers {GONE} for {neighbours.first.host}",
             timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
             vantage=workstation.name,
         )
 
 
-def _gone(answer: Answer | NetworkFailure) -> bool:
+def _is_nxdomain(answer: Answer | NetworkFailure) -> bool:
     return isinstance(answer, Answer) and answer.rcode == GONE
 
 
@@ -272,10 +277,10 @@ def _gone(answer: Answer | NetworkFailure) -> bool:
 def host_is_gone_at_vps(
     eventually: Wait, internet: Vantage, inventory: Planned, neighbours: Neighbours, within_refresh: Timeouts
 ) -> None:
-    with blaming(ZONE_NOT_TRANSFERRED, subjects.host(_vps(inventory))):
+    with blaming(ZONE_NOT_TRANSFERRED, subjects.host(_get_vps_address(inventory))):
         eventually(
-            lambda: resolve(internet, _vps(inventory), neighbours.first.host),
-            _gone,
+            lambda: resolve(internet, _get_vps_address(inventory), neighbours.first.host),
+            _is_nxdomain,
             expected=f"the VPS answers {GONE} for {neighbours.first.host}",
             timeouts=within_refresh,
             vantage=internet.name,
@@ -287,49 +292,57 @@ def other_records_are_unchanged(
     workstation: Vantage, internet: Vantage, inventory: Planned, neighbours: Neighbours, record: Recorder
 ) -> None:
     hosts = tuple(dict.fromkeys(line.partition(" ")[0] for _server, line in neighbours.before))
-    now = record("the records of all other hosts", _records(workstation, internet, inventory, hosts))
+    records = record(
+        "the records of all other hosts", _query_records(workstation, internet, inventory, hosts)
+    )
     with blaming(
         OTHER_RECORD_CHANGED,
         subjects.first_named(
-            "Host", (key[1].partition(" ")[0] for key in now if now[key] != neighbours.before.get(key))
+            "Host",
+            (key[1].partition(" ")[0] for key in records if records[key] != neighbours.before.get(key)),
         ),
     ):
-        assert (now == neighbours.before), (describe_mismatch("the DNS records of other hosts changed", now, neighbours.before))
+        assert records == neighbours.before, describe_mismatch(
+            "the DNS records of other hosts changed", records, neighbours.before
+        )
 
 
 @then("each website serves its own page to the public internet, with a trusted certificate")
 def websites_are_public(
     internet: Vantage, websites: Websites, own_answers: OwnAnswers, acme: Acme, record: Recorder
 ) -> None:
-    found = {
+    responses = {
         host: request_https(internet, host, acme.chosen.roots, path=websites.path(host))
         for host in websites.hosts
     }
-    wrong = dict(_not_served(record("the websites", found, internet), own_answers, internet, acme))
-    with blaming(UNEXPECTED_ANSWER, subjects.first_named("Host", wrong)):
-        assert (wrong == {}), (f"websites do not serve their own page: {format_value(wrong)}")
+    failures = dict(_find_unserved(record("the websites", responses, internet), own_answers, internet, acme))
+    with blaming(UNEXPECTED_ANSWER, subjects.first_named("Host", failures)):
+        assert failures == {}, f"websites do not serve their own page: {format_value(failures)}"
 
 
-def _not_served(
-    found: Mapping[str, Response | NetworkFailure], own: OwnAnswers, internet: Vantage, acme: Acme
+def _find_unserved(
+    responses: Mapping[str, Response | NetworkFailure], own_answers: OwnAnswers, internet: Vantage, acme: Acme
 ) -> Iterable[tuple[str, str]]:
-    for host, answer in found.items():
-        if not own.own(host, answer):
+    for host, answer in responses.items():
+        if not own_answers.own(host, answer):
             yield host, str(answer)
         elif isinstance(answer, Response) and answer.status in REDIRECTS:
-            end = pages.follow(internet, f"https://{host}{own.paths[host]}", acme.chosen.roots)
-            if not isinstance(end, pages.Page) or end.dead_end:
-                yield host, str(end)
+            final_page = pages.follow(internet, f"https://{host}{own_answers.paths[host]}", acme.chosen.roots)
+            if not isinstance(final_page, pages.Page) or final_page.dead_end:
+                yield host, str(final_page)
 
 
 @then("a public resolver resolves each host to the VPS only")
 def hosts_resolve_to_vps(internet: Vantage, inventory: Planned, websites: Websites, record: Recorder) -> None:
     resolved = {
-        host: _data(dns.query(internet, inventory.resolver, host, "A"), "A") for host in websites.hosts
+        host: _extract_data(dns.query(internet, inventory.resolver, host, "A"), "A")
+        for host in websites.hosts
     }
-    planned = {host: (_vps(inventory),) for host in websites.hosts}
+    planned = {host: (_get_vps_address(inventory),) for host in websites.hosts}
     with blaming(UNEXPECTED_DNS_ANSWER, subjects.first_differing("Host", resolved, planned)):
-        assert ((addresses := record("the addresses of the hosts", resolved, internet)) == planned), (describe_mismatch("the public resolver returns the wrong addresses", addresses, planned))
+        assert (addresses := record("the addresses of the hosts", resolved, internet)) == planned, (
+            describe_mismatch("the public resolver returns the wrong addresses", addresses, planned)
+        )
 
 
 @then("every host with a planned upload size accepts such a request from the public internet")
@@ -344,7 +357,9 @@ def uploads_are_accepted(internet: Vantage, inventory: Planned, acme: Acme, reco
         if not isinstance(answer, Announced) or not answer.accepted
     }
     with blaming(UPLOAD_NOT_ACCEPTED, subjects.first_named("Host", refused)):
-        assert (refused == {}), (f"uploads of the size in the inventory were not accepted: {format_value(refused)}")
+        assert refused == {}, (
+            f"uploads of the size in the inventory were not accepted: {format_value(refused)}"
+        )
 
 
 @then("of all Ingress hosts and all names of the zone, only the planned ones answer the public internet")
@@ -357,62 +372,73 @@ def only_planned_hosts_are_public(
     zone_records: ZoneRecords,
     eventually: Wait,
 ) -> None:
-    vps = Pinned(internet, _vps(inventory))
+    vps = Pinned(internet, _get_vps_address(inventory))
     with blaming_last(
-        UNPLANNED_HOST_PUBLIC, lambda answers: subjects.first_named("Host", _served(answers, own_answers))
+        UNPLANNED_HOST_PUBLIC,
+        lambda answers: subjects.first_named("Host", _list_served_hosts(answers, own_answers)),
     ):
         eventually(
-            lambda: _by_sni(
-                vps, websites, _unplanned(websites, zone_records(), ingresses.ingresses(api, selector=OURS))
+            lambda: _request_by_sni(
+                vps,
+                websites,
+                _list_unplanned_hosts(websites, zone_records(), ingresses.ingresses(api, selector=OURS)),
             ),
-            lambda answers: not _served(answers, own_answers),
+            lambda answers: not _list_served_hosts(answers, own_answers),
             expected="no unplanned host answers the public internet",
             timeouts=WITHDRAWN,
             vantage=internet.name,
         )
 
 
-def _served(answers: Mapping[str, Response | NetworkFailure], own: OwnAnswers) -> list[str]:
+def _list_served_hosts(
+    answers: Mapping[str, Response | NetworkFailure], own_answers: OwnAnswers
+) -> list[str]:
     """Return the hosts whose response differs from the response for an unknown host."""
     return [
         host
         for host, answer in answers.items()
-        if isinstance(answer, Response) and not alike(answer, own.unknown)
+        if isinstance(answer, Response) and not alike(answer, own_answers.unknown)
     ]
 
 
-def _by_sni(vps: Pinned, websites: Websites, hosts: Iterable[str]) -> Mapping[str, Response | NetworkFailure]:
+def _request_by_sni(
+    vps: Pinned, websites: Websites, hosts: Iterable[str]
+) -> Mapping[str, Response | NetworkFailure]:
     """Request hosts from the VPS, which forwards a host without a DNS record as well."""
     return at_once(
         lambda host: anonymous.get(vps, f"https://{host}{websites.path(host)}", timeout=5.0), hosts
     )
 
 
-def _unplanned(websites: Websites, records: Iterable[Record], ours: Iterable[Ingress]) -> list[str]:
+def _list_unplanned_hosts(
+    websites: Websites, records: Iterable[Record], test_ingresses: Iterable[Ingress]
+) -> list[str]:
     """Return the hosts with an Ingress or an A record, without the planned ones and those of scenarios."""
-    named = {askable(dns_record.name.rstrip(".")) for dns_record in records if dns_record.rdtype == "A"} | {
+    hosts = {askable(dns_record.name.rstrip(".")) for dns_record in records if dns_record.rdtype == "A"} | {
         *websites.hosts
     }
-    return sorted(named - websites.planned - {askable(host) for ingress in ours for host in ingress.hosts})
+    return sorted(
+        hosts - websites.planned - {askable(host) for ingress in test_ingresses for host in ingress.hosts}
+    )
 
 
 @when("an anonymous client requests those that need a login, through the VPS", target_fixture="visits")
 def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites, record: Recorder) -> Visits:
-    found = visits_of(Pinned(internet, _vps(inventory)), inventory.logins, websites.ingresses)
+    visits = visits_of(Pinned(internet, _get_vps_address(inventory)), inventory.logins, websites.ingresses)
     # Record text, not typed facts: the expected responses would otherwise hide the root cause.
-    record("the answers to anonymous requests", answers_of(found), internet)
-    return found
+    record("the answers to anonymous requests", answers_of(visits), internet)
+    return visits
 
 
 @then("each of them answers")
 def websites_answer(visits: Visits) -> None:
-    silent = [host for host, found in visits.items() if not any(map(is_answer, found.values()))]
-    with blaming(UNEXPECTED_ANSWER, subjects.first_named("Host", silent)):
-        assert (silent == []), (f"websites did not respond: {format_value(silent)}")
+    unresponsive = [host for host, responses in visits.items() if not any(map(is_answer, responses.values()))]
+    with blaming(UNEXPECTED_ANSWER, subjects.first_named("Host", unresponsive)):
+        assert unresponsive == [], f"websites did not respond: {format_value(unresponsive)}"
 
 
 @then("it serves only its public paths without a login")
 def login_is_required(inventory: Planned, visits: Visits, record: Recorder) -> None:
-    found = record("the paths that lack a login", unprotected(inventory.logins, visits))
-    with blaming(PLANNED_LOGIN_MISSING, subjects.first_named("Host", (visit.host for visit in found))):
-        assert (found == []), (f"paths are served without a login: {format_value(found)}")
+    open_paths = record("the paths that lack a login", unprotected(inventory.logins, visits))
+    with blaming(PLANNED_LOGIN_MISSING, subjects.first_named("Host", (visit.host for visit in open_paths))):
+        assert open_paths == [], f"paths are served without a login: {format_value(open_paths)}"

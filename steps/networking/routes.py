@@ -37,27 +37,33 @@ _VPS = Ref("VPS", "", "")
 @then("the VPS's routes to all MetalLB pools use the tailnet")
 def pool_routes_use_tailnet(api: Api, vps: Vantage, inventory: Planned, record: Recorder) -> None:
     pools = record("MetalLB's pools", kubernetes.address_pools(api))
-    sources = _sources(
+    sources = _read_source_addresses(
         vps, sorted({str(end) for pool in pools for ends in pool.ranges for end in ends}), record
     )
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
-        assert ({*sources.values()} == {inventory.address_of("vps", "tailnet_address")}), (f"the VPS's routes do not all use its tailnet address; source address by destination: {format_value(sources)}")
+        assert {*sources.values()} == {inventory.address_of("vps", "tailnet_address")}, (
+            "the VPS's routes do not all use its tailnet address; source address by destination: "
+            f"{format_value(sources)}"
+        )
 
 
-def _sources(vps: Vantage, addresses: Sequence[str], record: Recorder) -> Mapping[str, str]:
+def _read_source_addresses(vps: Vantage, addresses: Sequence[str], record: Recorder) -> Mapping[str, str]:
     """Return the source address of the VPS' packets to each address, or why it has no route."""
-    found = record("the routes", {address: routes.path_to(vps, address) for address in addresses}, vps)
-    return {to: route.source if isinstance(route, NetworkPath) else str(route) for to, route in found.items()}
+    paths = record("the routes", {address: routes.path_to(vps, address) for address in addresses}, vps)
+    return {
+        destination: route.source if isinstance(route, NetworkPath) else str(route)
+        for destination, route in paths.items()
+    }
 
 
 @then("the VPS's routes to all VIPs use the tailnet")
 def vip_routes_use_tailnet(vps: Vantage, inventory: Planned, record: Recorder) -> None:
     vips = [str(vip) for vip in (inventory.vips.api, inventory.vips.ingress, inventory.vips.dns)]
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
-        sources = (_sources(vps, vips, record))
-        assert (sources == (expected := dict.fromkeys(
-            vips, inventory.address_of("vps", "tailnet_address")
-        ))), (describe_mismatch("the source addresses of the VPS's routes, by VIP", sources, expected))
+        sources = _read_source_addresses(vps, vips, record)
+        assert sources == (expected := dict.fromkeys(vips, inventory.address_of("vps", "tailnet_address"))), (
+            describe_mismatch("the source addresses of the VPS's routes, by VIP", sources, expected)
+        )
 
 
 @then("its route to the public internet does not")
@@ -65,7 +71,10 @@ def internet_route_is_direct(vps: Vantage, address_of: AddressOf, record: Record
     route = record("the route to the public internet", routes.path_to(vps, address_of("internet")), vps)
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
         assert isinstance(route, NetworkPath), str(route)
-        assert (route.source == (expected := address_of("vps"))), (f"the VPS's route to the internet has source address {format_value(route.source)}; expected {format_value(expected)}")
+        assert route.source == (expected := address_of("vps")), (
+            f"the VPS's route to the internet has source address {format_value(route.source)}; expected "
+            f"{format_value(expected)}"
+        )
 
 
 @then("the API VIP accepts its connection")
@@ -89,7 +98,9 @@ def internet_does_not_reach_vip(internet: Vantage, inventory: Planned, record: R
         "a connection to the API VIP", tcp.connect(internet, str(inventory.vips.api), API_PORT), internet
     )
     with blaming(API_VIP_PUBLIC, subjects.host(inventory.vips.api)):
-        assert (isinstance(outcome, TimedOut | Unreachable)), (f"a connection from the internet reached the API VIP: {outcome}")
+        assert isinstance(outcome, TimedOut | Unreachable), (
+            f"a connection from the internet reached the API VIP: {outcome}"
+        )
 
 
 @then(parsers.parse("the VPS's route to the API VIP has MTU {size:d}"))

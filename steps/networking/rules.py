@@ -4,19 +4,23 @@ from clusterspec.findings.rule import Rule
 
 POD_NOT_REACHED = Rule(
     "PodNotReached",
-    summary="A ready test pod does not respond to another pod, a node or the API server, or its response is incomplete.",
+    summary="A ready test pod does not respond to another pod, a node or the API server, or its response is "
+    "incomplete.",
     remediation="Read the log of the CNI's agent on the nodes of both ends, and check the firewall and the MTU "
     "between them.",
 )
 SERVICE_NOT_REACHED = Rule(
     "ServiceNotReached",
     summary="Calls to a Service fail on some node, or do not reach all its ready pods.",
-    remediation="Compare the Service's EndpointSlices with its pods. On the calling node, read the log of kube-proxy or of the CNI plugin that replaces it. If only requests by DNS name fail, read the CoreDNS log.",
+    remediation="Compare the Service's EndpointSlices with its pods. On the calling node, read the log of "
+    "kube-proxy or of the CNI plugin that replaces it. If only requests by DNS name fail, read the "
+    "CoreDNS log.",
 )
 POLICY_NOT_ENFORCED = Rule(
     "PolicyNotEnforced",
     summary="A pod answers a client that its NetworkPolicy denies.",
-    remediation="Enable NetworkPolicy enforcement in the CNI plugin on this node, and look for a cluster-wide policy that allows all traffic.",
+    remediation="Enable NetworkPolicy enforcement in the CNI plugin on this node, and look for a cluster-wide "
+    "policy that allows all traffic.",
 )
 ALLOWED_CLIENT_BLOCKED = Rule(
     "AllowedClientBlocked",
@@ -53,7 +57,8 @@ INGRESS_VIP_NOT_REACHED = Rule(
 )
 UNKNOWN_HOST_SERVED = Rule(
     "UnknownHostServed",
-    summary="For an unknown host, the ingress controller does not return 404, or presents a real website's certificate.",
+    summary="For an unknown host, the ingress controller does not return 404, or presents a real website's "
+    "certificate.",
     remediation="Look for an Ingress without a host or with a wildcard, and at the controller's default backend "
     "and default certificate.",
 )
@@ -114,7 +119,8 @@ VIP_NOT_REACHED = Rule(
 VPS_NOT_REACHED = Rule(
     "VpsNotReached",
     summary="The VPS does not answer the public internet.",
-    remediation="Check that the VPS is running and its proxy is listening. Then check its firewall and the hosting provider's.",
+    remediation="Check that the VPS is running and its proxy is listening. Then check its firewall and the hosting "
+    "provider's.",
 )
 API_VIP_PUBLIC = Rule(
     "ApiVipPublic",

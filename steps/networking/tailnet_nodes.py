@@ -16,6 +16,6 @@ scenarios("networking/tailnet_nodes.feature")
 
 @then("no node's route to a VIP uses Tailscale's interface")
 def vips_are_near(at_node: At, inventory: Planned, vip_ports: tuple[Place, ...], record: Recorder) -> None:
-    found = {node.name: routes.hops(at_node(node.name), dict(vip_ports)) for node in inventory.nodes}
-    record("the routes of the nodes to the VIPs", found)
-    no_findings(finding for name, hops in found.items() for finding in rules.of_own_routes(name, hops))
+    node_routes = {node.name: routes.hops(at_node(node.name), dict(vip_ports)) for node in inventory.nodes}
+    record("the routes of the nodes to the VIPs", node_routes)
+    no_findings(finding for name, hops in node_routes.items() for finding in rules.of_own_routes(name, hops))

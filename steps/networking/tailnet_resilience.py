@@ -39,10 +39,10 @@ class Loss:
 def serving_router(tailnet: Survey, inventory: Planned, record: Recorder) -> Node:
     """The subnet router that currently carries the VPS's traffic."""
     peer = record("the serving router", tailnet.vps.status().router(tailnet.plan.route), tailnet.vps.vantage)
-    found = [node for node in inventory.controlplanes if peer and node.name == peer.name]
+    routers = [node for node in inventory.controlplanes if peer and node.name == peer.name]
     with blaming(VIP_NOT_REACHED, Ref("TailnetRoute", "", str(tailnet.plan.route))):
-        assert found, f"the route is served by {peer or 'no node'}; expected a control-plane node"
-    return found[0]
+        assert routers, f"the route is served by {peer or 'no node'}; expected a control-plane node"
+    return routers[0]
 
 
 @given("every machine is in the tailnet, and the VPS reaches all VIPs")

@@ -72,14 +72,14 @@ class Handshakes:
         return f"SNI {self.sni or 'omitted'}: the VPS presents {self.vps}; the ingress VIP presents {self.ingress}"
 
 
-def _vps(inventory: Planned) -> str:
+def _get_vps_address(inventory: Planned) -> str:
     return inventory.address_of("vps")
 
 
-def _chains(shown: Shown) -> Chains:
+def _extract_chains(handshakes: Shown) -> Chains:
     return {
         host: handshake.fingerprints if isinstance(handshake, Handshake) else str(handshake)
-        for host, handshake in shown.items()
+        for host, handshake in handshakes.items()
     }
 
 
@@ -95,20 +95,22 @@ def chains_are_the_same(
     inside, outside = (
         record(
             f"the chains at {name}",
-            _chains(shown_at(vantage, address, websites.hosts, acme.chosen.roots)),
+            _extract_chains(shown_at(vantage, address, websites.hosts, acme.chosen.roots)),
             vantage,
         )
         for name, vantage, address in (
             ("the ingress VIP", workstation, str(inventory.vips.ingress)),
-            ("the VPS", internet, _vps(inventory)),
+            ("the VPS", internet, _get_vps_address(inventory)),
         )
     )
     # Two equal failures must not count as identical chains.
-    wrong = {
+    mismatches = {
         host: chain for host, chain in outside.items() if isinstance(chain, str) or chain != inside[host]
     }
-    with blaming(VPS_CHAIN_DIFFERS, subjects.first_named("Host", wrong)):
-        assert (wrong == {}), (f"the VPS does not present the ingress VIP's certificate chain: {format_value(wrong)}")
+    with blaming(VPS_CHAIN_DIFFERS, subjects.first_named("Host", mismatches)):
+        assert mismatches == {}, (
+            f"the VPS does not present the ingress VIP's certificate chain: {format_value(mismatches)}"
+        )
 
 
 @when(parsers.parse("a public client connects to the VPS with {sni}"), target_fixture="handshakes")
@@ -117,13 +119,15 @@ def connect_to_vps(
 ) -> Handshakes:
     names = {"no SNI": None, "an unknown SNI": _UNKNOWN}
     name = names[sni] if sni in names else inventory.own_site  # noqa: SIM401 - own_site is read only then
-    return record(sni, _handshakes(internet, workstation, inventory, name), internet)
+    return record(sni, _collect_handshakes(internet, workstation, inventory, name), internet)
 
 
-def _handshakes(internet: Vantage, workstation: Vantage, inventory: Planned, sni: str | None) -> Handshakes:
+def _collect_handshakes(
+    internet: Vantage, workstation: Vantage, inventory: Planned, sni: str | None
+) -> Handshakes:
     return Handshakes(
         sni,
-        tls.handshake(internet, _vps(inventory), PORT, sni),
+        tls.handshake(internet, _get_vps_address(inventory), PORT, sni),
         tls.handshake(workstation, str(inventory.vips.ingress), PORT, sni),
     )
 
@@ -141,44 +145,53 @@ def not_forwarded(handshakes: Handshakes) -> None:
 def own_sites_are_served(
     internet: Vantage, workstation: Vantage, inventory: Planned, record: Recorder
 ) -> None:
-    places = {
-        "the VPS": (internet, _vps(inventory)),
+    endpoints = {
+        "the VPS": (internet, _get_vps_address(inventory)),
         "the ingress VIP": (workstation, str(inventory.vips.ingress)),
     }
-    shown = {
-        name: _own_sites_at(vantage, at, name, inventory, record) for name, (vantage, at) in places.items()
+    served_sites = {
+        name: _list_served_sites(vantage, at, name, inventory, record)
+        for name, (vantage, at) in endpoints.items()
     }
-    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_vps(inventory))):
-        assert (shown == (expected := {"the VPS": inventory.vps.own_sites, "the ingress VIP": ()})), (describe_mismatch("certificates presented for the VPS's own websites", shown, expected))
+    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_get_vps_address(inventory))):
+        assert served_sites == (expected := {"the VPS": inventory.vps.own_sites, "the ingress VIP": ()}), (
+            describe_mismatch("certificates presented for the VPS's own websites", served_sites, expected)
+        )
 
 
-def _own_sites_at(
+def _list_served_sites(
     vantage: Vantage, address: str, name: str, inventory: Planned, record: Recorder
 ) -> tuple[str, ...]:
     """Return the websites of the VPS for which an address presents a certificate."""
     sites = inventory.vps.own_sites
-    found = record(f"the websites of the VPS at {name}", shown_at(vantage, address, sites, None), vantage)
+    handshakes = record(
+        f"the websites of the VPS at {name}", shown_at(vantage, address, sites, None), vantage
+    )
     return tuple(
         host
-        for host, handshake in found.items()
+        for host, handshake in handshakes.items()
         if isinstance(handshake, Handshake) and handshake.covers(host)
     )
 
 
 @then("the certificates of the VPS' own websites are valid for the planned days")
 def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
-    shown = shown_at(internet, _vps(inventory), existing("own website", inventory.vps.own_sites), None)
-    ending = _ending(record("the VPS' own certificates", shown, internet), acme.days_left)
-    with blaming(VPS_CERTIFICATE_NOT_VALID, subjects.first_named("Host", ending)):
-        assert (ending == {}), (f"certificates on the VPS are missing or expire within {acme.days_left} days: {format_value(ending)}")
+    handshakes = shown_at(
+        internet, _get_vps_address(inventory), existing("own website", inventory.vps.own_sites), None
+    )
+    expiring = _find_expiring(record("the VPS' own certificates", handshakes, internet), acme.days_left)
+    with blaming(VPS_CERTIFICATE_NOT_VALID, subjects.first_named("Host", expiring)):
+        assert expiring == {}, (
+            f"certificates on the VPS are missing or expire within {acme.days_left} days: {format_value(expiring)}"
+        )
 
 
-def _ending(shown: Shown, days: int) -> dict[str, str]:
+def _find_expiring(handshakes: Shown, days: int) -> dict[str, str]:
     """Return the hosts without a certificate that is valid for so many days, each with what it presents."""
     until = datetime.now(UTC) + timedelta(days=days)
     return {
         host: str(handshake)
-        for host, handshake in shown.items()
+        for host, handshake in handshakes.items()
         if not isinstance(handshake, Handshake) or handshake.not_after < until
     }
 
@@ -190,18 +203,18 @@ def _ending(shown: Shown, days: int) -> dict[str, str]:
 def connection_is_idle(
     holds: Wait, internet: Vantage, inventory: Planned, acme: Acme, seconds: int
 ) -> Iterator[Session]:
-    with sessions.session(internet, inventory.host_of("test-app"), acme.chosen.roots) as opened:
+    with sessions.session(internet, inventory.host_of("test-app"), acme.chosen.roots) as connection:
         with blaming(UNEXPECTED_ANSWER, subjects.host(inventory.host_of("test-app"))):
-            assert isinstance(opened, Session), str(opened)
+            assert isinstance(connection, Session), str(connection)
         with blaming(IDLE_CONNECTION_LOST, subjects.host(inventory.host_of("test-app"))):
             holds(
-                opened.idle,
+                connection.idle,
                 lambda connection: not connection.closed,
                 expected=f"the connection stays open for {seconds} s",
                 timeouts=Timeouts(within=seconds + HANDSHAKE, every=1.0, hold=seconds),
                 vantage=internet.name,
             )
-        yield opened
+        yield connection
 
 
 @then("the test website answers on the same connection")
@@ -231,7 +244,9 @@ def website_at_the_ingress(
 def request_over_http(
     internet: Vantage, inventory: Planned, website: Website, record: Recorder
 ) -> Response | NetworkFailure:
-    return record("the VPS' answer", request_at(internet, _vps(inventory), website.host), internet)
+    return record(
+        "the VPS' answer", request_at(internet, _get_vps_address(inventory), website.host), internet
+    )
 
 
 @then("the VPS answers, and not as the ingress VIP does")
@@ -243,7 +258,7 @@ def vps_answers_itself(
     unknown_host: str,
     record: Recorder,
 ) -> None:
-    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_vps(inventory))):
+    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_get_vps_address(inventory))):
         assert isinstance(answer, Response), str(answer)
         # A proxy may replace the Host header: the ingress controller then answers as for an unknown host.
         cluster = record(
@@ -254,8 +269,12 @@ def vps_answers_itself(
             },
             workstation,
         )
-        assert ((hosts := [
-            host
-            for host, response in cluster.items()
-            if not isinstance(response, Response) or alike(answer, response)
-        ]) == []), (f"the ingress VIP gives no response, or the same response as the VPS, for {format_value(hosts)}")
+        assert (
+            hosts := [
+                host
+                for host, response in cluster.items()
+                if not isinstance(response, Response) or alike(answer, response)
+            ]
+        ) == [], (
+            f"the ingress VIP gives no response, or the same response as the VPS, for {format_value(hosts)}"
+        )

@@ -44,7 +44,7 @@ def websites_are_up(
     internet: Vantage, websites: Websites, own_answers: OwnAnswers, acme: Acme, eventually: Wait
 ) -> Monitor:
     monitor = Monitor(internet, websites.hosts, acme.chosen.roots, own_answers)
-    with blaming_last(UNEXPECTED_ANSWER, _first_down):
+    with blaming_last(UNEXPECTED_ANSWER, _get_first_down_host):
         eventually(
             monitor.check,
             all_up,
@@ -55,8 +55,8 @@ def websites_are_up(
     return monitor
 
 
-def _first_down(found: Mapping[str, object]) -> Ref:
-    return subjects.first_named("Host", (host for host, state in found.items() if state != UP))
+def _get_first_down_host(states: Mapping[str, object]) -> Ref:
+    return subjects.first_named("Host", (host for host, state in states.items() if state != UP))
 
 
 @when("an ingress pod is killed")
@@ -75,7 +75,7 @@ def websites_are_up_again(
         "node": timeouts["ingress_node_lost"],
         "route": timeouts["route_returns"],
     }
-    with blaming_last(WEBSITES_NOT_RECOVERED, _first_down):
+    with blaming_last(WEBSITES_NOT_RECOVERED, _get_first_down_host):
         eventually(
             monitor.check,
             all_up,
@@ -108,9 +108,13 @@ def announcer_off(
 
 @then("another node announces the ingress VIP")
 def another_announces(eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...]) -> None:
-    moved = announcer(api, inventory, eventually, ingress_service(api, inventory), other_than=switched)
+    new_announcer = announcer(
+        api, inventory, eventually, ingress_service(api, inventory), other_than=switched
+    )
     with blaming(ADDRESS_NOT_ANNOUNCED, subjects.host(inventory.vips.ingress)):
-        assert (moved not in switched), (f"{moved.name} still announces the ingress VIP after being powered off")
+        assert new_announcer not in switched, (
+            f"{new_announcer.name} still announces the ingress VIP after being powered off"
+        )
 
 
 @when("the node is powered on again")
@@ -128,11 +132,11 @@ def lose_route(breaking: Breaking, monitor: Monitor, inventory: Planned) -> None
 def websites_are_down(eventually: Wait, monitor: Monitor) -> None:
     with blaming_last(
         TAILNET_BYPASSED,
-        lambda found: subjects.first_named("Host", (host for host, state in found.items() if state == UP)),
+        lambda states: subjects.first_named("Host", (host for host, state in states.items() if state == UP)),
     ):
         eventually(
             monitor.check,
-            lambda found: UP not in found.values(),
+            lambda states: UP not in states.values(),
             expected="no website answers",
             timeouts="website_answers",
             vantage=monitor.internet.name,

@@ -79,30 +79,32 @@ def etcd_is_healthy(
 def api_is_ready(
     eventually: Wait, workstation: Vantage, target: Target, inventory: Planned, where: str
 ) -> None:
-    addresses = _api_addresses(inventory, where)
+    addresses = _list_api_addresses(inventory, where)
     # /readyz fails for a moment when a busy machine reaches etcd too late.
     with blaming_last(
         API_NOT_READY,
-        lambda found: first_named("Host", (address for address in found if not found[address].answering)),
+        lambda health_by_address: first_named(
+            "Host", (address for address in health_by_address if not health_by_address[address].answering)
+        ),
     ):
         eventually(
             lambda: {
                 address: kubernetes.api_health(workstation, target.kubeconfig, address)
                 for address in addresses
             },
-            lambda found: all(health.answering for health in found.values()),
+            lambda health_by_address: all(health.answering for health in health_by_address.values()),
             expected=f"the API is ready at {', '.join(addresses)}",
             timeouts="service_answers",
             vantage=workstation.name,
         )
 
 
-def _api_addresses(inventory: Planned, where: str) -> tuple[str, ...]:
-    known = {
+def _list_api_addresses(inventory: Planned, where: str) -> tuple[str, ...]:
+    readers = {
         "its VIP": lambda: (str(inventory.vips.api),),
         "every control-plane node": lambda: tuple(str(node.address) for node in inventory.controlplanes),
     }
-    return known[where]()
+    return readers[where]()
 
 
 @when(parsers.parse("an anonymous client requests {resource} from {endpoint}"), target_fixture="requested")
@@ -112,15 +114,15 @@ def anonymous_client_requests(
     # Certificates are not verified here: no secret is sent, and the operator's request verifies them.
     path = PATHS[resource]
     answers = {
-        name: anonymous.get(workstation, url + path) for name, url in _urls(inventory, endpoint).items()
+        name: anonymous.get(workstation, url + path) for name, url in _build_urls(inventory, endpoint).items()
     }
     return Requested(endpoint, path, record("the answers to an anonymous client", answers, workstation))
 
 
-def _urls(inventory: Planned, endpoint: str) -> Mapping[str, str]:
+def _build_urls(inventory: Planned, endpoint: str) -> Mapping[str, str]:
     if endpoint == KUBELETS:
         return {node.name: f"https://{node.address}:{KUBELET_PORT}" for node in inventory.nodes}
-    addresses = _api_addresses(inventory, endpoint.removeprefix("the API at "))
+    addresses = _list_api_addresses(inventory, endpoint.removeprefix("the API at "))
     return {address: f"https://{address}:{API_PORT}" for address in addresses}
 
 
@@ -128,29 +130,42 @@ def _urls(inventory: Planned, endpoint: str) -> Mapping[str, str]:
 def only_the_operator_is_authorized(
     eventually: Wait, workstation: Vantage, target: Target, requested: Requested, status: int, ok: int
 ) -> None:
-    got = {
+    anonymous_statuses = {
         name: answer.status if isinstance(answer, Response) else answer
         for name, answer in requested.answers.items()
     }
     with blaming(
-        ACCESS_DIFFERS, first_differing(requested.kind, got, _refusals(got, status, target.inventory))
+        ACCESS_DIFFERS,
+        first_differing(
+            requested.kind,
+            anonymous_statuses,
+            _get_expected_statuses(anonymous_statuses, status, target.inventory),
+        ),
     ):
-        assert (got == _refusals(got, status, target.inventory)), (describe_mismatch(f"HTTP status of anonymous requests for {requested.path}", got, _refusals(got, status, target.inventory)))
+        assert anonymous_statuses == _get_expected_statuses(anonymous_statuses, status, target.inventory), (
+            describe_mismatch(
+                f"HTTP status of anonymous requests for {requested.path}",
+                anonymous_statuses,
+                _get_expected_statuses(anonymous_statuses, status, target.inventory),
+            )
+        )
     with blaming_last(
-        ACCESS_DIFFERS, lambda statuses: first_differing(requested.kind, statuses, dict.fromkeys(got, ok))
+        ACCESS_DIFFERS,
+        lambda statuses: first_differing(requested.kind, statuses, dict.fromkeys(anonymous_statuses, ok)),
     ):
         eventually(
             lambda: at_once(
-                lambda name: _operator_requests(workstation, target.kubeconfig, requested, name), got
+                lambda name: _request_as_operator(workstation, target.kubeconfig, requested, name),
+                anonymous_statuses,
             ),
-            lambda statuses: statuses == dict.fromkeys(got, ok),
+            lambda statuses: statuses == dict.fromkeys(anonymous_statuses, ok),
             expected=f"{requested.endpoint} answers the operator's request for {requested.path} with {ok}",
             timeouts="service_answers",
             vantage=workstation.name,
         )
 
 
-def _refusals(
+def _get_expected_statuses(
     answers: Mapping[str, int | NetworkFailure], status: int, inventory: Inventory
 ) -> dict[str, int]:
     """Return the status that is expected of each server with these answers."""
@@ -160,7 +175,7 @@ def _refusals(
     return {name: HTTPStatus.FORBIDDEN if name in forbidding else status for name in answers}
 
 
-def _operator_requests(
+def _request_as_operator(
     workstation: Vantage, kubeconfig: Path, requested: Requested, name: str
 ) -> int | NetworkFailure:
     """Return the HTTP status of an API server, or of a kubelet through the API's node proxy."""
@@ -180,10 +195,10 @@ def component_has_leader(eventually: Wait, api: Api, inventory: Planned, some: S
         # The lease of a dead leader stays; only a live one renews it.
         eventually(
             lambda: leadership.of(api, component),
-            lambda now: (
-                now is not None
-                and now.renewed != before.renewed
-                and now.host in {node.name for node in inventory.controlplanes}
+            lambda lease: (
+                lease is not None
+                and lease.renewed != before.renewed
+                and lease.host in {node.name for node in inventory.controlplanes}
             ),
             expected=f"a control-plane node renews the lease of the {component}",
             timeouts="leader",
@@ -201,40 +216,55 @@ def kubelet_annotates(api: Api, inventory: Planned, record: Recorder) -> Mapping
 def only_its_own_node(
     annotating: Mapping[str, Allowed | Denied], inventory: Planned, some: Some, status: int
 ) -> None:
-    own = inventory.workers[0].name
-    some(f"node that the user system:node:{own} may change", Allowed() in annotating.values())
-    with blaming(ACCESS_DIFFERS, Ref("User", "", f"system:node:{own}")):
-        assert (annotating == (expected := {name: Allowed() if name == own else Denied(status) for name in annotating})), (describe_mismatch(f"permission of the kubelet on {own} to annotate each node", annotating, expected))
+    own_node = inventory.workers[0].name
+    some(f"node that the user system:node:{own_node} may change", Allowed() in annotating.values())
+    with blaming(ACCESS_DIFFERS, Ref("User", "", f"system:node:{own_node}")):
+        assert annotating == (
+            expected := {name: Allowed() if name == own_node else Denied(status) for name in annotating}
+        ), describe_mismatch(
+            f"permission of the kubelet on {own_node} to annotate each node", annotating, expected
+        )
 
 
 @when("a service account without rights lists all Secrets", target_fixture="account_answer")
 def account_lists_secrets(api: Api, record: Recorder) -> Allowed | Denied:
     account = Identity.of_account("default", NOBODY)
-    return record("the response to a ServiceAccount without permissions", access.may_read_secrets(api, account))
+    return record(
+        "the response to a ServiceAccount without permissions", access.may_read_secrets(api, account)
+    )
 
 
 @then(parsers.parse('the answer is "{status:d} Forbidden", but the operator may list them'))
 def only_the_operator_may(api: Api, account_answer: Allowed | Denied, status: int) -> None:
     with blaming(ACCESS_DIFFERS, Ref("ServiceAccount", "default", NOBODY)):
-        assert (account_answer == Denied(status)), (f"listing Secrets as a ServiceAccount without permissions: {format_value(account_answer)}; expected HTTP {status}")
+        assert account_answer == Denied(status), (
+            f"listing Secrets as a ServiceAccount without permissions: {format_value(account_answer)}; "
+            f"expected HTTP {status}"
+        )
     with blaming(ACCESS_DIFFERS, CLUSTER):
-        response = (access.may_read_secrets(api))
-        assert (response == Allowed()), (f"the operator cannot list Secrets: {format_value(response)}")
+        response = access.may_read_secrets(api)
+        assert response == Allowed(), f"the operator cannot list Secrets: {format_value(response)}"
 
 
 @then(parsers.parse("every kubelet refuses connections on port {port:d}, but answers the API server"))
 def kubelets_have_no_port(
     api: Api, workstation: Vantage, inventory: Planned, record: Recorder, some: Some, port: int
 ) -> None:
-    found = {node.name: tcp.connect(workstation, str(node.address), port) for node in inventory.nodes}
+    connections = {node.name: tcp.connect(workstation, str(node.address), port) for node in inventory.nodes}
     some(
         f"network path to port {port} of every node",
-        _is_decided(record(f"connections to port {port}", found, workstation)),
+        _is_conclusive(record(f"connections to port {port}", connections, workstation)),
     )
     with blaming(
-        ACCESS_DIFFERS, first_differing("Node", states := _states(api, found), dict.fromkeys(found, _CLOSED))
+        ACCESS_DIFFERS,
+        first_differing(
+            "Node", states := _read_kubelet_states(api, connections), dict.fromkeys(connections, _CLOSED)
+        ),
     ):
-        assert (states == dict.fromkeys(found, _CLOSED)), (f"kubelets must refuse connections on port {port} and respond to the API server: {_describe_kubelets(found, states)}")
+        assert states == dict.fromkeys(connections, _CLOSED), (
+            f"kubelets must refuse connections on port {port} and respond to the API server: "
+            f"{_describe_kubelets(connections, states)}"
+        )
 
 
 def _describe_kubelets(connections: Mapping[str, object], states: Mapping[str, tuple[type, bool]]) -> str:
@@ -244,11 +274,12 @@ def _describe_kubelets(connections: Mapping[str, object], states: Mapping[str, t
         if (outcome, is_healthy) != _CLOSED
     )
 
-def _states(api: Api, answers: Mapping[str, object]) -> dict[str, tuple[type, bool]]:
+
+def _read_kubelet_states(api: Api, answers: Mapping[str, object]) -> dict[str, tuple[type, bool]]:
     return {name: (type(answer), _is_healthy(api, name)) for name, answer in answers.items()}
 
 
-def _is_decided(answers: Mapping[str, tcp.Connected | NetworkFailure]) -> bool:
+def _is_conclusive(answers: Mapping[str, tcp.Connected | NetworkFailure]) -> bool:
     """Return whether the connection attempts are conclusive. A firewall hides whether a port is open."""
     kinds = set(map(type, answers.values()))
     return tcp.Connected in kinds or kinds == {Refused}
@@ -261,10 +292,12 @@ def _is_healthy(api: Api, node: str) -> bool:
 
 @then("every token that lets a node join has an expiration")
 def tokens_expire(api: Api, record: Recorder) -> None:
-    found = record("the bootstrap tokens", access.bootstrap_tokens(api))
-    permanent = list(access.needlessly_permanent(found))
+    tokens = record("the bootstrap tokens", access.bootstrap_tokens(api))
+    permanent = list(access.needlessly_permanent(tokens))
     with blaming(
         BOOTSTRAP_TOKEN_PERMANENT,
         first_named("Secret", (f"kube-system/{token.secret}" for token in permanent)),
     ):
-        assert ([str(token) for token in permanent] == []), (f"bootstrap tokens never expire: {format_value(permanent)}")
+        assert [str(token) for token in permanent] == [], (
+            f"bootstrap tokens never expire: {format_value(permanent)}"
+        )

@@ -25,15 +25,19 @@ scenarios("nodes/etcd.feature")
 def members_are_planned(
     workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access, record: Recorder
 ) -> None:
-    found = record(
+    members = record(
         "the members of etcd", etcd.members(workstation, inventory, etcd_certificates), workstation
     )
     with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
-        assert isinstance(found, tuple), str(found)
-        assert ((addresses := sorted(map(_started, found))) == (expected := sorted(str(node.address) for node in inventory.controlplanes))), (f"the started etcd members are at {format_value(addresses)}; the inventory expects {format_value(expected)}")
+        assert isinstance(members, tuple), str(members)
+        assert (addresses := sorted(map(_get_started_address, members))) == (
+            expected := sorted(str(node.address) for node in inventory.controlplanes)
+        ), (
+            f"the started etcd members are at {format_value(addresses)}; the inventory expects {format_value(expected)}"
+        )
 
 
-def _started(member: Member) -> str:
+def _get_started_address(member: Member) -> str:
     """Return the address of a member; "" if it has never started."""
     return etcd.address(member) if member.name else ""
 
@@ -42,15 +46,23 @@ def _started(member: Member) -> str:
 def clients_need_a_certificate(
     workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access, record: Recorder
 ) -> None:
-    answers = record("etcd's answers without a certificate", _anonymous(workstation, inventory), workstation)
+    answers = record(
+        "etcd's answers without a certificate", _request_anonymously(workstation, inventory), workstation
+    )
     operator = etcd.states(workstation, inventory, etcd_certificates)
     with blaming(ACCESS_DIFFERS, etcd.ETCD):
-        assert ((responded := {
-            name: (isinstance(answer, Response), isinstance(operator[name], Status))
-            for name, answer in answers.items()
-        }) == dict.fromkeys(operator, (False, True))), (describe_mismatch("whether each etcd member responds without and with a client certificate", responded, dict.fromkeys(operator, (False, True))))
+        assert (
+            responded := {
+                name: (isinstance(answer, Response), isinstance(operator[name], Status))
+                for name, answer in answers.items()
+            }
+        ) == dict.fromkeys(operator, (False, True)), describe_mismatch(
+            "whether each etcd member responds without and with a client certificate",
+            responded,
+            dict.fromkeys(operator, (False, True)),
+        )
 
 
-def _anonymous(workstation: Vantage, inventory: Planned) -> Mapping[str, Response | NetworkFailure]:
+def _request_anonymously(workstation: Vantage, inventory: Planned) -> Mapping[str, Response | NetworkFailure]:
     urls = {node.name: f"{endpoint(node.address)}/version" for node in inventory.controlplanes}
     return {name: anonymous.get(workstation, url) for name, url in urls.items()}

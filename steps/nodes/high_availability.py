@@ -123,16 +123,16 @@ def quorum_is_lost(
     with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
         eventually(
             lambda: etcd.states(workstation, inventory, etcd_certificates),
-            lambda found: len(found) == all_ and _leaders(found) == [""] * alive,
+            lambda states: len(states) == all_ and _list_leaders(states) == [""] * alive,
             expected=f"{alive} of {all_} members of etcd answers, and names no leader",
             timeouts="etcd",
             vantage=workstation.name,
         )
 
 
-def _leaders(found: etcd.States) -> list[str]:
+def _list_leaders(states: etcd.States) -> list[str]:
     """Return the leader that each answering member names; "" where it names none."""
-    return [status.leader for status in found.values() if isinstance(status, Status)]
+    return [status.leader for status in states.values() if isinstance(status, Status)]
 
 
 @then("no API server accepts a write")
@@ -144,14 +144,14 @@ def no_write_is_accepted(
     with blaming(WRITE_WITHOUT_QUORUM, etcd.ETCD):
         holds(
             lambda: at_once(lambda name: writer.write(address[name]), address),
-            lambda outcomes: _refusing(outcomes) == alive,
+            lambda outcomes: _list_refusing_servers(outcomes) == alive,
             expected=f"{', '.join(alive)} refuses writes, and the other API servers do not answer",
             timeouts="no_writes",
             vantage=writer.workstation.name,
         )
 
 
-def _refusing(outcomes: Mapping[str, Outcome]) -> list[str]:
+def _list_refusing_servers(outcomes: Mapping[str, Outcome]) -> list[str]:
     """Return the API servers that answer and refuse a write; none if any of them accepts it."""
     if any(isinstance(outcome, Written) for outcome in outcomes.values()):
         return []
@@ -162,11 +162,11 @@ def _refusing(outcomes: Mapping[str, Outcome]) -> list[str]:
 def only_this_one_is_not_ready(
     eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...], timeouts: Table
 ) -> None:
-    wanted = {node.name: node not in switched for node in inventory.nodes}
-    with blaming_last(NODE_STATE_DIFFERS, lambda ready: first_differing("Node", ready, wanted)):
+    expected_readiness = {node.name: node not in switched for node in inventory.nodes}
+    with blaming_last(NODE_STATE_DIFFERS, lambda ready: first_differing("Node", ready, expected_readiness)):
         eventually(
             lambda: {node.name: node.ready for node in present_nodes(api, inventory)},
-            lambda ready: ready == wanted,
+            lambda ready: ready == expected_readiness,
             expected=f"only {', '.join(node.name for node in switched)} is NotReady",
             timeouts=Timeouts(within=timeouts["node_missed"].within, every=1.0, hold=HOLD),
         )

@@ -43,19 +43,27 @@ def pods_set_sysctls(
     scratch: Scratch, inventory: Planned, pod_image: str, one: str, value: str, other: str, its_value: str
 ) -> tuple[Setting, Setting]:
     nodes = [machine.name for machine in inventory.nodes]
-    for key, wanted in ((one, value), (other, its_value)):
-        scratch.apply("greeters.yaml", name=_name(key), nodes=nodes, image=pod_image, sysctls={key: wanted})
+    for key, sysctl_value in ((one, value), (other, its_value)):
+        scratch.apply(
+            "greeters.yaml",
+            name=_build_pod_prefix(key),
+            nodes=nodes,
+            image=pod_image,
+            sysctls={key: sysctl_value},
+        )
     return (one, value), (other, its_value)
 
 
-def _name(sysctl: str) -> str:
+def _build_pod_prefix(sysctl: str) -> str:
     """Return the name that the pods with a sysctl have in common."""
     return sysctl.replace(".", "-").replace("_", "-")
 
 
-def _pods(api: Api, scratch: Scratch, sysctl: str) -> Mapping[str, Pod]:
+def _list_pods(api: Api, scratch: Scratch, sysctl: str) -> Mapping[str, Pod]:
     """Return the pods with a sysctl, by their nodes."""
-    return {pod.node: pod for pod in kubernetes.pods(api, scratch.namespace, f"app={_name(sysctl)}")}
+    return {
+        pod.node: pod for pod in kubernetes.pods(api, scratch.namespace, f"app={_build_pod_prefix(sysctl)}")
+    }
 
 
 @then("the first runs with this value")
@@ -70,19 +78,19 @@ def first_runs(
     sysctl, value = settings[0]
     with blaming_last(
         TEST_POD_NOT_READY,
-        lambda found: first_named(
+        lambda pods_by_node: first_named(
             "Node",
             (
                 machine.name
                 for machine in inventory.nodes
-                if machine.name not in found or not found[machine.name].ready
+                if machine.name not in pods_by_node or not pods_by_node[machine.name].ready
             ),
         ),
     ):
         pods = eventually(
-            lambda: _pods(api, scratch, sysctl),
-            lambda found: (
-                {name for name, pod in found.items() if pod.ready}
+            lambda: _list_pods(api, scratch, sysctl),
+            lambda pods_by_node: (
+                {name for name, pod in pods_by_node.items() if pod.ready}
                 == {machine.name for machine in inventory.nodes}
             ),
             expected=f"a ready pod with {sysctl} on every node",
@@ -93,11 +101,13 @@ def first_runs(
 
 def _require_value(pods: Mapping[str, Pod], in_pod: InPod, sysctl: str, value: str) -> None:
     """Require the value of a sysctl in the kernel of each pod."""
-    read = ["cat", f"/proc/sys/{sysctl.replace('.', '/')}"]
-    found = {name: in_pod(pod.namespace, pod.name).run(read).stdout.strip() for name, pod in pods.items()}
+    command = ["cat", f"/proc/sys/{sysctl.replace('.', '/')}"]
+    values = {name: in_pod(pod.namespace, pod.name).run(command).stdout.strip() for name, pod in pods.items()}
     expected = dict.fromkeys(pods, value)
-    with blaming(SYSCTLS_DIFFER, first_differing("Node", found, expected)):
-        assert (found == expected), (describe_mismatch(f"the value of {sysctl} in the test pod, by node", found, expected))
+    with blaming(SYSCTLS_DIFFER, first_differing("Node", values, expected)):
+        assert values == expected, describe_mismatch(
+            f"the value of {sysctl} in the test pod, by node", values, expected
+        )
 
 
 @then(parsers.parse("the other fails with {reason}"))
@@ -110,17 +120,20 @@ def other_fails(
     reason: str,
 ) -> None:
     sysctl, _ = settings[1]
-    refused = {machine.name: ("Failed", reason) for machine in inventory.nodes}
-    with blaming_last(SYSCTLS_DIFFER, lambda found: first_differing("Node", _phases(found), refused)):
+    expected_phases = {machine.name: ("Failed", reason) for machine in inventory.nodes}
+    with blaming_last(
+        SYSCTLS_DIFFER,
+        lambda pods_by_node: first_differing("Node", _get_phases(pods_by_node), expected_phases),
+    ):
         eventually(
-            lambda: _pods(api, scratch, sysctl),
-            lambda found: _phases(found) == refused,
+            lambda: _list_pods(api, scratch, sysctl),
+            lambda pods_by_node: _get_phases(pods_by_node) == expected_phases,
             expected=f"the pods with {sysctl} are Failed with {reason} on every node",
             timeouts="pod_ready",
         )
 
 
-def _phases(pods: Mapping[str, Pod]) -> dict[str, tuple[str, str]]:
+def _get_phases(pods: Mapping[str, Pod]) -> dict[str, tuple[str, str]]:
     return {name: (pod.phase, pod.reason) for name, pod in pods.items()}
 
 
@@ -129,7 +142,9 @@ def sysctls_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     allowed = {machine.name: node.unsafe_sysctls(api, machine.name) for machine in inventory.nodes}
     planned = dict.fromkeys(allowed, frozenset(inventory.node.unsafe_sysctls))
     with blaming(SYSCTLS_DIFFER, first_differing("Node", allowed, planned)):
-        assert ((sysctls := record("the unsafe sysctls that the kubelets allow", allowed)) == planned), (describe_mismatch("the unsafe sysctls that each kubelet allows", sysctls, planned))
+        assert (sysctls := record("the unsafe sysctls that the kubelets allow", allowed)) == planned, (
+            describe_mismatch("the unsafe sysctls that each kubelet allows", sysctls, planned)
+        )
 
 
 @then(parsers.parse("every node's clock is within {seconds:d} second of the operator's workstation"))
@@ -137,24 +152,26 @@ def clocks_agree(eventually: Wait, inventory: Planned, api: Api, seconds: int) -
     # Slow responses make the measurement uncertain, so retry until the result is conclusive.
     with blaming(NONE_EXISTS, Ref("Node", "", "")):
         offsets = eventually(
-            lambda: _offsets(inventory, api, seconds),
+            lambda: _measure_offsets(inventory, api, seconds),
             bool,
             expected="every node answers quickly enough to compare its clock",
             timeouts="pod_ready",
         )
-    wrong = {name: str(offset) for name, offset in offsets.items() if abs(offset.seconds) > seconds}
-    with blaming(CLOCK_DIFFERS, first_named("Node", wrong)):
-        assert (wrong == {}), (f"node clocks are more than {seconds} s off the workstation's: {format_value(wrong)}")
+    skewed = {name: str(offset) for name, offset in offsets.items() if abs(offset.seconds) > seconds}
+    with blaming(CLOCK_DIFFERS, first_named("Node", skewed)):
+        assert skewed == {}, (
+            f"node clocks are more than {seconds} s off the workstation's: {format_value(skewed)}"
+        )
 
 
-def _offsets(inventory: Planned, api: Api, seconds: int) -> Mapping[str, ClockOffset]:
+def _measure_offsets(inventory: Planned, api: Api, seconds: int) -> Mapping[str, ClockOffset]:
     """Return the offset of each node's clock. Raises CannotObserve if one may be on either side of `seconds`."""
-    found = {machine.name: node.clock(api, machine.name) for machine in inventory.nodes}
-    slow = [f"{name}: {offset}" for name, offset in found.items() if undecided(offset, seconds)]
+    offsets = {machine.name: node.clock(api, machine.name) for machine in inventory.nodes}
+    slow = [f"{name}: {offset}" for name, offset in offsets.items() if undecided(offset, seconds)]
     if slow:
-        because = f"the nodes respond too slowly: {', '.join(slow)}"
-        raise CannotObserve("the clocks of the nodes", "the operator's workstation", because)
-    return found
+        reason = f"the nodes respond too slowly: {', '.join(slow)}"
+        raise CannotObserve("the clocks of the nodes", "the operator's workstation", reason)
+    return offsets
 
 
 def undecided(offset: ClockOffset, seconds: int) -> bool:
@@ -167,19 +184,28 @@ def services_run(inventory: Planned, services_on: ServicesOn, record: Recorder) 
     services = record(
         "the nodes' services", {machine.name: services_on(machine.name) for machine in inventory.nodes}
     )
-    with blaming(NODE_SERVICE_DOWN, first_named("Node", _ailing(services, inventory.node.services))):
-        assert ((stopped := {
-            name: _without(found, inventory.node.services) for name, found in services.items()
-        }) == dict.fromkeys(services, frozenset())), (describe_mismatch("essential services that are not running, by node", stopped, dict.fromkeys(services, frozenset())))
-        assert ((unhealthy := [
-            f"{name}: {service}" for name in services for service in services[name] if not service.well
-        ]) == []), (f"node services are unhealthy: {format_value(unhealthy)}")
+    with blaming(
+        NODE_SERVICE_DOWN, first_named("Node", _find_unhealthy_nodes(services, inventory.node.services))
+    ):
+        assert (
+            stopped := {
+                name: _without(pods_by_node, inventory.node.services)
+                for name, pods_by_node in services.items()
+            }
+        ) == dict.fromkeys(services, frozenset()), describe_mismatch(
+            "essential services that are not running, by node", stopped, dict.fromkeys(services, frozenset())
+        )
+        assert (
+            unhealthy := [
+                f"{name}: {service}" for name in services for service in services[name] if not service.well
+            ]
+        ) == [], f"node services are unhealthy: {format_value(unhealthy)}"
 
 
-def _ailing(services: Mapping[str, tuple[NodeService, ...]], init: str) -> Iterator[str]:
+def _find_unhealthy_nodes(services: Mapping[str, tuple[NodeService, ...]], init: str) -> Iterator[str]:
     """Yield the nodes on which an essential service is not running or any service is unhealthy."""
-    for name, found in services.items():
-        if _without(found, init) or not all(service.well for service in found):
+    for name, node_services in services.items():
+        if _without(node_services, init) or not all(service.well for service in node_services):
             yield name
 
 
@@ -190,17 +216,21 @@ def _without(services: tuple[NodeService, ...], init: str) -> frozenset[str]:
 
 @then("the interface of every node has only its planned IPv4 address, besides the API VIP")
 def one_address_a_node(inventory: Planned, on_node: OnNode, record: Recorder) -> None:
-    own = record(f"the IPv4 addresses of {inventory.node.interface}", _own_addresses(inventory, on_node))
+    addresses = record(
+        f"the IPv4 addresses of {inventory.node.interface}", _read_node_addresses(inventory, on_node)
+    )
     planned = {machine.name: (str(machine.address),) for machine in inventory.nodes}
-    with blaming(NODE_ADDRESS_DIFFERS, first_differing("Node", own, planned)):
-        assert (own == planned), (describe_mismatch(f"the IPv4 addresses of {inventory.node.interface}, by node", own, planned))
+    with blaming(NODE_ADDRESS_DIFFERS, first_differing("Node", addresses, planned)):
+        assert addresses == planned, describe_mismatch(
+            f"the IPv4 addresses of {inventory.node.interface}, by node", addresses, planned
+        )
 
 
-def _own_addresses(inventory: Planned, on_node: OnNode) -> dict[str, tuple[str, ...]]:
-    found = {machine.name: node.interfaces(on_node(machine.name)) for machine in inventory.nodes}
+def _read_node_addresses(inventory: Planned, on_node: OnNode) -> dict[str, tuple[str, ...]]:
+    node_interfaces = {machine.name: node.interfaces(on_node(machine.name)) for machine in inventory.nodes}
     return {
         name: addresses_of(interfaces, inventory.node.interface, but=str(inventory.vips.api))
-        for name, interfaces in found.items()
+        for name, interfaces in node_interfaces.items()
     }
 
 

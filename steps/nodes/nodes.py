@@ -60,21 +60,21 @@ def stay_ready(
 ) -> None:
     planned = [node.name for node in inventory.nodes]
     no_findings((*unhealthy("nodes"), *against_plan(judged_objects(), planned)))
-    _hold(holds, api, inventory, judged_objects())
+    _require_stable_readiness(holds, api, inventory, judged_objects())
 
 
-def _hold(holds: Wait, api: Api, inventory: Planned, snapshot: Snapshot) -> None:
+def _require_stable_readiness(holds: Wait, api: Api, inventory: Planned, snapshot: Snapshot) -> None:
     """Require the non-optional nodes to stay Ready, because a flapping node may be Ready in a single snapshot."""
-    steady = [node.name for node in inventory.nodes if not may_be_away(snapshot, node.name)]
+    required_nodes = [node.name for node in inventory.nodes if not may_be_away(snapshot, node.name)]
     if inventory.patience["stays_ready"].hold:
         holds(
             lambda: [
                 Finding.of(NODE_UNHEALTHY, Ref("Node", "", node.name), node.reason, reason="NotReady")
                 for node in kubernetes.nodes(api)
-                if node.name in steady and not node.ready
+                if node.name in required_nodes and not node.ready
             ],
             nothing_found,
-            expected=f"{', '.join(steady)} are Ready the whole time",
+            expected=f"{', '.join(required_nodes)} are Ready the whole time",
             timeouts="stays_ready",
         )
 
@@ -89,78 +89,100 @@ def pods_say_their_names(greeters: Greeters, in_pod: InPod, record: Recorder) ->
         POD_HOSTNAME_DIFFERS,
         first_named("Node", (name for name, pod in greeters.pods.items() if hostnames[pod.name] != pod.name)),
     ):
-        actual = (record("the pods' hostnames", hostnames))
-        assert (actual == (expected := {name: name for name in hostnames})), (describe_mismatch("the hostname that each test pod reports", actual, expected))
+        actual = record("the pods' hostnames", hostnames)
+        assert actual == (expected := {name: name for name in hostnames}), describe_mismatch(
+            "the hostname that each test pod reports", actual, expected
+        )
 
 
 @then("every node has the planned InternalIP", target_fixture="addresses")
 def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> Addresses:
-    found = record("the nodes' addresses", {node.name: node.ipv4 for node in present_nodes(api, inventory)})
+    addresses = record(
+        "the nodes' addresses", {node.name: node.ipv4 for node in present_nodes(api, inventory)}
+    )
     with blaming(
         NODE_ADDRESS_DIFFERS,
-        first_differing("Node", _with_planned_address(found, inventory), _all(inventory)),
+        first_differing("Node", _match_planned_addresses(addresses, inventory), _expect_all_nodes(inventory)),
     ):
-        assert (_with_planned_address(found, inventory) == _all(inventory)), (f"the nodes' InternalIPs are {format_value(found)}; the inventory expects {format_value({machine.name: machine.address for machine in inventory.nodes})}")
-    return found
+        assert _match_planned_addresses(addresses, inventory) == _expect_all_nodes(inventory), (
+            f"the nodes' InternalIPs are {format_value(addresses)}; the inventory expects "
+            f"{format_value({machine.name: machine.address for machine in inventory.nodes})}"
+        )
+    return addresses
 
 
-def _all(inventory: Planned) -> dict[str, bool]:
+def _expect_all_nodes(inventory: Planned) -> dict[str, bool]:
     return {machine.name: True for machine in inventory.nodes}
 
 
-def _with_planned_address(addresses: Addresses, inventory: Planned) -> Mapping[str, bool]:
+def _match_planned_addresses(addresses: Addresses, inventory: Planned) -> Mapping[str, bool]:
     planned = {machine.name: str(machine.address) for machine in inventory.nodes}
-    return {name: planned.get(name) in own for name, own in addresses.items()}
+    return {name: planned.get(name) in node_addresses for name, node_addresses in addresses.items()}
 
 
 @then("on the roadmap's platform, no node has a second IPv4 InternalIP")
 def no_second_address(addresses: Addresses, inventory: Planned) -> None:
     if inventory.conventions:
-        several = {name: own for name, own in addresses.items() if len(own) > 1}
-        with blaming(NODE_ADDRESS_DIFFERS, first_named("Node", several)):
-            assert (several == {}), (f"nodes have more than one IPv4 InternalIP: {format_value(several)}")
+        multihomed = {
+            name: node_addresses for name, node_addresses in addresses.items() if len(node_addresses) > 1
+        }
+        with blaming(NODE_ADDRESS_DIFFERS, first_named("Node", multihomed)):
+            assert multihomed == {}, f"nodes have more than one IPv4 InternalIP: {format_value(multihomed)}"
 
 
 @then("every network card has only its planned address, and one the API VIP too")
 def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record: Recorder) -> None:
-    cards = record("the addresses of the network cards", _cards(inventory, on_node))
-    with blaming(NODE_ADDRESS_DIFFERS, first_named("Node", _without_own_address(cards, inventory))):
-        assert ((nodes := _without_own_address(cards, inventory)) == []), (f"interface {inventory.node.interface} lacks the address in the inventory on {format_value(nodes)}")
+    cards = record("the addresses of the network cards", _read_interface_addresses(inventory, on_node))
+    with blaming(NODE_ADDRESS_DIFFERS, first_named("Node", _find_missing_addresses(cards, inventory))):
+        assert (nodes := _find_missing_addresses(cards, inventory)) == [], (
+            f"interface {inventory.node.interface} lacks the address in the inventory on {format_value(nodes)}"
+        )
     # The nodes are queried in sequence, so a moving VIP may appear on no node or on two.
-    with blaming_last(NODE_ADDRESS_DIFFERS, lambda more: _with_stray_address(more, str(inventory.vips.api))):
+    with blaming_last(
+        NODE_ADDRESS_DIFFERS,
+        lambda extra_addresses: _locate_stray_address(extra_addresses, str(inventory.vips.api)),
+    ):
         eventually(
-            lambda: _more(_cards(inventory, on_node), inventory),
-            lambda more: (
-                list(more.values()) == [{str(inventory.vips.api)}]
-                and more.keys() <= {node.name for node in inventory.controlplanes}
+            lambda: _find_extra_addresses(_read_interface_addresses(inventory, on_node), inventory),
+            lambda extra_addresses: (
+                list(extra_addresses.values()) == [{str(inventory.vips.api)}]
+                and extra_addresses.keys() <= {node.name for node in inventory.controlplanes}
             ),
             expected=f"one control-plane node also has {inventory.vips.api}, and there is no other address",
             timeouts="leader",
         )
 
 
-def _cards(inventory: Planned, on_node: OnNode) -> Mapping[str, tuple[str, ...]]:
+def _read_interface_addresses(inventory: Planned, on_node: OnNode) -> Mapping[str, tuple[str, ...]]:
     """Return the IPv4 addresses of each node's network card; none where there is no such card."""
     interfaces = {machine.name: node.interfaces(on_node(machine.name)) for machine in inventory.nodes}
     return {
-        name: next((resolver.ipv4 for resolver in found if resolver.name == inventory.node.interface), ())
-        for name, found in interfaces.items()
+        name: next(
+            (interface.ipv4 for interface in node_interfaces if interface.name == inventory.node.interface),
+            (),
+        )
+        for name, node_interfaces in interfaces.items()
     }
 
 
-def _without_own_address(cards: Addresses, inventory: Planned) -> list[str]:
+def _find_missing_addresses(cards: Addresses, inventory: Planned) -> list[str]:
     return [machine.name for machine in inventory.nodes if str(machine.address) not in cards[machine.name]]
 
 
-def _with_stray_address(more: Mapping[str, set[str]], vip: str) -> Ref:
+def _locate_stray_address(extra_addresses: Mapping[str, set[str]], vip: str) -> Ref:
     """Return the first node with an unexpected address, or else the VIP, which must then be on the wrong nodes."""
-    return next((Ref("Node", "", name) for name in more if more[name] - {vip}), Ref("Host", "", vip))
+    return next(
+        (Ref("Node", "", name) for name in extra_addresses if extra_addresses[name] - {vip}),
+        Ref("Host", "", vip),
+    )
 
 
-def _more(cards: Mapping[str, tuple[str, ...]], inventory: Planned) -> Mapping[str, set[str]]:
+def _find_extra_addresses(cards: Mapping[str, tuple[str, ...]], inventory: Planned) -> Mapping[str, set[str]]:
     """Return the addresses beside the planned ones, of the nodes that have any."""
-    more = {machine.name: {*cards[machine.name]} - {str(machine.address)} for machine in inventory.nodes}
-    return {name: addresses for name, addresses in more.items() if addresses}
+    extra_addresses = {
+        machine.name: {*cards[machine.name]} - {str(machine.address)} for machine in inventory.nodes
+    }
+    return {name: addresses for name, addresses in extra_addresses.items() if addresses}
 
 
 @then("only control-plane nodes have that role and its NoSchedule taint")
@@ -169,12 +191,14 @@ def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
         "the nodes' roles and taints",
         {node.name: (node.roles, node.taints) for node in present_nodes(api, inventory)},
     )
-    found = {name: (CONTROL_PLANE in roles, taints) for name, (roles, taints) in nodes.items()}
-    with blaming(NODE_ROLE_DIFFERS, first_differing("Node", found, _roles(inventory))):
-        assert (found == _roles(inventory)), (describe_mismatch("control-plane role and taints, by node", found, _roles(inventory)))
+    actual_roles = {name: (CONTROL_PLANE in roles, taints) for name, (roles, taints) in nodes.items()}
+    with blaming(NODE_ROLE_DIFFERS, first_differing("Node", actual_roles, _get_expected_roles(inventory))):
+        assert actual_roles == _get_expected_roles(inventory), describe_mismatch(
+            "control-plane role and taints, by node", actual_roles, _get_expected_roles(inventory)
+        )
 
 
-def _roles(inventory: Planned) -> dict[str, tuple[bool, tuple[str, ...]]]:
+def _get_expected_roles(inventory: Planned) -> dict[str, tuple[bool, tuple[str, ...]]]:
     """Return whether each node is of the control plane, and its taints."""
     return {
         machine.name: (True, (TAINT,)) if machine in inventory.controlplanes else (False, ())
@@ -186,26 +210,35 @@ def _roles(inventory: Planned) -> dict[str, tuple[bool, tuple[str, ...]]]:
     "the API has the planned version, and every kubelet one that this API supports", target_fixture="versions"
 )
 def planned_versions(api: Api, inventory: Planned, record: Recorder) -> Mapping[str, str]:
-    found = record("the Kubernetes versions", _versions(api, inventory))
+    versions = record("the Kubernetes versions", _read_versions(api, inventory))
     with blaming(
         KUBERNETES_VERSION_DIFFERS,
-        _other_version(found, inventory.cluster.kubernetes_version, _unsupported(found)),
+        _locate_version_mismatch(
+            versions, inventory.cluster.kubernetes_version, _find_unsupported_versions(versions)
+        ),
     ):
-        assert ((found[API], _unsupported(found)) == (inventory.cluster.kubernetes_version, {})), (f"the API server runs {found[API]} and the inventory expects {inventory.cluster.kubernetes_version}; kubelets with an unsupported version skew: {format_value(_unsupported(found))}")
-    return found
+        assert (versions[API], _find_unsupported_versions(versions)) == (
+            inventory.cluster.kubernetes_version,
+            {},
+        ), (
+            f"the API server runs {versions[API]} and the inventory expects "
+            f"{inventory.cluster.kubernetes_version}; kubelets with an unsupported version skew: "
+            f"{format_value(_find_unsupported_versions(versions))}"
+        )
+    return versions
 
 
-def _versions(api: Api, inventory: Planned) -> Mapping[str, str]:
+def _read_versions(api: Api, inventory: Planned) -> Mapping[str, str]:
     server = str((api.get("the API's version", "/version") or {}).get("gitVersion"))
     return {API: server, **{node.name: node.kubelet_version for node in present_nodes(api, inventory)}}
 
 
-def _other_version(versions: Mapping[str, str], planned: str, kubelets: Iterable[str]) -> Ref:
+def _locate_version_mismatch(versions: Mapping[str, str], planned: str, kubelets: Iterable[str]) -> Ref:
     """Return the cluster if its API has another version than planned; else the first of these nodes."""
     return first_named("Node", kubelets) if versions[API] == planned else CLUSTER
 
 
-def _unsupported(versions: Mapping[str, str]) -> Mapping[str, str]:
+def _find_unsupported_versions(versions: Mapping[str, str]) -> Mapping[str, str]:
     return {name: version for name, version in versions.items() if not skew.supports(versions[API], version)}
 
 
@@ -215,38 +248,47 @@ def no_version_skew(versions: Mapping[str, str], inventory: Planned) -> None:
         names = (API, *(machine.name for machine in inventory.nodes))
         planned = dict.fromkeys(names, inventory.cluster.kubernetes_version)
         with blaming(KUBERNETES_VERSION_DIFFERS, first_differing("Node", versions, planned)):
-            assert (versions == planned), (describe_mismatch("Kubernetes versions differ from the inventory", versions, planned))
+            assert versions == planned, describe_mismatch(
+                "Kubernetes versions differ from the inventory", versions, planned
+            )
 
 
 @then("all pod CIDRs are in the pod network, without overlap")
 def planned_pod_cidrs(api: Api, inventory: Planned, record: Recorder, some: Some) -> None:
-    cidrs = some("node with a pod CIDR", _given(record("the pod CIDRs", pod_ranges(api))))
+    cidrs = some("node with a pod CIDR", _drop_unassigned(record("the pod CIDRs", pod_ranges(api))))
     _require_inside(cidrs, api, inventory)
-    with blaming(POD_RANGE_DIFFERS, first_named("Node", (name for (name, _), _ in _overlapping(cidrs)))):
-        assert (_overlapping(cidrs) == []), (f"pod CIDRs overlap: {format_value(_overlapping(cidrs))}")
+    with blaming(POD_RANGE_DIFFERS, first_named("Node", (name for (name, _), _ in _find_overlaps(cidrs)))):
+        assert _find_overlaps(cidrs) == [], f"pod CIDRs overlap: {format_value(_find_overlaps(cidrs))}"
 
 
 def _require_inside(cidrs: Mapping[str, tuple[str, ...]], api: Api, inventory: Planned) -> None:
     inside = {
-        node.name: _inside(cidrs.get(node.name, ()), inventory) for node in present_nodes(api, inventory)
+        node.name: _is_in_pod_network(cidrs.get(node.name, ()), inventory)
+        for node in present_nodes(api, inventory)
     }
-    with blaming(POD_RANGE_DIFFERS, first_differing("Node", inside, _all(inventory))):
-        assert (inside == _all(inventory)), (describe_mismatch(f"whether each node has pod CIDRs inside {inventory.cluster.pod_network}", inside, _all(inventory)))
+    with blaming(POD_RANGE_DIFFERS, first_differing("Node", inside, _expect_all_nodes(inventory))):
+        assert inside == _expect_all_nodes(inventory), describe_mismatch(
+            f"whether each node has pod CIDRs inside {inventory.cluster.pod_network}",
+            inside,
+            _expect_all_nodes(inventory),
+        )
 
 
-def _given(cidrs: Mapping[str, tuple[str, ...]]) -> Mapping[str, tuple[str, ...]]:
+def _drop_unassigned(cidrs: Mapping[str, tuple[str, ...]]) -> Mapping[str, tuple[str, ...]]:
     return {name: ranges for name, ranges in cidrs.items() if ranges}
 
 
-def _inside(cidrs: tuple[str, ...], inventory: Planned) -> bool:
+def _is_in_pod_network(cidrs: tuple[str, ...], inventory: Planned) -> bool:
     """Tell whether a node has pod CIDRs, and whether they are part of the pod network."""
     return bool(cidrs) and all(inventory.cluster.pod_network.supernet_of(IPv4Network(cidr)) for cidr in cidrs)
 
 
-def _overlapping(cidrs: Mapping[str, tuple[str, ...]]) -> list[tuple[tuple[str, str], ...]]:
-    every = [(name, cidr) for name, ranges in cidrs.items() for cidr in ranges]
+def _find_overlaps(cidrs: Mapping[str, tuple[str, ...]]) -> list[tuple[tuple[str, str], ...]]:
+    node_cidrs = [(name, cidr) for name, ranges in cidrs.items() for cidr in ranges]
     return [
-        pair for pair in combinations(every, 2) if IPv4Network(pair[0][1]).overlaps(IPv4Network(pair[1][1]))
+        pair
+        for pair in combinations(node_cidrs, 2)
+        if IPv4Network(pair[0][1]).overlaps(IPv4Network(pair[1][1]))
     ]
 
 
@@ -258,11 +300,16 @@ def nodes_report_no_problem(unhealthy: Unhealthy) -> None:
 @then("no worker has a label that excludes it from load balancing")
 def workers_announce_addresses(api: Api, inventory: Planned, record: Recorder) -> None:
     workers = {node.name for node in inventory.workers}
-    found = [node for node in record("the nodes", present_nodes(api, inventory)) if node.name in workers]
+    worker_nodes = [
+        node for node in record("the nodes", present_nodes(api, inventory)) if node.name in workers
+    ]
     with blaming(
-        NODE_ROLE_DIFFERS, first_named("Node", (worker.name for worker in found if not worker.balanced))
+        NODE_ROLE_DIFFERS,
+        first_named("Node", (worker.name for worker in worker_nodes if not worker.balanced)),
     ):
-        assert ((excluded := [node.name for node in existing("worker", found) if not node.balanced]) == []), (f"workers are labelled as excluded from load balancers: {format_value(excluded)}")
+        assert (
+            excluded := [node.name for node in existing("worker", worker_nodes) if not node.balanced]
+        ) == [], f"workers are labelled as excluded from load balancers: {format_value(excluded)}"
 
 
 @pytest.fixture
@@ -275,7 +322,7 @@ def node_resolvers(
     record: Recorder,
 ) -> Resolvers:
     on_talos = as_written(inventory).node.services == "talos"
-    found = {
+    configured = {
         machine.name: resolvers.resolvers(
             at_node(machine.name),
             acme.chosen.host,
@@ -283,7 +330,7 @@ def node_resolvers(
         )
         for machine in inventory.nodes
     }
-    return record(f"the answers for {acme.chosen.host}", found, "every node")
+    return record(f"the answers for {acme.chosen.host}", configured, "every node")
 
 
 @then("every resolver of every node resolves the ACME directory's host")
@@ -293,20 +340,25 @@ def nodes_resolve_public_names(node_resolvers: Resolvers) -> None:
         for name, configured in node_resolvers.items()
     }
     with blaming(NODE_RESOLVER_UNFIT, first_named("Node", (name for name in works if not works[name]))):
-        assert (works == dict.fromkeys(node_resolvers, True)), (f"nodes have no DNS resolver, or one that fails: {format_value({name: node_resolvers[name] for name in works if not works[name]})}")
+        assert works == dict.fromkeys(node_resolvers, True), (
+            "nodes have no DNS resolver, or one that fails: "
+            f"{format_value({name: node_resolvers[name] for name in works if not works[name]})}"
+        )
 
 
 @then("every node has a resolver outside the cluster")
 def resolvers_are_outside(node_resolvers: Resolvers, inventory: Planned) -> None:
-    own = inventory.own_networks
-    dependent = [name for name, found in node_resolvers.items() if only_in(own, name, found)]
+    cluster_networks = inventory.own_networks
+    dependent = [
+        name for name, configured in node_resolvers.items() if only_in(cluster_networks, name, configured)
+    ]
     with blaming(NODE_RESOLVER_UNFIT, first_named("Node", dependent)):
-        assert (dependent == []), (f"nodes have no DNS resolver outside the cluster: {format_value(dependent)}")
+        assert dependent == [], f"nodes have no DNS resolver outside the cluster: {format_value(dependent)}"
 
 
-def only_in(networks: tuple[IPv4Network, ...], name: str, found: tuple[resolvers.Resolver, ...]) -> bool:
+def only_in(networks: tuple[IPv4Network, ...], name: str, configured: tuple[resolvers.Resolver, ...]) -> bool:
     """Return whether all of a node's resolvers are in these networks, ignoring a cache on the node itself."""
-    behind, what = [resolver for resolver in found if not resolver.is_local], "the resolvers"
-    if found and not behind:
-        raise CannotObserve(what, name, f"the upstream servers of {found[0].address} are not known")
-    return all(resolver.is_in(networks) for resolver in behind)
+    upstreams, subject = [resolver for resolver in configured if not resolver.is_local], "the resolvers"
+    if configured and not upstreams:
+        raise CannotObserve(subject, name, f"the upstream servers of {configured[0].address} are not known")
+    return all(resolver.is_in(networks) for resolver in upstreams)

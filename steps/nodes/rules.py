@@ -18,7 +18,8 @@ ETCD_STATE_DIFFERS = Rule(
 API_NOT_READY = Rule(
     "ApiNotReady",
     summary="An API server, or the API's VIP, does not answer as ready or does not accept a write in time.",
-    remediation="Request `/readyz?verbose` at that address, and check etcd. If the address is the VIP, check which node holds it.",
+    remediation="Request `/readyz?verbose` at that address, and check etcd. If the address is the VIP, check which "
+    "node holds it.",
 )
 WRITE_WITHOUT_QUORUM = Rule(
     "WriteWithoutQuorum",
@@ -43,7 +44,8 @@ BOOTSTRAP_TOKEN_PERMANENT = Rule(
 )
 SYSCTLS_DIFFER = Rule(
     "SysctlsDiffer",
-    summary="A kubelet's allowed unsafe sysctls differ from the inventory, or a pod does not get the sysctl value that it sets.",
+    summary="A kubelet's allowed unsafe sysctls differ from the inventory, or a pod does not get the sysctl "
+    "value that it sets.",
     remediation="Compare allowedUnsafeSysctls in the kubelet's configuration with node.unsafe_sysctls in the "
     "inventory.",
 )
@@ -70,7 +72,8 @@ NODE_ROLE_DIFFERS = Rule(
 )
 KUBERNETES_VERSION_DIFFERS = Rule(
     "KubernetesVersionDiffers",
-    summary="The version of the API server or a kubelet differs from the inventory, or their version skew is unsupported.",
+    summary="The version of the API server or a kubelet differs from the inventory, or their version skew is "
+    "unsupported.",
     remediation="Finish the upgrade, or correct cluster.kubernetes_version in the inventory.",
 )
 POD_RANGE_DIFFERS = Rule(

@@ -56,32 +56,32 @@ class Machines:
     def judged(
         self,
         what: str,
-        look: Callable[[Vantage, str, Path | None], T],
-        judge: Callable[[Node, T], Iterable[Finding]],
+        probe: Callable[[Vantage, str, Path | None], T],
+        evaluate: Callable[[Node, T], Iterable[Finding]],
     ) -> list[Finding]:
         """Probe and evaluate every node, and return the findings.
 
         If there are no findings but a node could not be observed, raise its CannotObserve instead of passing.
         """
 
-        def tried(node: Node) -> T | CannotObserve:
+        def observe_node(node: Node) -> T | CannotObserve:
             try:
-                return look(self.workstation, str(node.address), self.talosconfig)
+                return probe(self.workstation, str(node.address), self.talosconfig)
             except CannotObserve as error:
                 return error
 
-        seen = at_once(tried, self.nodes)
-        self.record(what, {node.name: result for node, result in seen.items()})
-        found = [
+        observations = at_once(observe_node, self.nodes)
+        self.record(what, {node.name: result for node, result in observations.items()})
+        findings = [
             finding
-            for node, result in seen.items()
+            for node, result in observations.items()
             if not isinstance(result, CannotObserve)
-            for finding in judge(node, result)
+            for finding in evaluate(node, result)
         ]
-        unknown = [result for result in seen.values() if isinstance(result, CannotObserve)]
-        if unknown and not found:
+        unknown = [result for result in observations.values() if isinstance(result, CannotObserve)]
+        if unknown and not findings:
             raise unknown[0]
-        return found
+        return findings
 
 
 @pytest.fixture
@@ -96,19 +96,19 @@ def planned_image(inventory: Planned) -> Talos:
     return cast("Talos", inventory.talos)  # these scenarios run only if [talos] is set
 
 
-def _ref(node: Node) -> Ref:
+def _get_node_ref(node: Node) -> Ref:
     return Ref("Node", "", node.name)
 
 
 @then("every node tells talosctl its version")
 def every_node_answers(machines: Machines) -> None:
-    no_findings(machines.judged("the versions of Talos", talos_api.version, _silent))
+    no_findings(machines.judged("the versions of Talos", talos_api.version, _check_reachable))
 
 
-def _silent(node: Node, version: str | Unanswered) -> Iterator[Finding]:
+def _check_reachable(node: Node, version: str | Unanswered) -> Iterator[Finding]:
     if isinstance(version, Unanswered):
         yield Finding.of(
-            API_UNREACHABLE, _ref(node), f"Talos' API does not answer at {node.address}: {version}"
+            API_UNREACHABLE, _get_node_ref(node), f"Talos' API does not answer at {node.address}: {version}"
         )
 
 
@@ -116,14 +116,14 @@ def _silent(node: Node, version: str | Unanswered) -> Iterator[Finding]:
 def own_checks_pass(
     workstation: Vantage, talosconfig: Path | None, inventory: Planned, record: Recorder
 ) -> None:
-    planes, workers = (
+    control_planes, workers = (
         [str(machine.address) for machine in role] for role in (inventory.controlplanes, inventory.workers)
     )
-    found = talos_health.health(
-        workstation, planes, talosconfig, workers, inventory.timeouts["talos_healthy"].within
+    health = talos_health.health(
+        workstation, control_planes, talosconfig, workers, inventory.timeouts["talos_healthy"].within
     )
     no_findings(
-        record("talosctl health", found).findings(
+        record("talosctl health", health).findings(
             {machine.name: str(machine.address) for machine in inventory.nodes}
         )
     )
@@ -131,58 +131,64 @@ def own_checks_pass(
 
 @then('every node is in Talos\' stage "running"')
 def every_node_has_booted(machines: Machines) -> None:
-    no_findings(machines.judged("the stages of Talos", talos_api.machine, _not_booted))
+    no_findings(machines.judged("the stages of Talos", talos_api.machine, _check_stage))
 
 
-def _not_booted(node: Node, machine: Machine) -> Iterator[Finding]:
+def _check_stage(node: Node, machine: Machine) -> Iterator[Finding]:
     if machine.stage != "running":
-        waits = tuple(f"{name}: {why}" for name, why in machine.unmet)
+        pending = tuple(f"{name}: {reason}" for name, reason in machine.unmet)
         advice = f"`talosctl --nodes {node.address} services` shows what it waits for."
         yield Finding.of(
-            NOT_BOOTED, _ref(node), f"Talos is in the stage {machine.stage}", *waits, remediation=advice
+            NOT_BOOTED,
+            _get_node_ref(node),
+            f"Talos is in the stage {machine.stage}",
+            *pending,
+            remediation=advice,
         )
 
 
 @then("no node waits for its time, its network, a service, a static pod or its Node")
 def conditions_are_met(machines: Machines) -> None:
-    no_findings(machines.judged("the conditions of Talos", talos_api.machine, _unmet))
+    no_findings(machines.judged("the conditions of Talos", talos_api.machine, _check_conditions))
 
 
-def _unmet(node: Node, machine: Machine) -> Iterator[Finding]:
+def _check_conditions(node: Node, machine: Machine) -> Iterator[Finding]:
     if machine.unmet:
-        message = "; ".join(f"{name}: {why}" for name, why in machine.unmet)
+        message = "; ".join(f"{name}: {reason}" for name, reason in machine.unmet)
         advice = f"Read `talosctl --nodes {node.address} dmesg`."
-        yield Finding.of(UNMET_CONDITION, _ref(node), message, remediation=advice)
+        yield Finding.of(UNMET_CONDITION, _get_node_ref(node), message, remediation=advice)
 
 
 @then("Talos lists no diagnostic on any node")
 def no_diagnostics(machines: Machines) -> None:
-    no_findings(machines.judged("the diagnostics of Talos", talos_api.diagnostics, _diagnosed))
+    no_findings(machines.judged("the diagnostics of Talos", talos_api.diagnostics, _report_diagnostics))
 
 
-def _diagnosed(node: Node, found: tuple[Diagnostic, ...]) -> Iterator[Finding]:
-    for diagnostic in found:
+def _report_diagnostics(node: Node, diagnostics: tuple[Diagnostic, ...]) -> Iterator[Finding]:
+    for diagnostic in diagnostics:
         message = f"{diagnostic.id}: {diagnostic.message}"
         advice = f"See https://talos.dev/diagnostic/{diagnostic.id}."
-        yield Finding.of(DIAGNOSTIC, _ref(node), message, *diagnostic.details, remediation=advice)
+        yield Finding.of(DIAGNOSTIC, _get_node_ref(node), message, *diagnostic.details, remediation=advice)
 
 
 @then("every node has the planned version of Talos")
 def planned_version(machines: Machines, planned_image: Talos) -> None:
-    def other(node: Node, version: str) -> Iterator[Finding]:
+    def check_version(node: Node, version: str) -> Iterator[Finding]:
         if version != planned_image.version:
             yield Finding.of(
-                OTHER_VERSION, _ref(node), f"it runs Talos {version}, not {planned_image.version}"
+                OTHER_VERSION, _get_node_ref(node), f"it runs Talos {version}, not {planned_image.version}"
             )
 
-    no_findings(machines.judged("the versions of Talos", _version, other))
+    no_findings(machines.judged("the versions of Talos", _read_version, check_version))
 
 
-def _version(workstation: Vantage, address: str, talosconfig: Path | None, *, direct: bool = False) -> str:
-    found = talos_api.version(workstation, address, talosconfig, direct=direct)
-    if isinstance(found, Unanswered):
-        raise CannotObserve(f"Talos' API at {address}", workstation.name, str(found))
-    return found
+def _read_version(
+    workstation: Vantage, address: str, talosconfig: Path | None, *, direct: bool = False
+) -> str:
+    version = talos_api.version(workstation, address, talosconfig, direct=direct)
+    if isinstance(version, Unanswered):
+        raise CannotObserve(f"Talos' API at {address}", workstation.name, str(version))
+    return version
 
 
 @then("every node has exactly the system extensions that are planned for its role")
@@ -191,42 +197,48 @@ def planned_extensions(machines: Machines, planned_image: Talos) -> None:
         machines.judged(
             "the extensions of Talos",
             talos_api.extensions,
-            lambda node, found: _other_extensions(node, found, planned_image.extensions_of(node)),
+            lambda node, installed: _compare_extensions(node, installed, planned_image.extensions_of(node)),
         )
     )
 
 
-def _other_extensions(node: Node, found: frozenset[str], planned: frozenset[str]) -> Iterator[Finding]:
-    if missing := sorted(planned - found):
-        yield Finding.of(EXTENSION_MISSING, _ref(node), f"its image lacks {', '.join(missing)}")
-    if further := sorted(found - planned):
-        yield Finding.of(EXTENSION_UNPLANNED, _ref(node), f"its image also has {', '.join(further)}")
+def _compare_extensions(node: Node, installed: frozenset[str], planned: frozenset[str]) -> Iterator[Finding]:
+    if missing := sorted(planned - installed):
+        yield Finding.of(EXTENSION_MISSING, _get_node_ref(node), f"its image lacks {', '.join(missing)}")
+    if unexpected := sorted(installed - planned):
+        yield Finding.of(
+            EXTENSION_UNPLANNED, _get_node_ref(node), f"its image also has {', '.join(unexpected)}"
+        )
 
 
 @then("every node asks a client without a certificate for one, but answers the operator at the same address")
 def strangers_are_refused(machines: Machines) -> None:
-    no_findings(machines.judged("the answers to a client without a certificate", _witnessed, _admits))
+    no_findings(
+        machines.judged(
+            "the answers to a client without a certificate", _probe_anonymous_access, _check_anonymous_access
+        )
+    )
 
 
-def _witnessed(workstation: Vantage, address: str, talosconfig: Path | None) -> Stranger:
+def _probe_anonymous_access(workstation: Vantage, address: str, talosconfig: Path | None) -> Stranger:
     """Connect without a client certificate.
 
     A rejection counts only if the operator gets a response, since a closed port or another server also rejects.
     """
-    found = talos_api.stranger(workstation, address)
-    if isinstance(found, NetworkFailure):
-        raise CannotObserve(f"Talos' API at {address}", workstation.name, str(found))
-    if not found.admitted:
-        _version(workstation, address, talosconfig, direct=True)
-    return found
+    access = talos_api.stranger(workstation, address)
+    if isinstance(access, NetworkFailure):
+        raise CannotObserve(f"Talos' API at {address}", workstation.name, str(access))
+    if not access.admitted:
+        _read_version(workstation, address, talosconfig, direct=True)
+    return access
 
 
-def _admits(node: Node, stranger: Stranger) -> Iterator[Finding]:
-    if stranger.admitted:
+def _check_anonymous_access(node: Node, access: Stranger) -> Iterator[Finding]:
+    if access.admitted:
         message = (
             f"Talos' API at {node.address} admits a client without a certificate, as in maintenance mode"
         )
-        yield Finding.of(API_OPEN, _ref(node), message)
+        yield Finding.of(API_OPEN, _get_node_ref(node), message)
 
 
 @dataclass(frozen=True, slots=True)
@@ -242,12 +254,12 @@ class Rebooted:
 def reboot_worker(
     api: Api, reboot_by_talos: Callable[[str], None], inventory: Planned, record: Recorder
 ) -> Rebooted:
-    before = _before(api, inventory.workers[-1])
+    before = _read_boot_state(api, inventory.workers[-1])
     reboot_by_talos(str(before.node.address))
     return record("the reboot", before)
 
 
-def _before(api: Api, node: Node) -> Rebooted:
+def _read_boot_state(api: Api, node: Node) -> Rebooted:
     return Rebooted(node, boots.boot_id(api, node.name), datetime.now(UTC))
 
 
@@ -256,31 +268,44 @@ def worker_returns(
     eventually: Wait, api: Api, workstation: Vantage, talosconfig: Path | None, rebooted: Rebooted
 ) -> None:
     eventually(
-        lambda: _not_back(api, rebooted) or _not_running(workstation, rebooted.node, talosconfig),
+        lambda: (
+            _check_node_recovered(api, rebooted)
+            or _check_talos_running(workstation, rebooted.node, talosconfig)
+        ),
         nothing_found,
         expected=f"{rebooted.node.name} has booted again, and is Ready at {rebooted.node.address}",
         timeouts="node_ready",
     )
 
 
-def _not_back(api: Api, rebooted: Rebooted) -> list[Finding]:
+def _check_node_recovered(api: Api, rebooted: Rebooted) -> list[Finding]:
     """Return why a node has not recovered yet. Uses the boot ID, since a quick reboot never shows as NotReady."""
     node = rebooted.node
     if boots.boot_id(api, node.name) == rebooted.boot:
-        return [Finding.of(NO_NEW_BOOT, _ref(node), "its kubelet has reported no boot since the request")]
-    now = [reported for reported in kubernetes.nodes(api) if reported.name == node.name]
-    if (addresses := [address for reported in now for address in reported.ipv4]) != [str(node.address)]:
+        return [
+            Finding.of(NO_NEW_BOOT, _get_node_ref(node), "its kubelet has reported no boot since the request")
+        ]
+    matching_nodes = [reported for reported in kubernetes.nodes(api) if reported.name == node.name]
+    if (addresses := [address for reported in matching_nodes for address in reported.ipv4]) != [
+        str(node.address)
+    ]:
         message = f"it has returned at {', '.join(addresses) or 'no address'}, not at {node.address}"
-        return [Finding.of(NODE_ADDRESS_CHANGED, _ref(node), message)]
+        return [Finding.of(NODE_ADDRESS_CHANGED, _get_node_ref(node), message)]
     # Otherwise the next scenario would see dead pods with the condition Ready.
-    waits = [reported.reason for reported in now if not reported.ready] or stale_status.of(
+    pending = [reported.reason for reported in matching_nodes if not reported.ready] or stale_status.of(
         api, node.name, rebooted.asked
     )
-    return [Finding.of(NODE_UNHEALTHY, _ref(node), "; ".join(waits), reason="NotReady")] if waits else []
+    return (
+        [Finding.of(NODE_UNHEALTHY, _get_node_ref(node), "; ".join(pending), reason="NotReady")]
+        if pending
+        else []
+    )
 
 
-def _not_running(workstation: Vantage, node: Node, talosconfig: Path | None) -> list[Finding]:
-    if silent := list(_silent(node, talos_api.version(workstation, str(node.address), talosconfig))):
-        return silent
+def _check_talos_running(workstation: Vantage, node: Node, talosconfig: Path | None) -> list[Finding]:
+    if unreachable := list(
+        _check_reachable(node, talos_api.version(workstation, str(node.address), talosconfig))
+    ):
+        return unreachable
     machine = talos_api.machine(workstation, str(node.address), talosconfig)
-    return [*_not_booted(node, machine), *_unmet(node, machine)]
+    return [*_check_stage(node, machine), *_check_conditions(node, machine)]

@@ -31,7 +31,7 @@ POD = "failing"
 
 @given("alerts about the scenario's pods reach the test receiver and nobody else", target_fixture="alert")
 def own_route(eventually: Wait, monitoring: Monitoring, scratch: Scratch, workstation: Vantage) -> Followed:
-    alert = _followed(monitoring, scratch.namespace, workstation)
+    alert = _build_test_alert(monitoring, scratch.namespace, workstation)
     # Ignore [[accepted]] here: a misrouted test alert would page a real person.
     Settles(eventually)(
         lambda: alert.misrouted({"pod": POD, "container": POD}),
@@ -41,21 +41,21 @@ def own_route(eventually: Wait, monitoring: Monitoring, scratch: Scratch, workst
     return alert
 
 
-def _followed(monitoring: Monitoring, namespace: str, workstation: Vantage) -> Followed:
-    table = monitoring.inventory.alerts
+def _build_test_alert(monitoring: Monitoring, namespace: str, workstation: Vantage) -> Followed:
+    settings = monitoring.inventory.alerts
     return Followed(
         monitoring.metrics,
         monitoring.alerts.servers,
-        table.failing_pod,
+        settings.failing_pod,
         {"namespace": namespace},
-        str(table.test_receiver),
-        inbox(workstation, table.inbox) if table.inbox else None,
+        str(settings.test_receiver),
+        inbox(workstation, settings.inbox) if settings.inbox else None,
     )
 
 
 @when("a pod fails again and again")
 def pod_fails(scratch: Scratch, pod_image: str, api: Api, eventually: Wait, timeouts: Table) -> None:
-    scratch.apply("failing.yaml", name=POD, image=pod_image, seconds=_lifetime(timeouts))
+    scratch.apply("failing.yaml", name=POD, image=pod_image, seconds=_compute_lifetime(timeouts))
     with blaming(TEST_POD_NOT_READY, Ref("Pod", scratch.namespace, POD)):
         eventually(
             lambda: kubernetes.pods(api, scratch.namespace),
@@ -65,7 +65,7 @@ def pod_fails(scratch: Scratch, pod_image: str, api: Api, eventually: Wait, time
         )
 
 
-def _lifetime(timeouts: Table) -> int:
+def _compute_lifetime(timeouts: Table) -> int:
     """Return the pod's maximum lifetime in seconds: enough for it to start and its alert to fire and be delivered."""
     waits = (timeouts[name] for name in ("pod_ready", "alert", "alert"))
     return math.ceil(sum(deadlines.compute_cap(wait.within) + wait.hold for wait in waits))
@@ -108,7 +108,7 @@ def watchdog_is_active(
 
 @then("an alert with the labels of each critical rule would be sent now, and at every hour of the week")
 def alerts_are_routed(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
-    _requires_rules(requires, monitoring, rules.CRITICAL)
+    _require_rules(requires, monitoring, rules.CRITICAL)
     settles(
         lambda: dispatch.unsent(monitoring.metrics(), monitoring.alerts(), time.time()),
         "every critical alert would be sent at every hour of the week",
@@ -116,7 +116,7 @@ def alerts_are_routed(settles: Settles, monitoring: Monitoring, requires: Requir
     )
 
 
-def _requires_rules(requires: Requires, monitoring: Monitoring, severity: str) -> None:
+def _require_rules(requires: Requires, monitoring: Monitoring, severity: str) -> None:
     requires(
         lambda: rules.of_severity(monitoring.metrics(), severity),
         f"no alerting rule has the severity {severity}",
@@ -125,7 +125,7 @@ def _requires_rules(requires: Requires, monitoring: Monitoring, severity: str) -
 
 @then("every warning that has a route to somebody would be sent at some hour of the week")
 def warnings_are_sent(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
-    _requires_rules(requires, monitoring, rules.WARNING)
+    _require_rules(requires, monitoring, rules.WARNING)
     settles(
         lambda: dispatch.never_sent(monitoring.metrics(), monitoring.alerts(), time.time()),
         "no warning is muted for the whole week",
@@ -139,7 +139,9 @@ def notifications_are_delivered(
 ) -> None:
     settles(
         lambda: notifications.failing(
-            _counting(monitoring, unsupported), _alertmanager(monitoring), time.time()
+            _require_notification_metrics(monitoring, unsupported),
+            _get_alertmanager_ref(monitoring),
+            time.time(),
         ),
         "no notification fails",
     )
@@ -151,26 +153,29 @@ def notifications_are_steady(
 ) -> None:
     settles(
         lambda: flows.of_notifications(
-            _counting(monitoring, unsupported), _alertmanager(monitoring), past, time.time()
+            _require_notification_metrics(monitoring, unsupported),
+            _get_alertmanager_ref(monitoring),
+            past,
+            time.time(),
         ),
         "notifications are sent at their usual rate",
         timeouts=SETTING,
     )
 
 
-def _counting(monitoring: Monitoring, unsupported: SayUnsupported) -> Server:
+def _require_notification_metrics(monitoring: Monitoring, unsupported: SayUnsupported) -> Server:
     if not notifications.is_counted(server := monitoring.metrics()):
         unsupported("Prometheus has no counters of Alertmanager's notifications")
     return server
 
 
-def _alertmanager(monitoring: Monitoring) -> Ref:
+def _get_alertmanager_ref(monitoring: Monitoring) -> Ref:
     return first_named("Service", [monitoring.alerts.service])
 
 
 @then("there are critical alerting rules, and none of them fires")
 def nothing_is_critical(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
-    _requires_rules(requires, monitoring, rules.CRITICAL)
+    _require_rules(requires, monitoring, rules.CRITICAL)
     settles(lambda: rules.critical(monitoring.metrics()), "no critical alert fires")
 
 

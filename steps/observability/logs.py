@@ -31,9 +31,9 @@ scenarios("observability/logs.feature")
 @pytest.fixture
 def pipeline(monitoring: Monitoring, inventory: Planned, api: Api) -> Callable[[], Pipeline]:
     """Return a function that locates the running log store and its collector."""
-    table = inventory.logs
-    labels = Labels(table.namespace_label, table.pod_label, table.node_label)
-    return lambda: Pipeline(api, logs.store(table.kind, monitoring.logs()), labels, table.collector)
+    settings = inventory.logs
+    labels = Labels(settings.namespace_label, settings.pod_label, settings.node_label)
+    return lambda: Pipeline(api, logs.store(settings.kind, monitoring.logs()), labels, settings.collector)
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +55,7 @@ class Printers:
         with blaming(TEST_POD_NOT_READY, Ref("Namespace", "", printed.namespace)):
             self.settles.eventually(
                 lambda: kubernetes.pods(self.api, printed.namespace),
-                lambda found: {pod.node for pod in found if pod.ready} == set(pods),
+                lambda current_pods: {pod.node for pod in current_pods if pod.ready} == set(pods),
                 expected=f"a pod has started on {', '.join(pods)}",
                 timeouts="pod_ready",
             )
@@ -70,7 +70,7 @@ def printers(
     return Printers(api, scratch, pod_image, settles, pipeline)
 
 
-def _one_node(inventory: Planned) -> list[str]:
+def _pick_one_node(inventory: Planned) -> list[str]:
     return [node.name for node in inventory.workers or inventory.nodes][:1]
 
 
@@ -81,12 +81,12 @@ def every_node_prints(printers: Printers, inventory: Planned, count: int) -> Pri
 
 @when(parsers.parse("one pod prints {count:d} numbered lines at once"), target_fixture="printed")
 def one_pod_bursts(printers: Printers, inventory: Planned, count: int) -> Printed:
-    return printers(_one_node(inventory), shipping.prints_numbered(count))
+    return printers(_pick_one_node(inventory), shipping.prints_numbered(count))
 
 
 @when("a pod prints a stack trace and a line of 100 KB", target_fixture="printed")
 def one_pod_prints_long_lines(printers: Printers, inventory: Planned) -> Printed:
-    return printers(_one_node(inventory), shipping.PRINTS_LONG)
+    return printers(_pick_one_node(inventory), shipping.PRINTS_LONG)
 
 
 @then(
@@ -142,10 +142,12 @@ def lines_are_steady(
     "the log store has the required retention setting, and lines as far back as its age and that retention allow"
 )
 def lines_are_kept(settles: Settles, pipeline: Callable[[], Pipeline], inventory: Planned) -> None:
-    table = inventory.logs
+    settings = inventory.logs
     settles(
-        lambda: retention.logs_lost(pipeline().store, table.namespace_label, table.retention, time.time()),
-        f"the logs of the last {span(table.retention)} are retained",
+        lambda: retention.logs_lost(
+            pipeline().store, settings.namespace_label, settings.retention, time.time()
+        ),
+        f"the logs of the last {span(settings.retention)} are retained",
         timeouts=SETTING,
     )
 
@@ -154,18 +156,26 @@ def lines_are_kept(settles: Settles, pipeline: Callable[[], Pipeline], inventory
 def lines_fit(
     settles: Settles, monitoring: Monitoring, record: Recorder, unsupported: SayUnsupported
 ) -> None:
-    settles(lambda: _cramped(monitoring, record, unsupported), "the log store has enough space for its retention period", timeouts=SETTING)
+    settles(
+        lambda: _check_capacity(monitoring, record, unsupported),
+        "the log store has enough space for its retention period",
+        timeouts=SETTING,
+    )
 
 
-def _cramped(monitoring: Monitoring, record: Recorder, unsupported: SayUnsupported) -> Iterator[Finding]:
-    table = monitoring.inventory.logs
-    store = logs.store(table.kind, monitoring.logs())
+def _check_capacity(
+    monitoring: Monitoring, record: Recorder, unsupported: SayUnsupported
+) -> Iterator[Finding]:
+    settings = monitoring.inventory.logs
+    store = logs.store(settings.kind, monitoring.logs())
     # Loki does not know its size.
     metrics = (
-        None if table.kind != "loki" or lacking(monitoring.inventory, ["metrics"]) else monitoring.metrics()
+        None
+        if settings.kind != "loki" or lacking(monitoring.inventory, ["metrics"])
+        else monitoring.metrics()
     )
     usage = retention.of_logs(store, metrics, time.time())
     if usage is None:
         unsupported("Prometheus has no kubelet volume metrics for the log store")
     usage = retention.on_volume(usage, monitoring.api, store.server, metrics)
-    return retention.cramped(record("the log store's disk usage", usage), table.retention)
+    return retention.cramped(record("the log store's disk usage", usage), settings.retention)

@@ -90,23 +90,29 @@ def samples_are_fresh(settles: Settles, monitoring: Monitoring) -> None:
 
 @then("Prometheus has the promised retention, and a sample as old as its retention or its own age")
 def samples_are_kept(settles: Settles, monitoring: Monitoring, inventory: Planned) -> None:
-    promised = inventory.metrics.retention
+    required_retention = inventory.metrics.retention
     settles(
-        lambda: retention.metrics_lost(monitoring.metrics(), promised, time.time()),
-        f"the samples of the last {span(promised)} are retained",
+        lambda: retention.metrics_lost(monitoring.metrics(), required_retention, time.time()),
+        f"the samples of the last {span(required_retention)} are retained",
         timeouts=SETTING,
     )
 
 
 @then("the samples of its retention fit into Prometheus' size limit and its volume")
 def samples_fit(settles: Settles, monitoring: Monitoring, record: Recorder) -> None:
-    settles(lambda: _cramped(monitoring, record), "Prometheus has enough space for its retention period", timeouts=SETTING)
+    settles(
+        lambda: _check_capacity(monitoring, record),
+        "Prometheus has enough space for its retention period",
+        timeouts=SETTING,
+    )
 
 
-def _cramped(monitoring: Monitoring, record: Recorder) -> Iterator[Finding]:
+def _check_capacity(monitoring: Monitoring, record: Recorder) -> Iterator[Finding]:
     server = monitoring.metrics()
     usage = retention.on_volume(retention.of_metrics(server, time.time()), monitoring.api, server, server)
-    return retention.cramped(record("the disk usage of Prometheus", usage), monitoring.inventory.metrics.retention)
+    return retention.cramped(
+        record("the disk usage of Prometheus", usage), monitoring.inventory.metrics.retention
+    )
 
 
 @then("every PrometheusRule is loaded, and every rule is evaluated in time and without error")
@@ -119,7 +125,7 @@ def rules_evaluate(settles: Settles, monitoring: Monitoring, api: Api, requires:
 def prometheus_has_reloaded(settles: Settles, monitoring: Monitoring) -> None:
     settles(
         lambda: (
-            found for server in monitoring.metrics.servers() for found in prometheus.not_reloaded(server)
+            finding for server in monitoring.metrics.servers() for finding in prometheus.not_reloaded(server)
         ),
         "no reload has failed",
         timeouts=SETTING,

@@ -28,8 +28,9 @@ def nodes_have_metrics(
     with blaming(USAGE_NOT_REPORTED, METRICS_API):
         eventually(
             lambda: kubernetes.node_metrics(api),
-            lambda found: (
-                [use.name for use in found if use.cpu_cores > 0 and use.memory_bytes > 0] == planned
+            lambda samples: (
+                [sample.name for sample in samples if sample.cpu_cores > 0 and sample.memory_bytes > 0]
+                == planned
             ),
             expected=f"CPU and memory use of {', '.join(planned)}",
             timeouts="metrics",
@@ -37,7 +38,7 @@ def nodes_have_metrics(
         # metrics-server leaves out a node whose kubelet answered late, until its next scrape.
         eventually(
             lambda: usage.top_nodes(workstation, target.kubeconfig),
-            lambda found: list(found) == planned,
+            lambda node_names: list(node_names) == planned,
             expected=f"kubectl top nodes lists {', '.join(planned)}",
             timeouts="metrics",
             vantage=workstation.name,
@@ -46,11 +47,11 @@ def nodes_have_metrics(
 
 @then("the Metrics API has the memory use of these pods")
 def pods_have_metrics(eventually: Wait, api: Api, greeters: Greeters) -> None:
-    started = {pod.name for pod in greeters.pods.values()}
+    pod_names = {pod.name for pod in greeters.pods.values()}
     with blaming(USAGE_NOT_REPORTED, METRICS_API):
         eventually(
             lambda: usage.of_pods(api, greeters.namespace),
-            lambda found: {use.name for use in found if use.memory_bytes > 0} >= started,
-            expected=f"memory use of {', '.join(sorted(started))}",
+            lambda samples: {sample.name for sample in samples if sample.memory_bytes > 0} >= pod_names,
+            expected=f"memory use of {', '.join(sorted(pod_names))}",
             timeouts="metrics",
         )

@@ -26,19 +26,25 @@ _PRODUCTS = {"metrics": "prometheus", "alerts": "alertmanager", "dashboards": "g
     )
 )
 def strangers_get_nothing(settles: Settles, monitoring: Monitoring, target: Target, store: str) -> None:
-    settles(lambda: _open(monitoring, target, store), "no address allows anonymous access", timeouts=SETTING)
+    settles(
+        lambda: _find_anonymous_access(monitoring, target, store),
+        "no address allows anonymous access",
+        timeouts=SETTING,
+    )
 
 
-def _open(monitoring: Monitoring, target: Target, store: str) -> Iterator[Finding]:
+def _find_anonymous_access(monitoring: Monitoring, target: Target, store: str) -> Iterator[Finding]:
     server: Server = getattr(monitoring, store)()
     product: str = _PRODUCTS.get(store) or getattr(monitoring.inventory, store).kind
-    found = strangers.entrances(monitoring.api, server.namespace, next(iter(monitoring.nodes.values())))
+    entrances = strangers.entrances(monitoring.api, server.namespace, next(iter(monitoring.nodes.values())))
     lan = target.vantages["workstation"]
     if "internet" not in target.vantages:
         # The workstation acts as the anonymous client here, but it is allowed to reach internal hosts.
         hosts = published.of_objects(routes.listed(monitoring.api))
         internal = {name for name, host in hosts.items() if host.internal}
-        found = tuple(entrance for entrance in found if urlsplit(entrance.url).hostname not in internal)
+        entrances = tuple(
+            entrance for entrance in entrances if urlsplit(entrance.url).hostname not in internal
+        )
     return strangers.open_to_all(
-        product, server, found, internet=target.vantages.get("internet", lan), lan=lan
+        product, server, entrances, internet=target.vantages.get("internet", lan), lan=lan
     )

@@ -23,11 +23,13 @@ scenarios("observability/traces.feature")
 @when("a pod sends a trace of three spans by OTLP", target_fixture="sent_trace")
 def pod_sends_trace(settles: Settles, api: Api, inventory: Planned, pod_on: At) -> Trace:
     pod, trace = pod_on((inventory.workers or inventory.nodes)[0].name), Trace.new()
-    settles(lambda: _refused(api, inventory, pod, trace), f"the collector accepts {trace}", timeouts=SETTING)
+    settles(
+        lambda: _send_trace(api, inventory, pod, trace), f"the collector accepts {trace}", timeouts=SETTING
+    )
     return trace
 
 
-def _refused(api: Api, inventory: Planned, pod: Vantage, trace: Trace) -> Iterator[Finding]:
+def _send_trace(api: Api, inventory: Planned, pod: Vantage, trace: Trace) -> Iterator[Finding]:
     service, port = inventory.traces.collector, inventory.traces.collector_port
     Backend(api, service, port).found()
     namespace, _, name = service.partition("/")

@@ -49,23 +49,27 @@ class Event:
         return isinstance(page, Page) and self.text in page.text
 
 
-def _site(inventory: Planned) -> Ref:
+def _get_site_ref(inventory: Planned) -> Ref:
     return Ref("Host", "", host_of(inventory, _PRODUCT))
 
 
-def _first_visit(user: Walker, inventory: Planned) -> Page | NetworkFailure:
+def _open_site(user: Walker, inventory: Planned) -> Page | NetworkFailure:
     provider = f"https://{inventory.host_of('identity')}/"
-    return user.follow(user.get(f"https://{_site(inventory).name}/"), lambda url: url.startswith(provider))
+    return user.follow(
+        user.get(f"https://{_get_site_ref(inventory).name}/"), lambda url: url.startswith(provider)
+    )
 
 
-def _signed_in(user: Walker, inventory: Planned, people: People) -> Page | Denied | NetworkFailure:
+def _sign_in(user: Walker, inventory: Planned, people: People) -> Page | Denied | NetworkFailure:
     """Sign in and return the resulting page. If no login is required, the scenario's last step reports that."""
-    page = _first_visit(user, inventory)
+    page = _open_site(user, inventory)
     if not isinstance(page, Page) or not page.location:
         return page
     person = people.make()
-    back = codes.sign_in(user, inventory.identity.kind, page.location, person.username, person.password)
-    return user.follow(user.get(back.url), lambda _: False) if isinstance(back, Callback) else back
+    callback = codes.sign_in(user, inventory.identity.kind, page.location, person.username, person.password)
+    return (
+        user.follow(user.get(callback.url), lambda _: False) if isinstance(callback, Callback) else callback
+    )
 
 
 @given("a user on the public internet", target_fixture="user")
@@ -75,14 +79,14 @@ def user_outside(inventory: Planned, internet: Vantage) -> Walker:
 
 @when("the user signs in to ActivityWatch")
 def signs_in(inventory: Planned, people: People, record: Recorder, user: Walker) -> None:
-    page = record("the page after the login", _signed_in(user, inventory, people), user.vantage)
-    with blaming(LOGIN_NOT_COMPLETED, _site(inventory)):
+    page = record("the page after the login", _sign_in(user, inventory, people), user.vantage)
+    with blaming(LOGIN_NOT_COMPLETED, _get_site_ref(inventory)):
         assert isinstance(page, Page) and page.status == HTTPStatus.OK, str(page)  # noqa: PT018 - one claim
 
 
 @when("the user stores an event", target_fixture="event")
 def stores_event(inventory: Planned, record: Recorder, buckets: Buckets, user: Walker) -> Event:
-    url, answer = buckets.make(user, _site(inventory).name, text := secrets.token_hex(16))
+    url, answer = buckets.make(user, _get_site_ref(inventory).name, text := secrets.token_hex(16))
     record("the answer to the event", answer, user.vantage)
     return Event(url, text)
 
@@ -90,7 +94,7 @@ def stores_event(inventory: Planned, record: Recorder, buckets: Buckets, user: W
 @then("the user reads it back")
 def reads_back(inventory: Planned, internet: Vantage, record: Recorder, user: Walker, event: Event) -> None:
     page = record("the events", user.get(event.url), internet)
-    with blaming(DATA_NOT_STORED, _site(inventory)):
+    with blaming(DATA_NOT_STORED, _get_site_ref(inventory)):
         assert event.is_in(page), f"the event is not in {page}"
 
 
@@ -101,5 +105,5 @@ def stranger_is_refused(inventory: Planned, internet: Vantage, record: Recorder,
     )
     if not isinstance(page, Page) or page.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
         raise CannotObserve("the response to an anonymous user", internet.name, str(page))
-    with blaming(OPEN_TO_STRANGERS, _site(inventory)):
+    with blaming(OPEN_TO_STRANGERS, _get_site_ref(inventory)):
         assert not event.is_in(page), f"an anonymous user can read {event.url}"

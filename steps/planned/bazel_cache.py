@@ -49,8 +49,8 @@ def remote_cache(inventory: Planned, cache_at: Callable[[str], Cache]) -> Cache:
     return cache_at(host_of(inventory, "Bazel Remote Cache"))
 
 
-def _statuses(answers: Answers) -> set[int | None]:
-    return {each.status if isinstance(each, Response) else None for each in answers}
+def _collect_statuses(answers: Answers) -> set[int | None]:
+    return {response.status if isinstance(response, Response) else None for response in answers}
 
 
 @when("a client on the public internet stores a file and the result of an action", target_fixture="entries")
@@ -60,32 +60,44 @@ def client_stores(internet: Vantage, record: Recorder, remote_cache: Cache) -> E
     return entries
 
 
-def _known(what: str, vantage: Vantage, answers: Answers) -> Answers:
+def _require_responses(subject: str, vantage: Vantage, answers: Answers) -> Answers:
     """Return the responses, or raise CannotObserve if the cache is down: an outage is not a rejection."""
-    if any(status is None or status >= HTTPStatus.INTERNAL_SERVER_ERROR for status in _statuses(answers)):
-        raise CannotObserve(what, vantage.name, "; ".join(map(str, answers)))
+    if any(
+        status is None or status >= HTTPStatus.INTERNAL_SERVER_ERROR for status in _collect_statuses(answers)
+    ):
+        raise CannotObserve(subject, vantage.name, "; ".join(map(str, answers)))
     return answers
 
 
 @when("a stranger on the public internet sends a file and the result of an action", target_fixture="entries")
 def stranger_sends(internet: Vantage, record: Recorder, remote_cache: Cache) -> Entries:
     entries, answers = remote_cache.store(internet, stranger=True)
-    record("the responses to the anonymous client", _known("whether an anonymous client can write", internet, answers), internet)
+    record(
+        "the responses to the anonymous client",
+        _require_responses("whether an anonymous client can write", internet, answers),
+        internet,
+    )
     return entries
 
 
 @then("the operator's workstation gets both")
 def another_gets(workstation: Vantage, record: Recorder, remote_cache: Cache, entries: Entries) -> None:
     answers = record("the entries", remote_cache.fetch(workstation, entries))
-    wrong = [str(each) for each in answers if not (isinstance(each, Response) and entries.text in each.body)]
+    failures = [
+        str(response)
+        for response in answers
+        if not (isinstance(response, Response) and entries.text in response.body)
+    ]
     with blaming(DATA_NOT_STORED, Ref("Host", "", remote_cache.host)):
-        assert (not wrong), (f"the cache did not return the stored entries: {format_value(wrong)}")
+        assert not failures, f"the cache did not return the stored entries: {format_value(failures)}"
 
 
 @then("the cache has neither")
 def has_neither(workstation: Vantage, record: Recorder, remote_cache: Cache, entries: Entries) -> None:
     answers = record("the anonymous client's entries", remote_cache.fetch(workstation, entries))
     with blaming(OPEN_TO_STRANGERS, Ref("Host", "", remote_cache.host)):
-        assert HTTPStatus.OK not in _statuses(answers), "the cache serves entries that an anonymous client uploaded"
-    if _statuses(answers) != {HTTPStatus.NOT_FOUND}:
+        assert HTTPStatus.OK not in _collect_statuses(answers), (
+            "the cache serves entries that an anonymous client uploaded"
+        )
+    if _collect_statuses(answers) != {HTTPStatus.NOT_FOUND}:
         raise CannotObserve("the anonymous client's entries", workstation.name, "; ".join(map(str, answers)))
