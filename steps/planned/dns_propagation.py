@@ -30,7 +30,10 @@ scenarios("planned/dns_propagation.feature")
 
 @dataclass(frozen=True, slots=True)
 class NewName:
-    """The host of a new Ingress. server: the public name server of its zone. refresh: how far that may lag, in s."""
+    """The hostname of a new Ingress.
+
+    `server` is the zone's public name server, and `refresh` is how many seconds that server may lag behind.
+    """
 
     host: str
     zone: str
@@ -43,7 +46,7 @@ Create = Callable[[str, str, float], NewName]
 
 @pytest.fixture
 def create_name(scratch: Scratch, inventory: Planned) -> Create:
-    """``create_name(zone, server, refresh)``: an Ingress with a unique host in that zone."""
+    """Return a function that creates an Ingress with a unique host: ``create_name(zone, server, refresh)``."""
 
     def create(zone: str, server: str, refresh: float) -> NewName:
         host = f"new-{scratch.host_label}.{zone}"
@@ -58,7 +61,7 @@ def api_is_private(internet: Vantage, inventory: Planned, record: Recorder) -> N
     address = inventory.address_of("vps")
     outcome = record("the API of the VPS' name server", tcp.connect(internet, address, API_PORT), internet)
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
-        assert not isinstance(outcome, Connected), f"a stranger reaches the API: {outcome}"
+        assert not isinstance(outcome, Connected), f"the API is reachable from the internet: {outcome}"
 
 
 @when("an Ingress is created in the zone that is written at the VPS", target_fixture="new_name")
@@ -83,14 +86,14 @@ def name_by_refresh(
 
 
 def _short_refresh(internet: Vantage, vps: str, zone: str, record: Recorder, most: int) -> float:
-    """Return the refresh of the zone at the VPS, which must be at most so many seconds."""
+    """Return the zone's SOA refresh interval at the VPS, and fail if it exceeds the limit."""
     answer = record(
         f"the SOA of {zone} at the VPS", dns.query(internet, vps, zone, "SOA", recurse=False), internet
     )
     found = serials.soa(answer)
     with blaming(NOT_YET_BUILT, Ref("Zone", "", zone)):
         assert found is not None, f"the VPS has no SOA of the zone: {answer}"
-        assert found.refresh <= most, f"its refresh is {duration(found.refresh)}, and may be {duration(most)}"
+        assert found.refresh <= most, f"the zone's refresh interval is {duration(found.refresh)}; the limit is {duration(most)}"
     return found.refresh
 
 
@@ -112,7 +115,7 @@ def name_is_public(
 
 
 def _not_public(internet: Vantage, resolver: str, name: NewName, address: str) -> tuple[Finding, ...]:
-    """The resolver is asked last, since it would remember that the name does not exist."""
+    """Return a finding if the host does not resolve. Query the resolver last, since it would cache NXDOMAIN."""
     for server, recurse in ((name.server, False), (resolver, True)):
         answer = dns.query(internet, server, name.host, "A", recurse=recurse)
         if not given_only(answer, address):

@@ -20,7 +20,7 @@ scenarios("planned/drive_backup.feature")
 
 
 class Backup(Protocol):
-    """A CronJob that copies the Drive, and one file in that."""
+    """A CronJob that backs up Google Drive, and one test file in that Drive."""
 
     namespace: str
     cron_job: str

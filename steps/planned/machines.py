@@ -27,7 +27,7 @@ scenarios("planned/machines.feature")
 
 NAME = "sandboxed"
 _GVISOR = re.compile(r"gvisor|runsc")
-"""In the name or the handler of a RuntimeClass."""
+"""Matches the name or handler of a gVisor RuntimeClass."""
 Disks = Callable[[], tuple[str, ...]]
 """Returns a line for each volume on the hypervisor."""
 

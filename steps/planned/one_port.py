@@ -33,7 +33,7 @@ _KEY = "/key?v=106"
 def runs_headscale(vps: Vantage, record: Recorder) -> None:
     with blaming(NOT_YET_BUILT, Ref("VPS", "", "")):
         assert record("Headscale runs", "headscale" in listening.programs(vps), vps), (
-            "the VPS runs no Headscale"
+            "Headscale is not running on the VPS"
         )
 
 
@@ -48,7 +48,7 @@ def headscale_answers(internet: Vantage, inventory: Planned, record: Recorder) -
 
 
 def _keys(internet: Vantage, address: str, sites: Iterable[str]) -> dict[str, object]:
-    # Nothing is sent that needs protection, and other scenarios judge the certificates.
+    # No secret is sent, and other scenarios check the certificates.
     return {
         site: http.get(Pinned(internet, address), f"https://{site}{_KEY}", verify=False) for site in sites
     }

@@ -49,7 +49,7 @@ def unseen_images(inventory: Planned, api: Api, cache: Cache, record: Recorder) 
 
 
 def _unseen(inventory: Planned, api: Api, cache: Cache) -> list[Image]:
-    """From the end of the list: another scenario takes the first at the same time."""
+    """Pick an uncached image per registry from the end of the list, as a parallel scenario uses the first."""
     present = workload_images.on_nodes(api)
     left = [Image(each) for each in reversed(inventory.registry.unseen) if each not in present]
     return [
@@ -60,15 +60,15 @@ def _unseen(inventory: Planned, api: Api, cache: Cache) -> list[Image]:
 
 @given("these images were pulled once through the cache, with all their layers")
 def pulled_once(cache: Cache, images: list[Image]) -> None:
-    # Not by a node, which leaves out the layers that it has from other images.
+    # Pull directly, because a node would skip the layers that it already has from other images.
     for image in images:
         answer = _pull(cache, image)
         with blaming(IMAGE_NOT_PULLED, Ref("Image", "", image.reference)):
-            assert _is_ok(answer), answer
+            assert (_is_ok(answer)), (f"the pull through the cache failed: {answer}")
 
 
 def _pull(cache: Cache, image: Image) -> Response | NetworkFailure:
-    """Request the manifest and each blob; return the first answer that is no success, or else the manifest."""
+    """Request the manifest and every blob. Return the first failed response, or else the manifest."""
     endpoint = next(mirror.endpoints[0] for mirror in cache.mirrors if mirror.registry == image.registry)
     get = partial(http.get, cache.workstation, verify=cache.roots, headers={"Accept": _MANIFESTS})
     place = f"{endpoint}/v2/{image.name}"

@@ -19,6 +19,7 @@ from clusterspec.repository.operator import SETTINGS, Operator
 from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
 from clusterspec.steps.planned.rules import KEY_MADE_AGAIN, LINT_ISSUE, LINT_RULE_OFF, TWO_OWNERS_ACCEPTED
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.text import listed
 
@@ -31,7 +32,7 @@ scenarios("planned/repository.feature")
 FROM = "the repository"
 REPOSITORY = Ref("Repository", "", "")
 Blocks = dict[str, tuple[str, ...]]
-"""The type and the name of Terraform's blocks, by a text for each."""
+"""The type and name of each Terraform block, keyed by its address or location."""
 
 
 @pytest.fixture
@@ -42,7 +43,7 @@ def operator(workstation: Vantage, inventory: Planned) -> Operator:
 
 @pytest.fixture
 def written(operator: Operator, empty_folder: Path) -> Repository:
-    """All that the checkout has, but its documents."""
+    """The checkout's YAML, rendered manifests and HCL, without its documentation."""
     return read(operator.repository.path.absolute(), empty_folder.parent, kinds=("yaml", "rendered", "hcl"))
 
 
@@ -69,7 +70,7 @@ def commit_with_two_owners(copy: Copy, record: Recorder) -> Commit:
 @then("the hooks refuse it")
 def commit_is_refused(commit: Commit) -> None:
     with blaming(TWO_OWNERS_ACCEPTED, REPOSITORY):
-        assert not commit.accepted, f"it is accepted, although the ConfigMap {hooks.FIRST} has two owners"
+        assert not commit.accepted, f"the commit is accepted, although the ConfigMap {hooks.FIRST} has two owners"
 
 
 @given("the Terraform blocks of the repository that create a key for the tailnet", target_fixture="makers")
@@ -120,4 +121,4 @@ def rules_are_enabled(
 def repository_is_clean(operator: Operator, record: Recorder) -> None:
     issues = record("the issues of the repository", operator.issues())
     with blaming(LINT_ISSUE, Ref("File", "", issues[0].file if issues else "")):
-        assert list(map(str, issues)) == []
+        assert (list(map(str, issues)) == []), (f"TFLint reports issues: {format_value(issues)}")

@@ -53,7 +53,7 @@ def no_generator(api: Api, record: Recorder, synced: tuple[ExternalSecret, ...])
     ]
     others = [secret for secret in synced if secret.generators or not any(map(secret.is_from, vaults))]
     with blaming(NOT_FROM_VAULT, first("ExternalSecret", others)):
-        assert not others, f"with a value from a generator or another store: {_names(others)}"
+        assert not others, f"ExternalSecrets with a value from a generator or another store: {_names(others)}"
 
 
 @then("each of them is Ready and refreshed at least once a day")
@@ -62,7 +62,7 @@ def refreshed_daily(synced: tuple[ExternalSecret, ...]) -> None:
         secret for secret in synced if not secret.ready or secret.refresh is None or secret.refresh > DAY
     ]
     with blaming(NOT_YET_BUILT, first("ExternalSecret", behind)):
-        assert not behind, f"not Ready, or refreshed less often than daily: {_names(behind)}"
+        assert not behind, f"ExternalSecrets that are not Ready, or refreshed less often than daily: {_names(behind)}"
 
 
 def _names(secrets: list[ExternalSecret]) -> str:
@@ -78,11 +78,11 @@ class Database:
     secret: Ref
 
     def logins(self) -> list[databases.Login]:
-        """Return one for each running pod. Raises CannotObserve while there is none, as during a restart."""
+        """Return a login for each running database pod. Raise CannotObserve if there is none, as during a restart."""
         if found := databases.logins_by(self.api, self.secret.namespace, self.secret.name):
             return found
         raise CannotObserve(
-            "the database", self.api.vantage.name, f"no running one has its password from the {self.secret}"
+            "the database", self.api.vantage.name, f"no running database pod reads its password from the {self.secret}"
         )
 
     def accepts(self, *passwords: Password) -> dict[str, bool]:
@@ -102,7 +102,7 @@ class Application:
     path: str
 
     def answer(self) -> Response | NetworkFailure:
-        """Request its path."""
+        """Request the application's configured path through its Service."""
         found = kubernetes.service(self.api, self.service.namespace, self.service.name)
         if found is None or not found.ports:
             raise CannotObserve("the application", self.api.vantage.name, f"there is no {self.service}")
@@ -111,7 +111,7 @@ class Application:
 
 @pytest.fixture
 def rotation(inventory: Planned) -> Rotation:
-    """`[rotation]`, which the scenario needs."""
+    """The inventory's `[rotation]` settings."""
     return cast("Rotation", inventory.rotation)
 
 
@@ -125,7 +125,7 @@ def copier(api: Api, rotation: Rotation) -> ExternalSecret:
 
 @pytest.fixture
 def database(api: Api, in_pod: InPod, copier: ExternalSecret) -> Database:
-    """The database that reads its Secret."""
+    """The database that reads the ExternalSecret's Secret."""
     return Database(api, in_pod, Ref("Secret", copier.namespace, copier.target))
 
 
@@ -156,13 +156,13 @@ def change(
         if source.key in {key, ""}
     ]
     with blaming(NOT_FROM_VAULT, Ref("ExternalSecret", copier.namespace, copier.name)):
-        assert found, f"its key {key} is no unchanged value of a key-value engine of version 2"
+        assert found, f"the key {key} is not copied unchanged from a Vault KV version 2 engine"
     return password_change(*found[0], copier.namespace, copier.name)
 
 
 @pytest.fixture
 def passwords(change: PasswordChange) -> list[Password]:
-    """The password that Vault has, and then the one that it had before."""
+    """The password history, starting with the current password in Vault."""
     return [change.current()]
 
 

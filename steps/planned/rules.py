@@ -1,4 +1,4 @@
-"""The ways in which the scenarios about the roadmap fail."""
+"""Rules reported by the steps for roadmap features."""
 
 from __future__ import annotations
 
@@ -6,18 +6,18 @@ from clusterspec.findings.rule import Rule
 
 APPLICATION_UNHEALTHY = Rule(
     "ApplicationUnhealthy",
-    summary="A ready pod does not answer at its application's own path for health or version as that application does.",
+    summary="A ready pod does not return the expected response at its application's health or version endpoint.",
     remediation="Read the pod's log.",
 )
 DATA_NOT_STORED = Rule(
     "DataNotStored",
-    summary="An application does not take what a scenario gives it, or does not return it.",
-    remediation="Read its log, and see whether it can write to its volume.",
+    summary="An application does not store a scenario's test data, or does not return it.",
+    remediation="Read the application's log, and check that it can write to its volume.",
 )
 FILE_LOST = Rule(
     "FileLost",
-    summary="An application had a file, and has lost it with its pod or with the file's original.",
-    remediation="Keep its data on a persistent volume; give a backup by `rclone sync` a `--backup-dir`.",
+    summary="An application lost a file after its pod was replaced or the original file was deleted.",
+    remediation="Store the application's data on a PersistentVolume. For a backup with `rclone sync`, set `--backup-dir`.",
 )
 OPEN_TO_STRANGERS = Rule(
     "DataOpenToStrangers",
@@ -27,22 +27,22 @@ OPEN_TO_STRANGERS = Rule(
 TUNNEL_BYPASSED = Rule(
     "TunnelBypassed",
     summary="A pod with a VPN reaches the internet, or resolves public names, without it.",
-    remediation="Let its firewall drop all but the tunnel, and give it a resolver inside the tunnel.",
+    remediation="Configure the pod's firewall to drop all traffic outside the VPN tunnel, and use a DNS resolver inside the tunnel.",
 )
 NOT_YET_BUILT = Rule(
     "NotYetBuilt",
-    summary="Something that the roadmap plans is not there, or does not work as planned.",
-    remediation="Read the feature for what is planned. If it is built already, look at this object.",
+    summary="A roadmap feature is missing or does not work as planned.",
+    remediation="Read the feature file for the requirement. If the feature is already deployed, inspect this object.",
 )
 NOT_FROM_VAULT = Rule(
     "NotFromVault",
     summary="An ExternalSecret has a value that is not stored in Vault, so it cannot be changed there.",
-    remediation="Store its present value in Vault, and let it read that one.",
+    remediation="Store the current value in Vault, and point the ExternalSecret to it.",
 )
 PASSWORD_NOT_ROTATED = Rule(
     "PasswordNotRotated",
     summary="A database does not accept the password that Vault has, or still accepts the former one.",
-    remediation="Let the database set its user's password whenever this Secret changes, not only at its first start.",
+    remediation="Configure the database to set its user's password whenever this Secret changes, not only at its first start.",
 )
 IMAGE_NOT_CACHED = Rule(
     "ImageNotCached",
@@ -71,7 +71,7 @@ TWO_OWNERS_ACCEPTED = Rule(
 )
 KEY_MADE_AGAIN = Rule(
     "KeyMadeAgain",
-    summary="A plan creates a key for the tailnet, or its apply would, although nothing has changed.",
+    summary="A Terraform plan or apply creates a new tailnet key although nothing has changed.",
     remediation="Create each key in a resource that is replaced only with its machine.",
 )
 LINT_RULE_OFF = Rule(

@@ -29,7 +29,7 @@ scenarios("planned/services.feature")
 def service_answers(
     api: Api, inventory: Planned, record: Recorder, running: tuple[Running, ...], service: str
 ) -> None:
-    # The pods of its background workers have the same image, and no pages.
+    # Background worker pods use the same image but serve no HTTP port.
     pod = next((each for each in running if each.container(service).port), running[0])
     answer = record(f"{planned.MARKS[service][0]} in {pod.name}", _asked(api, inventory, pod, service))
     with blaming(APPLICATION_UNHEALTHY, Ref("Pod", pod.namespace, pod.name)):

@@ -24,7 +24,7 @@ scenarios("planned/shared_volumes.feature")
 
 NAME = "shared"
 _SHARING = re.compile(r"nfs|smb|cephfs")
-"""In the name of a provisioner."""
+"""Matches the names of provisioners whose volumes can be shared between nodes."""
 _ADVICE = "Install a provisioner for NFS, or name the class in storage.shared_class_name."
 
 
@@ -70,7 +70,7 @@ def write_files(in_pod: InPod, sharers: Mapping[str, Pod]) -> None:
     for node, pod in sharers.items():
         done = in_pod(pod.namespace, pod.name).run(["sh", "-c", f"echo {node} > /{NAME}/{node}.txt"])
         with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
-            assert done.returncode == 0, done
+            assert (done.returncode == 0), (f"the pod could not write to the shared volume: {done}")
 
 
 @then("in time each of them reads both files")

@@ -21,7 +21,7 @@ scenarios("planned/syncthing.feature")
 
 
 class Laptop(Protocol):
-    """A scenario's own Syncthing."""
+    """A Syncthing instance that the scenario starts to simulate a laptop."""
 
     def text(self) -> str: ...
     def leave(self) -> None: ...
@@ -45,7 +45,7 @@ class Shared:
 
 
 def _syncthing(running: tuple[Running, ...]) -> Ref:
-    """Not the pod, which the scenario replaces."""
+    """Return a reference to the application instead of its pod, because the scenario replaces the pod."""
     return Ref("Application", running[0].namespace, "Syncthing")
 
 

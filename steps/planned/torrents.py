@@ -64,7 +64,7 @@ def gets_torrent(new_torrent: Callable[[], Swarm]) -> Swarm:
 
 @then("a peer connects to the seed in time", target_fixture="seen_by_seed")
 def peer_connects(eventually: Wait, running: tuple[Running, ...], swarm: Swarm) -> frozenset[str]:
-    with blaming(DATA_NOT_STORED, _pod(running), "See whether its tunnel is up."):
+    with blaming(DATA_NOT_STORED, _pod(running), "Check that the pod's VPN tunnel is up."):
         return eventually(swarm.at_seed, bool, expected="the seed has a peer", timeouts="pod_ready")
 
 
@@ -72,7 +72,7 @@ def peer_connects(eventually: Wait, running: tuple[Running, ...], swarm: Swarm) 
 def download_completes(eventually: Wait, running: tuple[Running, ...], swarm: Swarm) -> None:
     swarm.speed_up()
     with blaming(DATA_NOT_STORED, _pod(running)):
-        eventually(swarm.progress, lambda part: part == 1, expected="all is downloaded", timeouts="pod_ready")
+        eventually(swarm.progress, lambda part: part == 1, expected="the download is complete", timeouts="pod_ready")
 
 
 @then("neither tracker nor seed has seen the address of the other pods")
@@ -96,7 +96,7 @@ def home_is_hidden(
 def leaving(
     inventory: Planned, in_pod: InPod, record: Recorder, running: tuple[Running, ...], swarm: Swarm
 ) -> Leaving:
-    """``leaving(interface)``: what leaves qBittorrent's container while that interface, if any, is down."""
+    """Return a function that tests qBittorrent's egress. Its argument names the interface that is down, if any."""
     container, name = _container(in_pod, running[0]), host_of(inventory, _PRODUCT)
     return lambda down: record(
         f"{'without' if down else 'with'} the tunnel {down}".strip(),

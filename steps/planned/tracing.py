@@ -51,4 +51,4 @@ def span_is_accepted(reply: Response | NetworkFailure, collector: Service, recor
     answer = record("the collector's answer", reply, "a pod on the first worker")
     with blaming(NOT_YET_BUILT, Ref("Service", collector.namespace, collector.name)):
         assert isinstance(answer, Response), f"the span does not reach its port {planned.OTLP_PORT}: {answer}"
-        assert answer.status == HTTPStatus.OK, f"it does not accept the span: {answer}"
+        assert answer.status == HTTPStatus.OK, f"the collector does not accept the span: {answer}"

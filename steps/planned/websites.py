@@ -60,7 +60,7 @@ def comment_is_committed(inventory: Planned, edit_file: EditFile, scratch: Scrat
 
 
 def _end_page_with(text: str, inventory: Planned, edit_file: EditFile) -> None:
-    """The comment of a killed run goes too."""
+    """Append text to the page after removing all test comments, including any left by a killed run."""
     place = str(inventory.gitops.website_branch), inventory.gitops.website_page
     edit_file(*place, lambda page: _COMMENT.sub("", page) + text)
 
@@ -82,7 +82,7 @@ def page_has_comment(
 
 @dataclass(frozen=True, slots=True)
 class Application:
-    """The files of a branch, the name of its Service, and the text by which its pod answers."""
+    """A test application: its files in Git, its Service name, and the text that its pod returns."""
 
     files: Mapping[str, str]
     name: str
@@ -147,7 +147,7 @@ def application_is_public(
     timeouts: Table,
     application: Application,
 ) -> None:
-    # Its name and its challenge each reach the VPS after a refresh at the latest.
+    # The DNS record and the ACME challenge may each take one zone refresh to reach the VPS.
     issued = timeouts["certificate_issued"]
     host = f"{application.name}.{inventory.cluster.domain}"
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):

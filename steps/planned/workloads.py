@@ -20,7 +20,7 @@ scenarios("planned/workloads.feature")
 def has_volume(running: tuple[Running, ...]) -> None:
     lacking = [pod for pod in running if not pod.volumes]
     with blaming(NOT_YET_BUILT, first("Pod", lacking)):
-        assert not lacking, f"without a persistent volume: {_names(lacking)}"
+        assert not lacking, f"pods without a persistent volume: {_names(lacking)}"
 
 
 @then(parsers.parse("each of them shares a volume with {product}"))
@@ -28,7 +28,7 @@ def shares_volume(api: Api, record: Recorder, running: tuple[Running, ...], prod
     others = record(f"the ready pods of {product}", products.ready_pods(api, product))
     lacking = [pod for pod in running if not any(pod.volumes & other.volumes for other in others)]
     with blaming(NOT_YET_BUILT, first("Pod", lacking)):
-        assert not lacking, f"without a volume that {product} has too: {_names(lacking)}"
+        assert not lacking, f"pods that share no volume with {product}: {_names(lacking)}"
 
 
 def _names(pods: list[Running]) -> str:

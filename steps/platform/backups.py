@@ -50,7 +50,7 @@ def cron_job_of(api: Api, inventory: Planned, store: str) -> Name:
 
 
 def _require_promised(api: Api, inventory: Planned, store: str, job: Name) -> None:
-    """A usual name need not exist: on another platform, the name of one CronJob promises nothing about the other."""
+    """Raise LeftOut if the CronJob is missing and its name is only a default, which other platforms may not use."""
     is_assumed = inventory.backups is ASSUMED_BACKUPS
     is_usual = job == ASSUMED_BACKUPS.job(store) and inventory.cluster.conventions is False
     if (is_assumed or is_usual) and backups.cron_job(api, *job) is None:
@@ -106,9 +106,9 @@ def _has_recent(snapshots: Sequence[Snapshot], hours: int) -> bool:
 
 
 def _outdated(cron_job: CronJob, job: Name, snapshots: Sequence[Snapshot]) -> str:
-    """Return both facts: when the CronJob last succeeded, and what its folder has."""
+    """Describe when the CronJob last succeeded and which snapshot its folder contains."""
     now = datetime.now(UTC)
-    # By time, since names that sort wrongly are one way to lose each new snapshot.
+    # Compare times, not names: a wrong sort order of names can make retention delete each new snapshot.
     newest = max(snapshots, key=lambda snapshot: snapshot.taken, default=None)
     if newest is None:
         state = "its folder has no snapshot"
@@ -123,4 +123,5 @@ def cron_job_runs_again(api: Api, record: Recorder, job: Name, hours: int) -> No
     found, now = record(f"CronJob {job}", backups.cron_job(api, *job)), datetime.now(UTC)
     following = found.next_run(now) if found else None
     with blaming(SNAPSHOT_JOB_OVERDUE, job.ref):
-        assert following is not None and following <= now + timedelta(hours=hours), str(found)  # noqa: PT018
+        assert (following is not None and following <= now + timedelta(hours=hours)), (  # noqa: PT018
+f"no run is scheduled within {hours} hours: {found or 'the CronJob does not exist'}")

@@ -43,12 +43,12 @@ def cache_is_up(breaking: Breaking, eventually: Wait, cache: Cache, image: Image
 
 @then("the cache does not have the image")
 def cache_lacks_image(eventually: Wait, cache: Cache, image: Image) -> None:
-    # Each ingress pod notices by itself that the cache is up, and any of them may answer.
+    # Each ingress pod detects the cache's recovery independently, and any of them may serve the request.
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
         eventually(
             lambda: cache.images(image.registry),
             lambda found: not isinstance(found, NetworkFailure) and image.name not in found,
             expected=f"the cache lists its images, without {image}",
             timeouts="service_answers",
-            abort_if=lambda found: None if isinstance(found, NetworkFailure) else f"it has {image}",
+            abort_if=lambda found: None if isinstance(found, NetworkFailure) else f"the cache has {image}",
         )

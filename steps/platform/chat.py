@@ -16,6 +16,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.probes.oidc.relying_party import Refusal
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.platform.rules import CONTENT_DIFFERS
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.people import People, Person
 from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
@@ -47,7 +48,7 @@ def _client(party: Party, person: Person, sign_in: SignIn, record: Recorder) -> 
         return api.login(attempt.visitor, party.host, token) if isinstance(token, str) else token
 
     login = admitted(once(), once, party.eventually)
-    if isinstance(login, NetworkFailure):  # a login itself has a token
+    if isinstance(login, NetworkFailure):  # a successful login contains a token, so it is not recorded
         record(f"the login at {party.host}", login, party.internet)
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
         assert isinstance(login, Login), f"{party.name} does not sign the user in: {login}"
@@ -65,7 +66,8 @@ def room_and_users(relying_party: GetParty, people: People, sign_in: SignIn, rec
 @then("the other user finds the room by its alias")
 def alias_resolves(chat: Chat, record: Recorder) -> None:
     with blaming(CONTENT_DIFFERS, chat.server):
-        assert record("the room of the alias", chat.guest.resolve(chat.room.alias)) == chat.room.id
+        room_id = (record("the room of the alias", chat.guest.resolve(chat.room.alias)))
+        assert (room_id == chat.room.id), (f"the alias resolves to room {format_value(room_id)}; expected {format_value(chat.room.id)}")
 
 
 @then("can neither read nor join it")
@@ -95,4 +97,4 @@ def guest_receives(chat: Chat, position: str, digest: str, eventually: Wait, rec
             timeouts="service_answers",
         )
         content = chat.guest.download(messages[-1]["url"])
-        assert record("the digest of the downloaded file", hashlib.sha256(content).hexdigest()) == digest
+        assert ((downloaded := record("the digest of the downloaded file", hashlib.sha256(content).hexdigest())) == digest), (f"the downloaded file has SHA-256 {downloaded}; the sent file has {digest}")

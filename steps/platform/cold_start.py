@@ -42,7 +42,7 @@ SOURCE = "after-the-cut"
 
 @dataclass(slots=True)
 class ColdStart:
-    """The time since the power returned. logins: seconds until the first one, by application."""
+    """Tracks recovery since power returned. `logins` maps each application to the seconds until its first login."""
 
     api: Api
     power: Outages
@@ -50,14 +50,14 @@ class ColdStart:
     logins: dict[str, int] = field(default_factory=dict[str, int])
 
     def left(self, bound: Timeouts, hold: float = 0.0) -> Timeouts:
-        """Return what is left of a bound."""
+        """Return the part of a time limit that remains since power returned."""
         return Timeouts(within=max(bound.within - self.seconds(datetime.now(UTC)), 1), every=2.0, hold=hold)
 
     def seconds(self, until: datetime) -> int:
         return round((until - self.began).total_seconds())
 
     def pending(self, namespaces: Collection[str] = ()) -> list[str]:
-        """Return what has not started again; of the workloads, only those in these namespaces, if there are any."""
+        """Describe everything that has not restarted yet, optionally limiting workloads to these namespaces."""
         workloads = [workload for workload in kubernetes.workloads(self.api) if not workload.complete]
         chosen = (workload for workload in workloads if not namespaces or workload.namespace in namespaces)
         return [*self.power.outdated(), *map(str, chosen)]
@@ -123,7 +123,7 @@ def services_start(
 @when("the router is on again")
 def router_on(router: Router, cold: ColdStart, record: Recorder) -> None:
     router.on()
-    record("seconds from the power until the internet", cold.seconds(datetime.now(UTC)))
+    record("seconds from power-on until the internet", cold.seconds(datetime.now(UTC)))
 
 
 @then("the user signs in to every application in time")
@@ -145,7 +145,7 @@ def user_signs_in(
             timeouts=cold.left(timeouts["cold_start"]),
             vantage="the public internet",
         )
-    record("seconds from the power until the first login", cold.logins, "the public internet")
+    record("seconds from power-on until the first login", cold.logins, "the public internet")
 
 
 def _without_login(parties: Collection[Party], ended: Mapping[str, object]) -> Ref:
@@ -163,7 +163,7 @@ def workloads_start(cold: ColdStart, eventually: Wait, record: Recorder, timeout
             expected="every workload has new, ready pods",
             timeouts=cold.left(timeouts["cold_start"], HOLD),
         )
-    record("seconds from the power until each namespace was ready", cold.order())
+    record("seconds from power-on until each namespace was ready", cold.order())
 
 
 @then("Flux fetches the platform's repository")
@@ -177,7 +177,7 @@ def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
             expected="the platform's source is Ready",
             timeouts=within(INTERVAL),
         )
-    # That may be from before the power cut.
+    # The Ready condition may predate the power cut, so test with a new source too.
     own_flux.source(SOURCE)
     with blaming(NOT_STARTED_AFTER_POWER_CUT, Ref("GitRepository", *own_flux.place(SOURCE))):
         eventually(

@@ -11,6 +11,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.workloads import dependencies
 from clusterspec.probes.workloads.dependencies import Needs
 from clusterspec.steps.platform.rules import DEPENDENCY_CYCLE, VAULT_DEPENDENCY_MISSING
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.services import NamespacesOf
 from clusterspec.steps.vocabulary.subjects import CLUSTER, first_named
@@ -28,7 +29,7 @@ def start_dependencies(api: Api, inventory: Planned, record: Recorder) -> Needs:
 def applications_need_vault(
     needs: Needs, inventory: Planned, namespaces_of: NamespacesOf, record: Recorder
 ) -> None:
-    """Each receives its OpenID client secret from Vault when it starts."""
+    """Each application receives its OIDC client secret from Vault when it starts."""
     vault, others = namespaces_of("vault"), namespaces_of(*inventory.relying_parties.keys() - {"vault"})
     found = record(
         "what each application needs of Vault",
@@ -38,7 +39,7 @@ def applications_need_vault(
         VAULT_DEPENDENCY_MISSING,
         first_named("Namespace", (others[name] for name in found if not found[name])),
     ):
-        assert [name for name, needed in found.items() if not needed] == []
+        assert ((independent := [name for name, needed in found.items() if not needed]) == []), (f"applications read no Secret from Vault at startup: {format_value(independent)}")
 
 
 def _needed(needs: Needs, namespace: str, of: str) -> list[str]:
@@ -51,4 +52,4 @@ def _needed(needs: Needs, namespace: str, of: str) -> list[str]:
 def dependencies_have_no_cycle(needs: Needs) -> None:
     existing("workload with a dependency", needs.of)
     with blaming(DEPENDENCY_CYCLE, next(map(Ref.read, needs.cycle), CLUSTER)):
-        assert needs.cycle == ()
+        assert (needs.cycle == ()), (f"the startup dependencies form a cycle: {format_value(needs.cycle)}")

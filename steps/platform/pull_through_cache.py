@@ -13,6 +13,7 @@ from clusterspec.probes.nodes.mirrors import Mirror
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.platform.rules import CACHE_STATE_DIFFERS, MIRRORS_DIFFER
 from clusterspec.steps.vocabulary.images import Cache, Image
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.subjects import first_named
 from clusterspec.steps.wiring import At, Wait
@@ -40,7 +41,7 @@ def nodes_have_mirrors(inventory: Planned, at_node: At, record: Recorder) -> Mir
         "the mirrors", {node.name: mirrors.mirrors(at_node(node.name)) for node in inventory.nodes}
     )
     with blaming(MIRRORS_DIFFER, first_named("Node", _lacking(found, inventory))):
-        assert _lacking(found, inventory) == []
+        assert ((nodes := _lacking(found, inventory)) == []), (f"nodes lack a mirror for a registry in registry.mirrored: {format_value(nodes)}")
     return found
 
 
@@ -57,7 +58,7 @@ def mirrors_fall_back(found: Mirrors, inventory: Planned) -> None:
     cache = inventory.host_of("registry")
     wrong = [(node, mirror) for node in found for mirror in found[node] if not _falls_back(mirror, cache)]
     with blaming(MIRRORS_DIFFER, first_named("Node", (node for node, _ in wrong))):
-        assert [f"{node}: {mirror}" for node, mirror in wrong] == []
+        assert ([f"{node}: {mirror}" for node, mirror in wrong] == []), (f"mirrors do not try the cache first and the upstream registry last: {format_value([f'{node}: {mirror}' for node, mirror in wrong])}")
 
 
 def _falls_back(mirror: Mirror, cache: str) -> bool:

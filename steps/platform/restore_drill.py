@@ -100,7 +100,7 @@ def change_config_map(scratch: Scratch) -> None:
 def change_secret(scratch_kv: ScratchKv) -> None:
     with blaming(SECRET_NOT_WRITTEN, VAULT):
         version = scratch_kv.write(NAME, **{KEY: CHANGED})
-        assert version == 2, f"Vault stored the secret as version {version}, not version 2"  # noqa: PLR2004 - the second version of it
+        assert version == 2, f"Vault stored the secret as version {version}, not version 2"  # noqa: PLR2004 - the second version
 
 
 @when("a new etcd restores the newest snapshot", target_fixture="restored")
@@ -147,7 +147,7 @@ def etcd_has_config_map(restored: Restored, scratch: Scratch, record: Recorder) 
     key = f"/registry/configmaps/{scratch.namespace}/{NAME}"
     found = record(f"{key} in the restored etcd", backups.etcd_value(restored.place, key), restored.place)
     with blaming(SNAPSHOT_NOT_RESTORED, ETCD):
-        assert (ORIGINAL in found, CHANGED in found) == (True, False)
+        assert ((ORIGINAL in found, CHANGED in found) == (True, False)), (f"the restored ConfigMap {'has the value written after the snapshot' if CHANGED in found else 'is missing or lacks its original value'}")
 
 
 @then("it is unsealed")

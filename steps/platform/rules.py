@@ -1,4 +1,4 @@
-"""The ways in which the scenarios about the platform's services and backups fail."""
+"""Rules reported by the steps for platform services and backups."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ SNAPSHOT_JOB_OVERDUE = Rule(
     "SnapshotJobOverdue",
     summary="The CronJob that takes snapshots is suspended, has not succeeded within the last day, or will not "
     "run within the next.",
-    remediation="Look at its schedule and its last Jobs, and read their logs: `kubectl describe`",
+    remediation="Check the CronJob's schedule and latest Jobs with `kubectl describe`, and read the Jobs' logs.",
 )
 SNAPSHOT_OUTDATED = Rule(
     "SnapshotOutdated",
@@ -24,9 +24,8 @@ SNAPSHOT_NOT_TAKEN = Rule(
 )
 SNAPSHOT_NOT_RESTORED = Rule(
     "SnapshotNotRestored",
-    summary="A new server that restores a fresh snapshot does not start, or does not have the data of that "
-    "moment.",
-    remediation="Check of which server the CronJob takes its snapshots, and restore the newest one by hand.",
+    summary="A new server restored from a fresh snapshot does not start, or lacks the data that existed when the snapshot was taken.",
+    remediation="Check which server the CronJob backs up, and restore the newest snapshot manually.",
 )
 SECRET_NOT_WRITTEN = Rule(
     "SecretNotWritten",
@@ -38,7 +37,7 @@ CACHE_STATE_DIFFERS = Rule(
     "CacheStateDiffers",
     summary="The registry cache does not answer, answers although it was stopped, or does not have the expected"
     " images.",
-    remediation="Read the log of the cache, and compare the mirrors of the node with it.",
+    remediation="Read the registry cache's log, and check that the node's mirrors point to the cache.",
 )
 MIRRORS_DIFFER = Rule(
     "MirrorsDiffer",
@@ -48,14 +47,13 @@ MIRRORS_DIFFER = Rule(
 )
 NOT_STARTED_AFTER_POWER_CUT = Rule(
     "NotStartedAfterPowerCut",
-    summary="After a power cut, a workload, a login or Flux does not return in time.",
-    remediation="Read in the report what was still missing, and then the Events and the log of the one that the "
-    "others depend on.",
+    summary="After a power cut, a workload, a login or Flux does not recover in time.",
+    remediation="Find the components that did not recover in the report. Read the Events and the log of the one that the others depend on.",
 )
 VAULT_DEPENDENCY_MISSING = Rule(
     "VaultDependencyMissing",
-    summary="An application with single sign-on takes nothing from Vault when it starts.",
-    remediation="Check from where its workload gets its OpenID Connect client secret.",
+    summary="An SSO application reads no secret from Vault at startup.",
+    remediation="Check where the application's workload gets its OIDC client secret.",
 )
 DEPENDENCY_CYCLE = Rule(
     "DependencyCycle",
@@ -64,6 +62,6 @@ DEPENDENCY_CYCLE = Rule(
 )
 CONTENT_DIFFERS = Rule(
     "ContentDiffers",
-    summary="An application does not give back what a user has just stored or sent.",
-    remediation="Repeat it by hand, and read the logs of the application and of its proxy.",
+    summary="An application does not return the data that a user has just stored or sent.",
+    remediation="Repeat the operation manually, and read the logs of the application and of its proxy.",
 )

@@ -1,1 +1,1 @@
-"""What works today and would fail later."""
+"""Risks: conditions that cause no failure today but would cause one later."""

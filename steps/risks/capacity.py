@@ -37,7 +37,10 @@ Ending = Callable[[Iterable[Expiry]], list[Finding]]
 
 @pytest.fixture
 def running_out(inventory: Planned, remembered: Remembered, attach: Attach) -> RunningOut:
-    """Add levels to the history, and judge them. Of several with one name, the fullest counts."""
+    """Return a function that adds usage levels to the history and reports resources that are running out.
+
+    If several levels have the same name, the fullest one counts.
+    """
 
     def judged(found: Iterable[Level]) -> list[Finding]:
         now, ranked = time.time(), sorted(found, key=lambda level: level.used / (level.limit or 1))
@@ -51,11 +54,11 @@ def running_out(inventory: Planned, remembered: Remembered, attach: Attach) -> R
 
 @pytest.fixture
 def ending(inventory: Planned, record: Recorder) -> Ending:
-    """Record the next ends, and judge all."""
+    """Return a function that records the nearest expiry dates and reports everything that expires too soon."""
 
     def judged(found: Iterable[Expiry]) -> list[Finding]:
         every = sorted(found, key=lambda expiry: expiry.ends)
-        record(f"the next of {len(every)} ends", list(map(str, every[:5])))
+        record(f"the nearest of {len(every)} expiry dates", list(map(str, every[:5])))
         return levels.ending(every, datetime.now(UTC), inventory.cluster.days_left)
 
     return judged
@@ -63,7 +66,7 @@ def ending(inventory: Planned, record: Recorder) -> Ending:
 
 @then("no node, volume or container runs out of space, inodes, processes or memory")
 def space_is_left(api: Api, at_node: At, away: Away, some: Some, running_out: RunningOut) -> None:
-    no_findings(running_out(some("level of a node", _measured(api, at_node, away))))
+    no_findings(running_out(some("node usage measurement", _measured(api, at_node, away))))
 
 
 def _measured(api: Api, at_node: At, away: Away) -> list[Level]:
@@ -84,7 +87,7 @@ def quotas_are_left(unhealthy: Unhealthy, judged_objects: JudgedObjects, running
 
 
 def _further(found: Iterable[Finding], snapshot: Snapshot) -> list[Finding]:
-    """Return what only the history or the inventory shows: all else is a finding of the snapshot, or accepted."""
+    """Drop the findings that the snapshot's own rules have already reported or that the user has accepted."""
     judged = {(str(full.object), full.reason) for full in nearly_full.analyze_further(snapshot)}
     return [finding for finding in found if (finding.object, finding.reason) not in judged]
 

@@ -30,7 +30,7 @@ def backups_work(unhealthy: Unhealthy) -> None:
 def claims_are_mounted(
     api: Api, at_node: At, away: Away, record: Recorder, some: Some, unaccepted: Unaccepted
 ) -> None:
-    found = some("mounted claim", _mounted(api, at_node, away))
+    found = some("mounted PVC", _mounted(api, at_node, away))
     record("the number of mounts", len(found))
     no_findings(unaccepted(mounts.findings(found)))
 
@@ -55,9 +55,9 @@ def pools_have_room(
 def pool_levels(
     api: Api, at_node: At, away: Away, judged_objects: JudgedObjects, unsupported: SayUnsupported
 ) -> list[Level]:
-    """Those of LVM on the nodes that mount a claim, and those of Longhorn."""
+    """The usage of Longhorn disks, and of LVM thin pools on the nodes that mount a PVC."""
     places = {node: at_node(node) for node in mounts.declared(api) if node not in away}
     of_lvm = at_once(lambda node: pools.of_lvm(places[node], node), places, most=4)
     of_longhorn = map(pools.of_longhorn, judged_objects().of("Node.longhorn.io").values())
     found = [*chain(*of_lvm.values()), *chain(*of_longhorn)]
-    return found or unsupported("no node has a thin pool of LVM or a disk of Longhorn")
+    return found or unsupported("no node has an LVM thin pool or a Longhorn disk")

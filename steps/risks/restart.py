@@ -75,7 +75,7 @@ def pods_have_controllers(unhealthy: Unhealthy) -> None:
 
 @pytest.fixture
 def registries(target: Target, inventory: Planned, workstation: Vantage, at_node: At) -> images.Registries:
-    """Registries are asked from the workstation, and those that do not answer there from a node."""
+    """Registry clients that query from the workstation and fall back to a node."""
     on_node = not lacking(inventory, ["probe", "pod-nodes=1"])
     places = (workstation, *(at_node(node.name) for node in (inventory.pod_nodes[:1] if on_node else ())))
     own = f".{target.inventory.cluster.domain}"
@@ -86,7 +86,11 @@ def registries(target: Target, inventory: Planned, workstation: Vantage, at_node
 
 @pytest.fixture
 def judged_pulls(inventory: Planned, remembered: Remembered, record: Recorder, some: Some) -> JudgedPulls:
-    """Off the roadmap's platform, what only a node may get counts once a run has seen its repository served."""
+    """Return a function that selects the image pulls to evaluate.
+
+    Without platform-specific checks, an image that perhaps only nodes can pull is ignored until some run has seen its
+    repository served.
+    """
 
     def judged(answers: images.Answers) -> images.Answers:
         if inventory.conventions or not answers:
@@ -94,7 +98,7 @@ def judged_pulls(inventory: Planned, remembered: Remembered, record: Recorder, s
         known = remembered(bool, lambda before: before | dict.fromkeys(images.served(answers), True))
         unseen = {pull for pull in images.for_nodes_only(answers) if pull.image.name not in known}
         record(
-            "not judged, as the workstation has never got them", sorted({pull.image.name for pull in unseen})
+            "images not checked because the workstation has never been able to pull them", sorted({pull.image.name for pull in unseen})
         )
         counted = {pull: reply for pull, reply in answers.items() if pull not in unseen}
         return some("registry that serves the workstation", counted)
@@ -127,7 +131,7 @@ def moved_images_are_pullable(
 
 
 def _has_ready_pods(template: Template) -> bool:
-    """A DaemonSet and a CronJob have no such count, and no pod that moves."""
+    """Return whether a workload has ready replicas. DaemonSets and CronJobs have none that a drain would move."""
     return bool(part(template.item, "status").get("readyReplicas"))
 
 
@@ -191,7 +195,7 @@ def _wrong_keys(api: Api, sealed: unseal.Sealed, namespace: str, name: str) -> l
 def surroundings(
     target: Target, inventory: Planned, workstation: Vantage, at_node: At, tmp_path: Path
 ) -> renewal.Surroundings:
-    """From where renewals are tried. The cluster's names are asked at its primary, since resolvers cache them."""
+    """The vantage points and DNS lookup for renewal checks. The cluster's zone is queried uncached, at its primary."""
     outside, own = target.vantages.get("internet", workstation), target.inventory
 
     @cache

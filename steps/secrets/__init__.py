@@ -1,1 +1,1 @@
-"""Where secrets come from."""
+"""Secret management: Vault, External Secrets, Sealed Secrets and rotation."""

@@ -28,6 +28,7 @@ from clusterspec.steps.secrets.rules import (
     SECRET_VALUE_EMPTY,
 )
 from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
 from clusterspec.steps.vocabulary.stores import FromVault
 from clusterspec.steps.vocabulary.subjects import blaming_last
@@ -81,7 +82,7 @@ def targets_exist(api: Api, record: Recorder) -> Targets:
         EXTERNAL_SECRET_NOT_SYNCED,
         subjects.first_named("Secret", (name for name in targets if targets[name] is None)),
     ):
-        assert [name for name, target in record("the Secrets", targets).items() if target is None] == []
+        assert ((missing := [name for name, target in record("the Secrets", targets).items() if target is None]) == []), (f"the Secrets of ExternalSecrets do not exist: {format_value(missing)}")
     return targets
 
 
@@ -90,7 +91,7 @@ def targets_are_complete(targets: Targets, inventory: Planned) -> None:
     if inventory.conventions:
         incomplete = {name: str(target) for name, target in targets.items() if not _is_complete(target)}
         with blaming(SECRET_VALUE_EMPTY, subjects.first_named("Secret", incomplete)):
-            assert incomplete == {}
+            assert (incomplete == {}), (f"Secrets have no keys or an empty value: {format_value(incomplete)}")
 
 
 def _name(secret: ExternalSecret) -> str:
@@ -107,9 +108,10 @@ def _is_complete(found: SecretDigests | None) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """Secrets ("NAMESPACE/NAME") compared with Vault.
+    """The result of comparing Secrets ("NAMESPACE/NAME") with Vault.
 
-    from_vault: all that copy values from Vault unchanged. compared: all but those that differ from a later version.
+    `from_vault` holds every Secret that copies values from Vault unchanged. `compared` excludes the Secrets that
+    differ only from a version written after their last refresh.
     """
 
     compared: frozenset[str]
@@ -146,7 +148,7 @@ def relying_parties_are_compared(comparison: Comparison, inventory: Planned) -> 
     parties = inventory.relying_parties.keys() & inventory.services.keys()
     skipped = comparison.skipped({inventory.services[name].namespace for name in parties})
     with blaming(SECRET_NOT_COMPARED, subjects.first_named("Secret", skipped)):
-        assert skipped == []
+        assert (skipped == []), (f"Secrets could not be compared because Vault changed after their last refresh: {format_value(skipped)}")
 
 
 def _compare(api: Api, client: VaultClient) -> Comparison:
@@ -213,7 +215,7 @@ def is_not_ready(api: Api, scratch: Scratch, eventually: Wait, reason: str) -> N
         eventually(
             lambda: _reasons(api, scratch.namespace),
             lambda reasons: any(reason in said.lower() for said in reasons),
-            expected=f"it is not Ready: {reason}",
+            expected=f"the ExternalSecret is not Ready: {reason}",
             timeouts="secret_synced",
         )
 
@@ -232,7 +234,7 @@ def _reasons(api: Api, namespace: str) -> list[str]:
 @then("it creates no Secret")
 def no_secret_is_created(api: Api, scratch: Scratch) -> None:
     with blaming(MISSING_PATH_NOT_REPORTED, _EXTERNAL_SECRETS):
-        assert secrets.read(api, scratch.namespace, NAME) is None
+        assert (secrets.read(api, scratch.namespace, NAME) is None), ("a Secret was created for a path that does not exist in Vault")
 
 
 @then(
@@ -242,7 +244,7 @@ def generated_once(api: Api, record: Recorder, hours: int, unsupported: SayUnsup
     found = record("the ExternalSecrets with a generator", _generated(api, unsupported))
     regenerated = [secret for secret in found if secret.refresh and secret.refresh < timedelta(hours=hours)]
     with blaming(REFRESH_INTERVAL_WRONG, subjects.first("ExternalSecret", regenerated)):
-        assert [str(secret) for secret in regenerated] == []
+        assert ([str(secret) for secret in regenerated] == []), (f"generated values are refreshed more often than every {hours} hours: {format_value(regenerated)}")
 
 
 @then("no pod is older than a generated Secret that it uses")
@@ -258,11 +260,11 @@ def pods_are_younger(api: Api, record: Recorder, unsupported: SayUnsupported) ->
     with blaming(
         POD_OLDER_THAN_SECRET, subjects.first_named("Pod", (f"{use.namespace}/{use.pod}" for use in older))
     ):
-        assert [str(use) for use in older] == []
+        assert ([str(use) for use in older] == []), (f"pods started before their Secret was last generated: {format_value(older)}")
 
 
 def _generated(api: Api, unsupported: SayUnsupported) -> list[ExternalSecret]:
-    """The roadmap plans to do without generators."""
+    """Return the ExternalSecrets with a generator. Having none is no failure: the roadmap plans to remove them."""
     found = [secret for secret in existing("ExternalSecret", _of_the_platform(api)) if secret.generators]
     return found or unsupported("there is no ExternalSecret with a generator")
 
@@ -282,4 +284,4 @@ def values_are_refreshed(api: Api, record: Recorder) -> None:
     found = [secret for secret in record("the ExternalSecrets", _of_the_platform(api)) if secret.reads_store]
     never = [secret for secret in existing("ExternalSecret from a store", found) if secret.refresh is None]
     with blaming(REFRESH_INTERVAL_WRONG, subjects.first("ExternalSecret", never)):
-        assert [str(secret) for secret in never] == []
+        assert ([str(secret) for secret in never] == []), (f"ExternalSecrets are never refreshed: {format_value(never)}")

@@ -11,6 +11,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores import literals
 from clusterspec.steps.secrets.rules import SECRET_IN_PLAIN_TEXT
 from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, Some
 
 scenarios("secrets/no_literals.feature")
@@ -20,14 +21,14 @@ scenarios("secrets/no_literals.feature")
 def no_secret_value_elsewhere(api: Api, record: Recorder) -> None:
     search = record("values of Secrets in other objects", literals.of_secrets(api))
     with blaming(SECRET_IN_PLAIN_TEXT, _first_holder(search)):
-        assert [str(literal) for literal in search.found] == []
+        assert ([str(literal) for literal in search.found] == []), (f"Secret values appear in other objects: {format_value(search.found)}")
 
 
 @then("no environment variable contains a password, token or key as a literal")
 def no_literal_variable(api: Api, record: Recorder, some: Some) -> None:
     search = record("environment variables with the name of a secret", _searched(api, some))
     with blaming(SECRET_IN_PLAIN_TEXT, _first_holder(search)):
-        assert [str(literal) for literal in search.found] == []
+        assert ([str(literal) for literal in search.found] == []), (f"environment variables contain literal secrets: {format_value(search.found)}")
     some("environment variable with the name of a secret", search.values)
 
 

@@ -10,6 +10,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.jsonobjects import part
 from clusterspec.steps.secrets.rules import ADMINISTRATOR_CANNOT_READ, VAULT_LOGIN_FAILS, VAULT_WRITE_FAILS
 from clusterspec.steps.vocabulary import subjects, vault
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.people import People, Person
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
@@ -48,7 +49,7 @@ def administrator_reads(
     party = relying_party(VAULT)
     session = _session(party, people.make(str(party.planned.admin_group)), sign_in)
     with blaming(ADMINISTRATOR_CANNOT_READ, subjects.host(party.host)):
-        assert _values(session, secret_path, record) == VALUES
+        assert ((values := _values(session, secret_path, record)) == VALUES), (f"the administrator read {format_value(values)} from the test secret; expected {format_value(VALUES)}")
 
 
 @then("a user outside that group signs in, and is denied access to it")

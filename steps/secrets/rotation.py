@@ -24,6 +24,7 @@ from clusterspec.steps.secrets.rules import (
     VAULT_WRITE_FAILS,
 )
 from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.vocabulary.stores import FromVault
@@ -108,7 +109,7 @@ def change_in_vault(scratch_kv: ScratchKv) -> None:
 def _write_to_vault(scratch_kv: ScratchKv, value: str) -> None:
     version = scratch_kv.write(NAME, **{KEY: value})
     with blaming(VAULT_WRITE_FAILS, VAULT):
-        assert not isinstance(version, NetworkFailure), version
+        assert (not isinstance(version, NetworkFailure)), (f"the write to Vault failed: {version}")
 
 
 @then("the Secret has the new value")
@@ -126,7 +127,7 @@ def secret_follows(api: Api, scratch: Scratch, eventually: Wait) -> None:
 def pods_are_replaced(
     eventually: Wait, deployments: Deployments, old_pods: tuple[Pod, ...], in_pod: InPod
 ) -> None:
-    # One observation has the ready pods and their values: a pod may be replaced between two.
+    # Read the ready pods and their values in one poll, because a pod may be replaced between polls.
     with blaming(POD_NOT_RELOADED, _RELOADER):
         eventually(
             lambda: _values(deployments.ready(), in_pod),
@@ -155,7 +156,7 @@ def workloads_are_annotated(api: Api, record: Recorder) -> None:
         workload for workload in existing("workload with a Secret from Vault", found) if workload.not_reloaded
     ]
     with blaming(NOT_ANNOTATED_FOR_RELOADER, subjects.first("Deployment", lacking)):
-        assert [str(workload) for workload in lacking] == []
+        assert ([str(workload) for workload in lacking] == []), (f"workloads with a Secret from Vault have no Reloader annotation: {format_value(lacking)}")
 
 
 def _with_a_secret_from_vault(api: Api) -> tuple[Consumer, ...]:

@@ -1,4 +1,4 @@
-"""The ways in which the steps about secrets fail."""
+"""Rules reported by the secret management steps."""
 
 from clusterspec.findings.rule import Rule
 
@@ -15,17 +15,17 @@ SECRET_VALUE_EMPTY = Rule(
 SECRET_NOT_COMPARED = Rule(
     "SecretNotCompared",
     summary="A Secret differs from a value that was written to Vault after its last refresh.",
-    remediation="Run the scenario again after the next refresh. If it stays, find out what keeps writing the value.",
+    remediation="Run the scenario again after the next refresh. If the difference persists, find out what keeps writing the value.",
 )
 MISSING_PATH_NOT_REPORTED = Rule(
     "MissingPathNotReported",
-    summary="An ExternalSecret for a path that Vault lacks does not say so, or creates a Secret.",
+    summary="An ExternalSecret for a nonexistent Vault path reports no error, or creates a Secret.",
     remediation="Read the log of External Secrets, and check that the store is Ready and may read the path.",
 )
 REFRESH_INTERVAL_WRONG = Rule(
     "RefreshIntervalWrong",
     summary="An ExternalSecret never refreshes the values of a store, or often replaces generated ones.",
-    remediation="Set its `refreshInterval`: above 0 for values of a store, and 0 for a generator.",
+    remediation="Set the ExternalSecret's `refreshInterval`: above 0 for values of a store, and 0 for a generator.",
 )
 POD_OLDER_THAN_SECRET = Rule(
     "PodOlderThanSecret",
@@ -36,11 +36,11 @@ POD_OLDER_THAN_SECRET = Rule(
 SECRET_IN_PLAIN_TEXT = Rule(
     "SecretInPlainText",
     summary="An object that is not a Secret holds a password, a token or a key.",
-    remediation="Let it refer to a Secret instead. Then replace the value, which backups and Git may still have.",
+    remediation="Reference a Secret instead. Then rotate the value, because backups and Git may still contain it.",
 )
 ADMINISTRATOR_CANNOT_READ = Rule(
     "AdministratorCannotRead",
-    summary="A user of the admin group does not read a secret after signing in to Vault.",
+    summary="A user of the admin group cannot read a secret after signing in to Vault.",
     remediation="Check the group claim of Vault's OIDC role, the alias of the group, and the group's policies.",
 )
 VAULT_LOGIN_FAILS = Rule(
@@ -56,7 +56,7 @@ POD_NOT_RELOADED = Rule(
 )
 NOT_ANNOTATED_FOR_RELOADER = Rule(
     "NotAnnotatedForReloader",
-    summary="A workload has a Secret from Vault, and does not ask Reloader for a restart when it changes.",
+    summary="A workload uses a Secret from Vault but has no Reloader annotation, so it is not restarted when the Secret changes.",
     remediation='Annotate the workload with `reloader.stakater.com/auto: "true"`.',
 )
 SEALING_KEY_DIFFERS = Rule(
@@ -67,19 +67,18 @@ SEALING_KEY_DIFFERS = Rule(
 )
 SEALING_KEY_UNFIT = Rule(
     "SealingKeyUnfit",
-    summary="The sealing certificate has a key of another size, does not match its private key, or ends soon.",
+    summary="The sealing certificate has the wrong key size, does not match its private key, or expires soon.",
     remediation="Check that `credentials.sealing_certificate` and `credentials.sealing_key` are one pair. If you "
-    "replace it, keep the former key until every SealedSecret is sealed anew.",
+    "replace it, keep the former key until every SealedSecret is resealed.",
 )
 SEALED_SECRET_NOT_SYNCED = Rule(
     "SealedSecretNotSynced",
     summary="A SealedSecret is not decrypted, or its Secret does not have exactly the sealed keys and values.",
-    remediation="Read its condition and the log of the sealed-secrets controller. If it is Synced, see in the "
-    "`managedFields` of its Secret who else writes that.",
+    remediation="Read the SealedSecret's condition and the sealed-secrets controller's log. If it is Synced, check the Secret's `managedFields` for another writer.",
 )
 WRONG_SEAL_NOT_REFUSED = Rule(
     "WrongSealNotRefused",
-    summary="A SealedSecret for another key or another name is not reported as one that cannot be decrypted.",
+    summary="A SealedSecret that was sealed with a different key or for a different name reports no decryption error.",
     remediation="Check that the sealed-secrets controller runs and updates the status, and read its log.",
 )
 RAFT_DEGRADED = Rule(
@@ -89,8 +88,8 @@ RAFT_DEGRADED = Rule(
 )
 VAULT_VOLUME_WRONG = Rule(
     "VaultVolumeWrong",
-    summary="A server of Vault does not have exactly one bound volume of its own, for one node at a time.",
-    remediation="Compare the claims of this namespace with the `volumeClaimTemplates` of Vault's StatefulSet.",
+    summary="A Vault server does not have exactly one bound ReadWriteOnce volume of its own.",
+    remediation="Compare the PVCs in this namespace with the `volumeClaimTemplates` of Vault's StatefulSet.",
 )
 VAULT_WRITE_FAILS = Rule(
     "VaultWriteFails",
@@ -99,14 +98,14 @@ VAULT_WRITE_FAILS = Rule(
 )
 VAULT_READ_NOT_REFUSED = Rule(
     "VaultReadNotRefused",
-    summary="A server of Vault does not answer a read without a token with 403.",
+    summary="A Vault server does not return 403 for a read without a token.",
     remediation="If it answers with the secret, look for a proxy or an agent that adds a token. Otherwise check its "
     "`vault status`.",
 )
 VAULT_SEAL_STATE_WRONG = Rule(
     "VaultSealStateWrong",
-    summary="A sealed server of Vault remains the leader, or other servers are sealed too.",
-    remediation="Check `vault status` of each server, and read the log of what unseals them.",
+    summary="A sealed Vault server remains the leader, or other servers are sealed too.",
+    remediation="Check `vault status` of each server, and read the log of the component that unseals them.",
 )
 VAULT_UI_NOT_SERVED = Rule(
     "VaultUiNotServed",

@@ -23,6 +23,7 @@ from clusterspec.steps.secrets.rules import (
     WRONG_SEAL_NOT_REFUSED,
 )
 from clusterspec.steps.vocabulary import sealed, subjects
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
 from clusterspec.steps.vocabulary.subjects import blaming_last
@@ -54,7 +55,7 @@ def layer_00(credential: CredentialFile) -> bytes:
 
 @pytest.fixture
 def controller_namespace(inventory: Planned) -> str:
-    """Where the sealed-secrets controller and its keys are."""
+    """The namespace of the sealed-secrets controller and its keys."""
     return inventory.services["sealed-secrets"].namespace
 
 
@@ -65,7 +66,7 @@ def cluster_has_the_pair(
     found = record("the keys of the controller", sealed_secrets.keys(api, controller_namespace))
     private = {key.certificate.serial: key.private for key in found}
     with blaming(SEALING_KEY_DIFFERS, Ref("Namespace", "", controller_namespace)):
-        assert private.get(sealing_pair_before.certificate.serial) == sealing_pair_before.private
+        assert (private.get(sealing_pair_before.certificate.serial) == sealing_pair_before.private), (f"the controller does not hold the layer 00 private key for certificate {sealing_pair_before.certificate.serial}; its certificates are {format_value(list(private))}")
 
 
 @then("the sealed-secrets controller serves the certificate of layer 00")
@@ -105,7 +106,9 @@ def secrets_have_the_keys(api: Api, record: Recorder) -> Mapping[str, frozenset[
             "SealedSecret", (name for name in wanted if name not in found or wanted[name] - found[name])
         ),
     ):
-        assert {name: keys & wanted[name] for name, keys in found.items()} == existing("SealedSecret", wanted)
+        assert (present := {name: keys & wanted[name] for name, keys in found.items()}) == existing(
+            "SealedSecret", wanted
+        ), describe_mismatch("sealed keys present in each Secret", present, wanted)
     return {name: keys - wanted[name] for name, keys in found.items() if keys - wanted[name]}
 
 
@@ -120,7 +123,7 @@ def _keys(api: Api, record: Recorder) -> tuple[Mapping[str, frozenset[str]], Map
 def secrets_have_no_other_key(further_keys: Mapping[str, frozenset[str]], inventory: Planned) -> None:
     if inventory.conventions:
         with blaming(SEALED_SECRET_NOT_SYNCED, subjects.first_named("SealedSecret", further_keys)):
-            assert further_keys == {}
+            assert (further_keys == {}), (f"Secrets have keys that were not sealed: {format_value(further_keys)}")
 
 
 @when("a value is sealed with the layer 00 certificate")
@@ -144,7 +147,7 @@ def is_decrypted(api: Api, scratch: Scratch, eventually: Wait) -> None:
         eventually(
             lambda: (_own(api, scratch), secrets.read(api, scratch.namespace, NAME)),
             lambda now: now[0].decrypted and now[1] is not None and now[1].digests == {KEY: digest(VALUE)},
-            expected="it is Synced, and its Secret contains the sealed value",
+            expected="the SealedSecret is Synced, and its Secret contains the sealed value",
             timeouts="sealed_secret",
         )
 
@@ -155,7 +158,7 @@ def is_not_decrypted(api: Api, scratch: Scratch, eventually: Wait, reason: str) 
         eventually(
             lambda: _own(api, scratch),
             lambda found: not found.decrypted and found.undecryptable and reason in found.reason,
-            expected=f"it is not Synced: {reason}",
+            expected=f"the SealedSecret is not Synced: {reason}",
             timeouts="sealed_secret",
         )
 
@@ -163,7 +166,7 @@ def is_not_decrypted(api: Api, scratch: Scratch, eventually: Wait, reason: str) 
 @then("its Secret does not exist")
 def no_secret(api: Api, scratch: Scratch) -> None:
     with blaming(WRONG_SEAL_NOT_REFUSED, Ref("SealedSecret", scratch.namespace, NAME)):
-        assert secrets.read(api, scratch.namespace, NAME) is None
+        assert (secrets.read(api, scratch.namespace, NAME) is None), ("a Secret was created from a SealedSecret that should not be decryptable")
 
 
 def _own(api: Api, scratch: Scratch) -> SealedSecret:
@@ -171,9 +174,10 @@ def _own(api: Api, scratch: Scratch) -> SealedSecret:
     with blaming(
         NONE_EXISTS,
         Ref("SealedSecret", scratch.namespace, NAME),
-        "Find out what has deleted it, or has added another.",
+        "Find out which controller or user deleted the test SealedSecret or added another one.",
     ):
-        assert [secret.name for secret in found] == [NAME]
+        names = ([secret.name for secret in found])
+        assert (names == [NAME]), (f"the test namespace has the SealedSecrets {format_value(names)}; expected only {NAME}")
     return found[0]
 
 
@@ -184,7 +188,7 @@ def sealed_values_are_kept(api: Api, credential: CredentialFile, record: Recorde
     with blaming(
         SEALED_SECRET_NOT_SYNCED, subjects.first_named("SealedSecret", filter(changed.get, changed))
     ):
-        assert changed == dict.fromkeys(wanted, ())
+        assert (changed == dict.fromkeys(wanted, ())), (describe_mismatch("keys whose values differ from the sealed values", changed, dict.fromkeys(wanted, ())))
 
 
 def _changed_by_secret(

@@ -29,6 +29,7 @@ from clusterspec.steps.secrets.rules import (
     VAULT_WRITE_FAILS,
 )
 from clusterspec.steps.vocabulary.certificates import roots_of
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.vault import VAULT, ScratchKv, VaultServers, again_if_late, cluster
 from clusterspec.steps.wiring import SayUnsupported, Wait
@@ -72,9 +73,9 @@ def one_leader(administered_vault: VaultServers, eventually: Wait) -> None:
 def own_volumes(administered_vault: VaultServers, api: Api, record: Recorder) -> None:
     found = record("the volumes of the servers", _volumes(administered_vault, api))
     with blaming(VAULT_VOLUME_WRONG, Ref("Namespace", "", administered_vault.namespace)):
-        assert {
+        assert ((invalid := {
             name: list(map(str, claims)) for name, claims in found.items() if not _is_one_rwo(claims)
-        } == {}
+        }) == {}), (f"Vault servers do not have exactly one bound ReadWriteOnce PVC: {format_value(invalid)}")
         assert len({claim.volume for claims in found.values() for claim in claims}) == len(found), (
             f"some of the {len(found)} Vault servers share a volume"
         )
@@ -130,7 +131,7 @@ def token_is_required(
         "the answers to a read without a token", _read_anonymously(administered_vault, scratch_kv)
     )
     with blaming(VAULT_READ_NOT_REFUSED, VAULT):
-        assert answers == dict.fromkeys(answers, VaultRefused(status))
+        assert (answers == dict.fromkeys(answers, VaultRefused(status))), (describe_mismatch("responses to a read without a token", answers, dict.fromkeys(answers, VaultRefused(status))))
 
 
 def _read_anonymously(servers: VaultServers, scratch_kv: ScratchKv) -> Mapping[str, object]:
@@ -150,15 +151,16 @@ def auth_method_is_enabled(
     require_use(api, method, unsupported)
     enabled = record("the auth methods", again_if_late(partial(vault.logins, administered_vault.client())))
     with blaming(VAULT_LOGIN_FAILS, VAULT):
-        assert not isinstance(enabled, NetworkFailure) and enabled.kinds.get(f"{method}/") == method, enabled  # noqa: PT018 - one claim
+        assert (not isinstance(enabled, NetworkFailure) and enabled.kinds.get(f"{method}/") == method), (  # noqa: PT018 - one claim
+f"the auth method {method} was not found: {enabled}")
 
 
 def require_use(api: Api, method: str, unsupported: SayUnsupported) -> None:
-    """A store may as well have a token, an AppRole or a certificate."""
+    """Mark the scenario unsupported if the stores use another auth method, such as a token or an AppRole."""
     stores = external_secrets.stores(api) if method == "kubernetes" else ()
     logins = {store.login for store in stores if store.provider == "vault"}
     if logins and method not in logins:
-        unsupported(f"the secret stores sign in to Vault otherwise than at auth/{method}")
+        unsupported(f"the secret stores do not use auth/{method} to sign in to Vault")
 
 
 @then(parsers.parse("{method} accepts the platform's role and rejects an unknown role"))
@@ -214,6 +216,6 @@ def open_page(
 def page_loads(page: Response | NetworkFailure) -> None:
     # The client trusts only the chosen environment: another certificate is a failure, not a response.
     with blaming(VAULT_UI_NOT_SERVED, VAULT):
-        assert isinstance(page, Response), page
-        assert page.status == OK, page
-        assert any(title in page.text for title in TITLES), page
+        assert (isinstance(page, Response)), (f"the Vault UI did not load: {page}")
+        assert (page.status == OK), (f"the Vault UI returned {page}; expected HTTP {OK}")
+        assert (any(title in page.text for title in TITLES)), (f"the page does not have the title of Vault or OpenBao: {page}")

@@ -59,7 +59,7 @@ class Writer:
         return acknowledged
 
     def missing(self) -> list[str]:
-        """Return the acknowledged secrets that the leader does not have unchanged: all, without a leader."""
+        """Return the acknowledged secrets that are missing or changed on the leader, or all if there is no leader."""
         leader = cluster(self.servers).leader
         client = self.servers.client(leader.name) if leader else None
         return [name for name in self.acknowledged if client is None or not self._exists(client, name)]
@@ -97,7 +97,7 @@ class Pods:
             leader = self.eventually(
                 lambda: cluster(self.servers).leader,
                 lambda found: found is not None,
-                expected="a leader",
+                expected="Vault has a leader",
                 timeouts="vault",
             )
             assert leader is not None
@@ -173,7 +173,7 @@ def elected_anew(
         eventually(
             lambda: (writer.write(), cluster(administered_vault)),
             lambda seen: seen[0] and seen[1].leader not in (None, disturbed.leader),
-            expected=f"another leader than {disturbed.leader} accepts a write",
+            expected=f"a leader other than {disturbed.leader} accepts a write",
             timeouts=Timeouts(within=timeouts["vault_leader_lost"].within, every=0.25),
         )
 
@@ -181,7 +181,7 @@ def elected_anew(
 @then("every acknowledged secret still exists")
 def nothing_is_lost(eventually: Wait, writer: Writer, record: Recorder) -> None:
     record("the acknowledged secrets", f"{len(writer.acknowledged)} of {writer.written}")
-    # A lost secret stays lost; a late answer does not.
+    # Retrying is safe: it tolerates a slow response, but a lost secret stays lost.
     with blaming(VAULT_WRITE_FAILS, VAULT):
         eventually(
             writer.missing,
@@ -233,7 +233,7 @@ def only_it_is_sealed(administered_vault: VaultServers, eventually: Wait, distur
 
 
 def sealed_alone(found: Members, leader: Member) -> bool:
-    """Tell whether only this former leader is sealed, or was: bank-vaults' side-car unseals it within 5 s."""
+    """Return whether no server but the former leader is sealed. The bank-vaults sidecar may unseal it within 5 s."""
     now = found[leader.name]
     unsealed_again = isinstance(now, Member) and now.unsealed and now != leader
     return not_unsealed(found) == ({} if unsealed_again else {leader.name: State.SEALED.value})

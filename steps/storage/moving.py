@@ -42,7 +42,7 @@ class Keepers:
     eventually: Wait
 
     def start(self, name: str, avoids: str = "") -> Pod:
-        """Start one, on another node than `avoids`, and wait until it is Ready."""
+        """Start a pod on any node except `avoids`, and wait until it is Ready."""
         self.scratch.apply("keeper.yaml", name=name, claim=CLAIM, image=self.image, avoids=avoids)
         self.eventually(
             lambda: self._unmounted(name, avoids),
@@ -53,7 +53,7 @@ class Keepers:
         return self._pods(name)[0]
 
     def volumes(self) -> list[storage.Volume]:
-        """Return the volume of the claim, if it has one."""
+        """Return the PVC's PersistentVolume, if it has one."""
         return [
             volume
             for volume in storage.volumes(self.api)
@@ -103,7 +103,7 @@ def _write(keepers: Keepers, pod: Vantage, unsupported: SayUnsupported) -> None:
         unsupported(f"the volumes of {keepers.class_name} are disks of single nodes")
     done = pod.run(["sh", "-c", f"echo {keepers.scratch.namespace} > {FILE}"])
     with blaming(DATA_NOT_KEPT, keepers.storage_class):
-        assert done.returncode == 0, done
+        assert (done.returncode == 0), (f"the pod could not write to its volume: {done}")
 
 
 @when("the pod is replaced by one on another worker", target_fixture="second")

@@ -1,4 +1,4 @@
-"""The ways in which the steps about volumes fail."""
+"""Rules reported by the storage steps."""
 
 from clusterspec.findings.rule import Rule
 
@@ -20,7 +20,7 @@ VOLUME_NOT_MOVED = Rule(
 DATA_LEFT_BEHIND = Rule(
     "DataLeftBehind",
     summary="A pod does not read what a pod on another node wrote to the same volume.",
-    remediation="Make its volumes the same storage on every node.",
+    remediation="Configure the StorageClass so that its volumes use the same backing storage on every node.",
 )
 DATA_NOT_KEPT = Rule(
     "DataNotKept",
@@ -35,15 +35,14 @@ DEFAULT_CLASS_DIFFERS = Rule(
 )
 VOLUME_NOT_RETAINED = Rule(
     "VolumeNotRetained",
-    summary="A volume would be deleted with its claim, or is not Released after that.",
+    summary="A PersistentVolume would be deleted with its PVC, or does not become Released after the PVC is deleted.",
     remediation="Check `reclaimPolicy` of the StorageClass. A volume that exists keeps its own "
     "`persistentVolumeReclaimPolicy`; both must be Retain.",
 )
 VOLUME_NOT_RWO = Rule(
     "VolumeNotRwo",
     summary="A volume of the planned StorageClass may be mounted on several nodes at once.",
-    remediation="Check whether its application needs that. Access modes are fixed: another one takes a new claim, "
-    "and a copy of the data.",
+    remediation="Check whether the application needs shared access. Access modes are immutable, so changing them requires a new PVC and a copy of the data.",
 )
 STRATEGY_NOT_RECREATE = Rule(
     "StrategyNotRecreate",

@@ -27,6 +27,7 @@ from clusterspec.steps.storage.rules import (
     VOLUME_NOT_RWO,
 )
 from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
 from clusterspec.steps.vocabulary.rules import TEST_OBJECTS_REMAIN
 from clusterspec.steps.vocabulary.subjects import blaming_last
@@ -48,7 +49,7 @@ class OwnClaim:
     eventually: Wait
 
     def read(self) -> Claim | None:
-        """Return the claim as it is now."""
+        """Return the current state of the PVC."""
         return next(iter(storage.claims(self.api, self.scratch.namespace)), None)
 
     def delete_volume_with_claim(self) -> bool:
@@ -95,8 +96,18 @@ def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> 
         if storage_class.default
     ]
     with blaming(DEFAULT_CLASS_DIFFERS, Ref("StorageClass", "", inventory.storage.class_name)):
-        assert [storage_class.name for storage_class in found] == [inventory.storage.class_name]
+        assert [storage_class.name for storage_class in found] == [inventory.storage.class_name], (
+            _describe_defaults(found, inventory.storage.class_name)
+        )
     return found[0]
+
+def _describe_defaults(defaults: list[storage.StorageClass], expected: str) -> str:
+    names = ", ".join(f"`{storage_class.name}`" for storage_class in defaults)
+    if not defaults:
+        return f"The cluster has no default StorageClass; the inventory expects `{expected}`."
+    if len(defaults) == 1:
+        return f"The default StorageClass is {names}; the inventory expects `{expected}`."
+    return f"The default StorageClasses are {names}; the inventory expects only `{expected}`."
 
 
 @then("on the roadmap's platform, its volumes have the reclaim policy Retain")
@@ -105,10 +116,10 @@ def volumes_are_retained(
 ) -> None:
     if inventory.conventions:
         with blaming(VOLUME_NOT_RETAINED, Ref("StorageClass", "", default.name)):
-            assert default.reclaim_policy == "Retain", str(default)
+            assert (default.reclaim_policy == "Retain"), (f"StorageClass {default.name} has the reclaim policy {format_value(default.reclaim_policy)}; expected Retain")
         deleted = _not_retained(api, default.name, record)
         with blaming(VOLUME_NOT_RETAINED, _first(deleted)):
-            assert [str(volume) for volume in deleted] == []
+            assert ([str(volume) for volume in deleted] == []), (f"PersistentVolumes do not have the reclaim policy Retain: {format_value(deleted)}")
 
 
 def _not_retained(api: Api, class_name: str, record: Recorder) -> list[Volume]:
@@ -125,7 +136,7 @@ def _first(volumes: list[Volume]) -> Ref:
 
 @then("every PersistentVolumeClaim is Bound, or waits for its first pod")
 def claims_are_bound(api: Api, eventually: Wait, record: Recorder, some: Some) -> None:
-    some("PersistentVolumeClaim", record("the claims", storage.claims(api, selector=NOT_OURS)))
+    some("PersistentVolumeClaim", record("the PVCs", storage.claims(api, selector=NOT_OURS)))
     with blaming_last(CLAIM_PENDING, lambda unbound: subjects.first("PersistentVolumeClaim", unbound)):
         eventually(
             lambda: storage.unbound(api, NOT_OURS),
@@ -145,7 +156,7 @@ def volumes_are_rwo(api: Api, inventory: Planned, record: Recorder) -> None:
             if not storage.is_rwo(volume)
         ]
         with blaming(VOLUME_NOT_RWO, _first(shared)):
-            assert [str(volume) for volume in shared] == []
+            assert ([str(volume) for volume in shared] == []), (f"PersistentVolumes are not ReadWriteOnce: {format_value(shared)}")
 
 
 def _of_class(api: Api, name: str) -> list[Volume]:
@@ -172,7 +183,7 @@ def _single_replica(api: Api) -> tuple[Deployment, ...]:
 def deployments_are_recreated(deployments: tuple[Deployment, ...]) -> None:
     rolling = [deployment for deployment in deployments if deployment.strategy != "Recreate"]
     with blaming(STRATEGY_NOT_RECREATE, subjects.first("Deployment", rolling)):
-        assert [str(deployment) for deployment in rolling] == []
+        assert ([str(deployment) for deployment in rolling] == []), (f"Deployments with a ReadWriteOnce volume do not use the Recreate strategy: {format_value(rolling)}")
 
 
 @given("a pod with a PersistentVolumeClaim")
@@ -190,14 +201,14 @@ def write_and_replace(in_pod: InPod, scratch: Scratch, own_claim: OwnClaim) -> N
 def _write(in_pod: InPod, scratch: Scratch) -> None:
     done = in_pod(scratch.namespace, FIRST).run(["sh", "-c", f"echo {scratch.namespace} > {FILE}"])
     with blaming(DATA_NOT_KEPT, Ref("PersistentVolumeClaim", scratch.namespace, CLAIM)):
-        assert done.returncode == 0, done
+        assert (done.returncode == 0), (f"the pod could not write to its volume: {done}")
 
 
 @then("the new pod reads the same file")
 def read_file(in_pod: InPod, scratch: Scratch, record: Recorder) -> None:
     done = record("the file", in_pod(scratch.namespace, SECOND).run(["cat", FILE]), "the new pod")
     with blaming(DATA_NOT_KEPT, Ref("PersistentVolumeClaim", scratch.namespace, CLAIM)):
-        assert done.stdout.strip() == scratch.namespace, done
+        assert (done.stdout.strip() == scratch.namespace), (f"the new pod did not read the file that the old pod wrote: {done}")
 
 
 @when("the pod and the claim are deleted", target_fixture="volume")
@@ -225,5 +236,5 @@ def volume_is_retained(eventually: Wait, api: Api, volume: str) -> None:
 @then("no PersistentVolumeClaim waits for its pod to end, to be deleted")
 def claims_are_not_deleted(unhealthy: Unhealthy, judged_objects: JudgedObjects, record: Recorder) -> None:
     if found := unhealthy("claims"):
-        record("the claims that are being deleted", facts.deleted_claims(judged_objects()))
+        record("the PVCs that are being deleted", facts.deleted_claims(judged_objects()))
     no_findings(found)

@@ -1,1 +1,1 @@
-"""Shared steps: sentences that several features share, one module a topic, loaded as plugins."""
+"""Steps shared by several features. Each module covers one topic and is loaded as a pytest plugin."""

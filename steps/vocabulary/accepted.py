@@ -1,4 +1,4 @@
-"""Findings that the inventory accepts fail no scenario."""
+"""Filter out the findings that the inventory accepts, so that they do not fail a scenario."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ class Unaccepted(Protocol):
     """Applies the tables ``[[accepted]]`` of the inventory."""
 
     def __call__(self, findings: Iterable[Finding]) -> list[Finding]:
-        """Return the findings that count; record each other one, once."""
+        """Return the findings that should fail the scenario, and record each of the others once."""
         ...
 
 
 @pytest.fixture
 def unaccepted() -> Unaccepted:
-    """``unaccepted(found)``, for a step that goes on with them; `no_findings` and the waits do this themselves."""
+    """Return the filter for steps that process findings further. `no_findings` and waits apply it themselves."""
     return lambda findings: list(COUNTING.get()(findings))

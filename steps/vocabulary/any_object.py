@@ -1,4 +1,4 @@
-"""Sentences about the objects of any application. The docstring of a step has examples, which `explain` prints."""
+"""Steps for any application's Kubernetes objects. Their docstrings are the examples that `explain` prints."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def _available(found: Workload | str, pods: int = 1) -> bool:
 
 
 def _are_all_available(workloads: tuple[Workload, ...]) -> bool:
-    """A DaemonSet that selects no node needs no pod."""
+    """Return whether all workloads are available, ignoring DaemonSets that select no node."""
     required = [
         workload
         for workload in workloads
@@ -51,7 +51,7 @@ def _are_all_available(workloads: tuple[Workload, ...]) -> bool:
 
 
 def _resource(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Resource | str]:
-    """Return what observes an object. Raises ValueError if the words do not name exactly one."""
+    """Return a function that reads an object. It raises ValueError unless the step identifies exactly one."""
     known: list[Served] = []
 
     def observe() -> Resource | str:

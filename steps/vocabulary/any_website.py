@@ -1,4 +1,4 @@
-"""Sentences about the website of any application. The docstring of a step has examples, which `explain` prints."""
+"""Steps for any application's website. Their docstrings are the examples that `explain` prints."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ from clusterspec.websites.visitor import Visitor
 
 _USUAL = "website_answers"
 _EVERY_SECONDS = 10.0
-"""Between two rounds of all requests to a host."""
+"""The pause between two rounds of requests to a host."""
 _PUBLISH = "Publish the host with an Ingress or a route, or correct its name in the scenario."
 _URL = quoted("url")
 _ANSWERS = parsers.re(rf'{_URL} answers(?: with "(?P<text>.+)")?{FROM}')
@@ -56,7 +56,7 @@ _WORKS = parsers.re(rf"the host {quoted('host')} works for a visitor{WITHIN}")
 
 
 def _redirects(page: Page | NetworkFailure, location: str) -> bool:
-    """Whether one of its redirects is to this URL, whatever its query, unless the URL has one."""
+    """Return whether the page redirected to this URL. The query is ignored unless the URL has one."""
     found = page.redirects if isinstance(page, Page) else ()
     return location.rstrip("/") in {
         text.rstrip("/") for redirect in found for text in (redirect, redirect.partition("?")[0])
@@ -110,7 +110,7 @@ def _addresses(
 
 
 def _resolves(found: tuple[str, ...] | NetworkFailure, wanted: str) -> bool:
-    """Whether there is an address, or exactly the wanted ones of each IP version that has any."""
+    """Return whether a name has any address or, if some are expected, exactly those in their IP versions."""
     if not isinstance(found, tuple):
         return False
     named = set(map(ip_address, wanted.replace(",", " ").split()))
@@ -266,12 +266,12 @@ def certificate_is_valid(
     Then the certificate of "wiki.example.org:8443" is valid for 14 more days.
     """
     vantage, (name, port) = sentence.vantage(place), sentence.address(host, PORT)
-    lasting = f"{days} more days" if days else "yet"
+    lasting = f"is valid for {days} more days" if days else "has not expired"
     with blaming(UNEXPECTED_CERTIFICATE, Ref("Host", "", name)):
         eventually(
             lambda: tls.handshake(vantage, name, port, name, trusted_roots),
             lambda shown: _lasts(shown, int(days or 0)),
-            expected=f"the certificate of {name} is trusted, names it, and lasts {lasting}",
+            expected=f"the certificate of {name} is trusted, covers that host, and {lasting}",
             timeouts=sentence.timeouts(within, _USUAL),
             vantage=vantage.name,
         )
@@ -304,6 +304,6 @@ def host_works(
         eventually(
             lambda: _findings(checks.Survey(judged_objects(), visitor, [name]), name),
             lambda found: found == (),
-            expected=f"{name} keeps every promise of a website",
+            expected=f"{name} passes every website check",
             timeouts=Timeouts((timeouts[limit] if isinstance(limit, str) else limit).within, _EVERY_SECONDS),
         )
