@@ -82,19 +82,23 @@ def name_by_refresh(
     create_name: Create, internet: Vantage, inventory: Planned, record: Recorder, most: int
 ) -> NewName:
     zone, vps = str(inventory.dns.short_refresh_zone), inventory.address_of("vps")
-    return create_name(zone, vps, _short_refresh(internet, vps, zone, record, most * 60))
+    return create_name(zone, vps, _require_short_refresh(internet, vps, zone, record, most * 60))
 
 
-def _short_refresh(internet: Vantage, vps: str, zone: str, record: Recorder, most: int) -> float:
+def _require_short_refresh(
+    internet: Vantage, vps: str, zone: str, record: Recorder, max_seconds: int
+) -> float:
     """Return the zone's SOA refresh interval at the VPS, and fail if it exceeds the limit."""
     answer = record(
         f"the SOA of {zone} at the VPS", dns.query(internet, vps, zone, "SOA", recurse=False), internet
     )
-    found = serials.soa(answer)
+    soa = serials.soa(answer)
     with blaming(NOT_YET_BUILT, Ref("Zone", "", zone)):
-        assert found is not None, f"the VPS has no SOA of the zone: {answer}"
-        assert found.refresh <= most, f"the zone's refresh interval is {duration(found.refresh)}; the limit is {duration(most)}"
-    return found.refresh
+        assert soa is not None, f"the VPS has no SOA of the zone: {answer}"
+        assert soa.refresh <= max_seconds, (
+            f"the zone's refresh interval is {duration(soa.refresh)}; the limit is {duration(max_seconds)}"
+        )
+    return soa.refresh
 
 
 @then("its name is public in time")
@@ -106,7 +110,7 @@ def name_is_public(
         new_name.refresh and new_name.refresh + timeouts["zone_transfer"].within,
     )
     eventually(
-        lambda: _not_public(internet, str(inventory.node.resolvers[0]), new_name, vps),
+        lambda: _check_propagation(internet, str(inventory.node.resolvers[0]), new_name, vps),
         nothing_found,
         expected=f"its name server and a public resolver have the VPS' address for {new_name.host}",
         timeouts=Timeouts(within=timeouts["record_written"].within + lag, every=1.0),
@@ -114,7 +118,7 @@ def name_is_public(
     )
 
 
-def _not_public(internet: Vantage, resolver: str, name: NewName, address: str) -> tuple[Finding, ...]:
+def _check_propagation(internet: Vantage, resolver: str, name: NewName, address: str) -> tuple[Finding, ...]:
     """Return a finding if the host does not resolve. Query the resolver last, since it would cache NXDOMAIN."""
     for server, recurse in ((name.server, False), (resolver, True)):
         answer = dns.query(internet, server, name.host, "A", recurse=recurse)

@@ -32,14 +32,14 @@ class Backup(Protocol):
     def copies(self) -> tuple[str, ...]: ...
 
 
-def _cron_job(backup: Backup) -> Ref:
+def _get_cron_job_ref(backup: Backup) -> Ref:
     return Ref("CronJob", backup.namespace, backup.cron_job)
 
 
 @when("the backup runs")
 def backup_runs(eventually: Wait, drive_backup: Backup) -> None:
     job = drive_backup.take()
-    with blaming(DATA_NOT_STORED, _cron_job(drive_backup)):
+    with blaming(DATA_NOT_STORED, _get_cron_job_ref(drive_backup)):
         eventually(
             lambda: drive_backup.state(job),
             lambda state: state == "Complete",
@@ -68,7 +68,7 @@ def file_is_deleted(drive_backup: Backup) -> None:
 
 @then(parsers.re("the backup's volume (?P<still>still )?has the file"))
 def volume_has_file(record: Recorder, drive_backup: Backup, text: str, still: str | None) -> None:
-    with blaming(FILE_LOST if still else DATA_NOT_STORED, _cron_job(drive_backup)):
+    with blaming(FILE_LOST if still else DATA_NOT_STORED, _get_cron_job_ref(drive_backup)):
         assert text in record("the copies of the file", drive_backup.copies()), (
             "the volume has no copy of the file"
         )

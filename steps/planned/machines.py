@@ -34,10 +34,10 @@ Disks = Callable[[], tuple[str, ...]]
 
 @given("a RuntimeClass for gVisor", target_fixture="runtime_class")
 def gvisor_class(api: Api, record: Recorder) -> str:
-    found = record("the handler of each RuntimeClass", runtimes.classes(api))
+    handlers = record("the handler of each RuntimeClass", runtimes.classes(api))
     return existing(
         "RuntimeClass for gVisor",
-        [name for name in found if _GVISOR.search(f"{name} {found[name]}")],
+        [name for name in handlers if _GVISOR.search(f"{name} {handlers[name]}")],
         Ref("RuntimeClass", "", "gvisor"),
     )[0]
 
@@ -56,12 +56,12 @@ def pod_runs(api: Api, scratch: Scratch, pod_image: str, eventually: Wait, runti
 
 @then("its kernel is not that of its node")
 def other_kernel(api: Api, in_pod: InPod, record: Recorder, sandboxed: Pod, runtime_class: str) -> None:
-    inside = record(
+    pod_kernel = record(
         "the pod's kernel", runtimes.kernel_at(in_pod(sandboxed.namespace, sandboxed.name)), "the pod"
     )
-    outside = record(f"the kernel of {sandboxed.node}", runtimes.kernel_of_node(api, sandboxed.node))
+    node_kernel = record(f"the kernel of {sandboxed.node}", runtimes.kernel_of_node(api, sandboxed.node))
     with blaming(NOT_SANDBOXED, Ref("RuntimeClass", "", runtime_class)):
-        assert inside != outside, f"the pod runs on the kernel of its node, {outside}"
+        assert pod_kernel != node_kernel, f"the pod runs on the kernel of its node, {node_kernel}"
 
 
 @pytest.fixture
@@ -83,14 +83,14 @@ def volumes_on_hypervisor(disks: Disks, record: Recorder) -> None:
 @then("each of them belongs to a PersistentVolume")
 def no_orphan(api: Api, disks: Disks, eventually: Wait) -> None:
     # A disk exists a little earlier than its PersistentVolume.
-    with blaming_last(VOLUME_ORPHANED, lambda found: Ref("Volume", "", next(iter(found), ""))):
+    with blaming_last(VOLUME_ORPHANED, lambda orphans: Ref("Volume", "", next(iter(orphans), ""))):
         eventually(
-            lambda: _orphans(disks(), planned.volume_names(api)),
-            lambda found: found == [],
+            lambda: _find_orphans(disks(), planned.volume_names(api)),
+            lambda orphans: orphans == [],
             expected="the hypervisor has no volume without a PersistentVolume",
             timeouts="service_answers",
         )
 
 
-def _orphans(disks: tuple[str, ...], names: tuple[str, ...]) -> list[str]:
+def _find_orphans(disks: tuple[str, ...], names: tuple[str, ...]) -> list[str]:
     return [disk for disk in disks if not any(name in disk for name in names)]

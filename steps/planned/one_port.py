@@ -40,14 +40,17 @@ def runs_headscale(vps: Vantage, record: Recorder) -> None:
 @then("on port 443 of the VPS, one of its own names is Headscale's")
 def headscale_answers(internet: Vantage, inventory: Planned, record: Recorder) -> None:
     address = inventory.address_of("vps")
-    asked = record(f"{_KEY} of each name", _keys(internet, address, inventory.vps.own_sites), internet)
+    responses = record(
+        f"{_KEY} of each name", _request_keys(internet, address, inventory.vps.own_sites), internet
+    )
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
         assert any(
-            isinstance(one, Response) and '"publicKey":"mkey:' in one.text for one in asked.values()
-        ), f"none of {', '.join(asked)} answers with the key of a control server"
+            isinstance(outcome, Response) and '"publicKey":"mkey:' in outcome.text
+            for outcome in responses.values()
+        ), f"none of {', '.join(responses)} answers with the key of a control server"
 
 
-def _keys(internet: Vantage, address: str, sites: Iterable[str]) -> dict[str, object]:
+def _request_keys(internet: Vantage, address: str, sites: Iterable[str]) -> dict[str, object]:
     # No secret is sent, and other scenarios check the certificates.
     return {
         site: http.get(Pinned(internet, address), f"https://{site}{_KEY}", verify=False) for site in sites
@@ -64,17 +67,22 @@ def website_answers(internet: Vantage, inventory: Planned, acme: Acme, record: R
 
 @then("no other port of the VPS offers TLS to the public internet")
 def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Recorder) -> None:
-    shown = _handshakes(internet, inventory, record("the listening ports", listening.ports(vps), vps))
-    others = [
-        at for at, one in record("the handshakes", shown, internet).items() if isinstance(one, Handshake)
+    handshakes = _try_other_ports(
+        internet, inventory, record("the listening ports", listening.ports(vps), vps)
+    )
+    tls_endpoints = [
+        endpoint
+        for endpoint, outcome in record("the handshakes", handshakes, internet).items()
+        if isinstance(outcome, Handshake)
     ]
     with blaming(NOT_YET_BUILT, Ref("Host", "", inventory.address_of("vps"))):
-        assert not others, f"TLS is offered at {', '.join(others)}"
+        assert not tls_endpoints, f"TLS is offered at {', '.join(tls_endpoints)}"
 
 
-def _handshakes(internet: Vantage, inventory: Planned, ports: Iterable[int]) -> dict[str, object]:
+def _try_other_ports(internet: Vantage, inventory: Planned, ports: Iterable[int]) -> dict[str, object]:
     address = inventory.address_of("vps")
-    asked = ((port, site) for port in ports if port != PORT for site in inventory.vps.own_sites)
+    endpoints = ((port, site) for port in ports if port != PORT for site in inventory.vps.own_sites)
     return {
-        f"{site}:{port}": tls.handshake(internet, address, port, site, timeout=3.0) for port, site in asked
+        f"{site}:{port}": tls.handshake(internet, address, port, site, timeout=3.0)
+        for port, site in endpoints
     }

@@ -45,15 +45,17 @@ Pullers = dict[str, Image]
 def unseen_images(inventory: Planned, api: Api, cache: Cache, record: Recorder) -> list[Image]:
     with blaming(NOT_YET_BUILT, CLUSTER):
         assert len(inventory.registry.mirrored) > 1, "registry.mirrored names only one registry"
-    return record("the images", _unseen(inventory, api, cache))
+    return record("the images", _pick_uncached_images(inventory, api, cache))
 
 
-def _unseen(inventory: Planned, api: Api, cache: Cache) -> list[Image]:
+def _pick_uncached_images(inventory: Planned, api: Api, cache: Cache) -> list[Image]:
     """Pick an uncached image per registry from the end of the list, as a parallel scenario uses the first."""
     present = workload_images.on_nodes(api)
-    left = [Image(each) for each in reversed(inventory.registry.unseen) if each not in present]
+    candidates = [
+        Image(reference) for reference in reversed(inventory.registry.unseen) if reference not in present
+    ]
     return [
-        cache.first_without([image for image in left if image.registry == upstream])
+        cache.first_without([image for image in candidates if image.registry == upstream])
         for upstream in inventory.registry.mirrored
     ]
 
@@ -64,20 +66,20 @@ def pulled_once(cache: Cache, images: list[Image]) -> None:
     for image in images:
         answer = _pull(cache, image)
         with blaming(IMAGE_NOT_PULLED, Ref("Image", "", image.reference)):
-            assert (_is_ok(answer)), (f"the pull through the cache failed: {answer}")
+            assert _is_ok(answer), f"the pull through the cache failed: {answer}"
 
 
 def _pull(cache: Cache, image: Image) -> Response | NetworkFailure:
     """Request the manifest and every blob. Return the first failed response, or else the manifest."""
     endpoint = next(mirror.endpoints[0] for mirror in cache.mirrors if mirror.registry == image.registry)
     get = partial(http.get, cache.workstation, verify=cache.roots, headers={"Accept": _MANIFESTS})
-    place = f"{endpoint}/v2/{image.name}"
-    manifest = get(f"{place}/manifests/{image.reference.rpartition(':')[2]}")
+    base_url = f"{endpoint}/v2/{image.name}"
+    manifest = get(f"{base_url}/manifests/{image.reference.rpartition(':')[2]}")
     if not isinstance(manifest, Response) or not _is_ok(manifest):
         return manifest
     blobs = (
-        get(f"{place}/blobs/{one['digest']}")
-        for one in (manifest.json()["config"], *manifest.json()["layers"])
+        get(f"{base_url}/blobs/{descriptor['digest']}")
+        for descriptor in (manifest.json()["config"], *manifest.json()["layers"])
     )
     return next((answer for answer in blobs if not _is_ok(answer)), manifest)
 
@@ -109,7 +111,7 @@ def pods_run(api: Api, scratch: Scratch, eventually: Wait, cache: Cache, pullers
         with blaming(IMAGE_NOT_CACHED, Ref("Registry", "", image.registry)):
             eventually(
                 lambda image=image: cache.images(image.registry),
-                lambda found, image=image: not isinstance(found, NetworkFailure) and image.name in found,
+                lambda cached, image=image: not isinstance(cached, NetworkFailure) and image.name in cached,
                 expected=f"the cache has {image}",
                 timeouts="service_answers",
             )
@@ -126,7 +128,7 @@ def upstreams_are_down(breaking: Breaking, inventory: Planned, at_node: At, even
     with blaming(UNEXPECTED_ANSWER, Ref("Registry", "", inventory.registry.mirrored[0])):
         eventually(
             lambda: {upstream: tcp.connect(node, upstream, PORT) for upstream in inventory.registry.mirrored},
-            lambda found: all(isinstance(each, NetworkFailure) for each in found.values()),
+            lambda connections: all(isinstance(outcome, NetworkFailure) for outcome in connections.values()),
             expected="no upstream registry accepts a connection",
             timeouts="service_answers",
             vantage=node.name,

@@ -49,10 +49,10 @@ def written(operator: Operator, empty_folder: Path) -> Repository:
 
 @given("a copy of the repository with its hooks", target_fixture="copy")
 def copy_with_hooks(operator: Operator, written: Repository, empty_folder: Path) -> Copy:
-    beside = existing(
+    kustomization = existing(
         "Kustomization of Flux with a folder of the repository", hooks.model(written), REPOSITORY
     )
-    (copy := Copy(operator, empty_folder, cast("FluxKustomization", beside))).make(written)
+    (copy := Copy(operator, empty_folder, cast("FluxKustomization", kustomization))).make(written)
     return copy
 
 
@@ -70,13 +70,15 @@ def commit_with_two_owners(copy: Copy, record: Recorder) -> Commit:
 @then("the hooks refuse it")
 def commit_is_refused(commit: Commit) -> None:
     with blaming(TWO_OWNERS_ACCEPTED, REPOSITORY):
-        assert not commit.accepted, f"the commit is accepted, although the ConfigMap {hooks.FIRST} has two owners"
+        assert not commit.accepted, (
+            f"the commit is accepted, although the ConfigMap {hooks.FIRST} has two owners"
+        )
 
 
 @given("the Terraform blocks of the repository that create a key for the tailnet", target_fixture="makers")
 def blocks_with_keys(written: Repository, record: Recorder) -> Blocks:
-    found = record("the blocks that create a key", automation.key_blocks(written), FROM)
-    return existing("block that creates a key for the tailnet", found, REPOSITORY)
+    blocks = record("the blocks that create a key", automation.key_blocks(written), FROM)
+    return existing("block that creates a key for the tailnet", blocks, REPOSITORY)
 
 
 @given("the tailnet has keys", target_fixture="keys_before")
@@ -93,9 +95,9 @@ def operator_plans(operator: Operator, record: Recorder) -> Blocks:
 
 @then("the tailnet has no further key")
 def no_further_key(operator: Operator, record: Recorder, keys_before: int) -> None:
-    now = record("the lines in the list of keys after the plan", operator.keys())
+    key_count = record("the lines in the list of keys after the plan", operator.keys())
     with blaming(KEY_MADE_AGAIN, REPOSITORY):
-        assert now <= keys_before, "the plan itself has created a key"
+        assert key_count <= keys_before, "the plan itself has created a key"
 
 
 @then("the plan would create none")
@@ -109,16 +111,16 @@ def keys_on_demand(makers: Blocks, made: Blocks) -> None:
 def rules_are_enabled(
     operator: Operator, empty_folder: Path, record: Recorder, datatable: list[list[str]]
 ) -> None:
-    found = {
+    reported_rules = {
         issue.rule for issue in record("the issues of the module", operator.issues_of_sample(empty_folder))
     }
-    silent = [rule for (rule,) in datatable if rule not in found]
+    inactive_rules = [rule for (rule,) in datatable if rule not in reported_rules]
     with blaming(LINT_RULE_OFF, Ref("File", "", SETTINGS)):
-        assert not silent, f"TFLint reports no violation of {listed(silent)}"
+        assert not inactive_rules, f"TFLint reports no violation of {listed(inactive_rules)}"
 
 
 @then("it finds nothing in the repository")
 def repository_is_clean(operator: Operator, record: Recorder) -> None:
     issues = record("the issues of the repository", operator.issues())
     with blaming(LINT_ISSUE, Ref("File", "", issues[0].file if issues else "")):
-        assert (list(map(str, issues)) == []), (f"TFLint reports issues: {format_value(issues)}")
+        assert list(map(str, issues)) == [], f"TFLint reports issues: {format_value(issues)}"

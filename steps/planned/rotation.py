@@ -42,8 +42,8 @@ DAY = timedelta(days=1)
 
 @given("the ExternalSecrets of the platform", target_fixture="synced")
 def of_the_platform(api: Api, record: Recorder) -> tuple[ExternalSecret, ...]:
-    found = external_secrets.external_secrets(api, selector=NOT_OURS)
-    return existing("ExternalSecret", record("the ExternalSecrets", found))
+    platform_secrets = external_secrets.external_secrets(api, selector=NOT_OURS)
+    return existing("ExternalSecret", record("the ExternalSecrets", platform_secrets))
 
 
 @then("each of them has all its values from Vault, and none from a generator")
@@ -51,21 +51,27 @@ def no_generator(api: Api, record: Recorder, synced: tuple[ExternalSecret, ...])
     vaults = [
         store for store in record("the stores", external_secrets.stores(api)) if store.provider == "vault"
     ]
-    others = [secret for secret in synced if secret.generators or not any(map(secret.is_from, vaults))]
-    with blaming(NOT_FROM_VAULT, first("ExternalSecret", others)):
-        assert not others, f"ExternalSecrets with a value from a generator or another store: {_names(others)}"
+    not_from_vault = [
+        secret for secret in synced if secret.generators or not any(map(secret.is_from, vaults))
+    ]
+    with blaming(NOT_FROM_VAULT, first("ExternalSecret", not_from_vault)):
+        assert not not_from_vault, (
+            f"ExternalSecrets with a value from a generator or another store: {_format_names(not_from_vault)}"
+        )
 
 
 @then("each of them is Ready and refreshed at least once a day")
 def refreshed_daily(synced: tuple[ExternalSecret, ...]) -> None:
-    behind = [
+    stale = [
         secret for secret in synced if not secret.ready or secret.refresh is None or secret.refresh > DAY
     ]
-    with blaming(NOT_YET_BUILT, first("ExternalSecret", behind)):
-        assert not behind, f"ExternalSecrets that are not Ready, or refreshed less often than daily: {_names(behind)}"
+    with blaming(NOT_YET_BUILT, first("ExternalSecret", stale)):
+        assert not stale, (
+            f"ExternalSecrets that are not Ready, or refreshed less often than daily: {_format_names(stale)}"
+        )
 
 
-def _names(secrets: list[ExternalSecret]) -> str:
+def _format_names(secrets: list[ExternalSecret]) -> str:
     return listed([f"{secret.namespace}/{secret.name}" for secret in secrets])
 
 
@@ -79,17 +85,22 @@ class Database:
 
     def logins(self) -> list[databases.Login]:
         """Return a login for each running database pod. Raise CannotObserve if there is none, as during a restart."""
-        if found := databases.logins_by(self.api, self.secret.namespace, self.secret.name):
-            return found
+        if logins := databases.logins_by(self.api, self.secret.namespace, self.secret.name):
+            return logins
         raise CannotObserve(
-            "the database", self.api.vantage.name, f"no running database pod reads its password from the {self.secret}"
+            "the database",
+            self.api.vantage.name,
+            f"no running database pod reads its password from the {self.secret}",
         )
 
     def accepts(self, *passwords: Password) -> dict[str, bool]:
         """Return for each password, by its fingerprint, whether it opens the database."""
         login = self.logins()[0]
-        place = self.in_pod(login.namespace, login.pod, login.container)
-        return {str(each): databases.accepts(login, each.reveal().encode(), place) for each in passwords}
+        container = self.in_pod(login.namespace, login.pod, login.container)
+        return {
+            str(password): databases.accepts(login, password.reveal().encode(), container)
+            for password in passwords
+        }
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,10 +114,10 @@ class Application:
 
     def answer(self) -> Response | NetworkFailure:
         """Request the application's configured path through its Service."""
-        found = kubernetes.service(self.api, self.service.namespace, self.service.name)
-        if found is None or not found.ports:
+        service = kubernetes.service(self.api, self.service.namespace, self.service.name)
+        if service is None or not service.ports:
             raise CannotObserve("the application", self.api.vantage.name, f"there is no {self.service}")
-        return http.get(self.node, f"http://{found.cluster_ip}:{found.ports[0].port}{self.path}")
+        return http.get(self.node, f"http://{service.cluster_ip}:{service.ports[0].port}{self.path}")
 
 
 @pytest.fixture
@@ -119,8 +130,8 @@ def rotation(inventory: Planned) -> Rotation:
 def copier(api: Api, rotation: Rotation) -> ExternalSecret:
     """The ExternalSecret with the password."""
     namespace, _, name = rotation.secret.partition("/")
-    found = [each for each in external_secrets.external_secrets(api, namespace) if each.name == name]
-    return existing("such ExternalSecret", found, Ref("ExternalSecret", namespace, name))[0]
+    matches = [secret for secret in external_secrets.external_secrets(api, namespace) if secret.name == name]
+    return existing("such ExternalSecret", matches, Ref("ExternalSecret", namespace, name))[0]
 
 
 @pytest.fixture
@@ -148,16 +159,16 @@ def change(
     """Changes the value in Vault that becomes the database's password."""
     (login, *_) = eventually(database.logins, lambda _: True, expected="the database runs", timeouts="reload")
     key = login.key
-    found = [
+    vault_fields = [
         (*store.place(source.path), source.property or key)
         for store in external_secrets.stores(api)
         if copier.is_from(store) and (store.provider, store.version) == ("vault", "v2")
-        for source in sorted(copier.sources, key=lambda one: not one.key)
+        for source in sorted(copier.sources, key=lambda candidate: not candidate.key)
         if source.key in {key, ""}
     ]
     with blaming(NOT_FROM_VAULT, Ref("ExternalSecret", copier.namespace, copier.name)):
-        assert found, f"the key {key} is not copied unchanged from a Vault KV version 2 engine"
-    return password_change(*found[0], copier.namespace, copier.name)
+        assert vault_fields, f"the key {key} is not copied unchanged from a Vault KV version 2 engine"
+    return password_change(*vault_fields[0], copier.namespace, copier.name)
 
 
 @pytest.fixture
@@ -170,19 +181,19 @@ def passwords(change: PasswordChange) -> list[Password]:
 @then("in time the database accepts the new password, and refuses the old one")
 @then("in time the database accepts only the old password again")
 def database_follows(eventually: Wait, database: Database, passwords: list[Password]) -> None:
-    wanted = _in_words(each is passwords[0] for each in passwords)
+    expected = _describe_acceptance(password is passwords[0] for password in passwords)
     with blaming(PASSWORD_NOT_ROTATED, database.secret):
         eventually(
-            lambda: _in_words(database.accepts(*passwords).values()),
-            lambda found: found == wanted,
-            expected=wanted,
+            lambda: _describe_acceptance(database.accepts(*passwords).values()),
+            lambda actual: actual == expected,
+            expected=expected,
             timeouts="reload",
         )
 
 
-def _in_words(accepted: Iterable[bool]) -> str:
+def _describe_acceptance(accepted: Iterable[bool]) -> str:
     names = ("the password that Vault has", "the one that it had before")
-    verbs = ("accepts" if one else "refuses" for one in accepted)
+    verbs = ("accepts" if is_accepted else "refuses" for is_accepted in accepted)
     return "the database " + ", and ".join(f"{verb} {name}" for verb, name in zip(verbs, names, strict=False))
 
 

@@ -17,7 +17,8 @@ DATA_NOT_STORED = Rule(
 FILE_LOST = Rule(
     "FileLost",
     summary="An application lost a file after its pod was replaced or the original file was deleted.",
-    remediation="Store the application's data on a PersistentVolume. For a backup with `rclone sync`, set `--backup-dir`.",
+    remediation="Store the application's data on a PersistentVolume. For a backup with `rclone sync`, set "
+    "`--backup-dir`.",
 )
 OPEN_TO_STRANGERS = Rule(
     "DataOpenToStrangers",
@@ -27,7 +28,8 @@ OPEN_TO_STRANGERS = Rule(
 TUNNEL_BYPASSED = Rule(
     "TunnelBypassed",
     summary="A pod with a VPN reaches the internet, or resolves public names, without it.",
-    remediation="Configure the pod's firewall to drop all traffic outside the VPN tunnel, and use a DNS resolver inside the tunnel.",
+    remediation="Configure the pod's firewall to drop all traffic outside the VPN tunnel, and use a DNS resolver "
+    "inside the tunnel.",
 )
 NOT_YET_BUILT = Rule(
     "NotYetBuilt",
@@ -42,7 +44,8 @@ NOT_FROM_VAULT = Rule(
 PASSWORD_NOT_ROTATED = Rule(
     "PasswordNotRotated",
     summary="A database does not accept the password that Vault has, or still accepts the former one.",
-    remediation="Configure the database to set its user's password whenever this Secret changes, not only at its first start.",
+    remediation="Configure the database to set its user's password whenever this Secret changes, not only at its "
+    "first start.",
 )
 IMAGE_NOT_CACHED = Rule(
     "ImageNotCached",

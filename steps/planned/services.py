@@ -30,13 +30,15 @@ def service_answers(
     api: Api, inventory: Planned, record: Recorder, running: tuple[Running, ...], service: str
 ) -> None:
     # Background worker pods use the same image but serve no HTTP port.
-    pod = next((each for each in running if each.container(service).port), running[0])
-    answer = record(f"{planned.MARKS[service][0]} in {pod.name}", _asked(api, inventory, pod, service))
+    pod = next((candidate for candidate in running if candidate.container(service).port), running[0])
+    answer = record(
+        f"{planned.MARKS[service][0]} in {pod.name}", _query_application(api, inventory, pod, service)
+    )
     with blaming(APPLICATION_UNHEALTHY, Ref("Pod", pod.namespace, pod.name)):
         assert isinstance(answer, Answered) and answer.itself, f"{service}: {answer}"  # noqa: PT018 - one claim
 
 
-def _asked(api: Api, inventory: Planned, pod: Running, service: str) -> Answered | NetworkFailure:
+def _query_application(api: Api, inventory: Planned, pod: Running, service: str) -> Answered | NetworkFailure:
     loopback, port = planned.inside(api, pod, service)
     return planned.product(loopback, host_of(inventory, service), service, None, port=port)
 
@@ -50,10 +52,10 @@ def login_leads_to_provider(
         internet, f"https://{host_of(inventory, service)}{path}", acme.chosen.roots, abroad=True
     )
     with blaming(LOGIN_NOT_STARTED, Ref("Host", "", host_of(inventory, service))):
-        assert _signs_in_at(record(f"a login to {service}", page, internet), inventory.host_of("identity")), (
+        assert _is_login_at(record(f"a login to {service}", page, internet), inventory.host_of("identity")), (
             str(page)
         )
 
 
-def _signs_in_at(page: object, host: str) -> bool:
+def _is_login_at(page: object, host: str) -> bool:
     return isinstance(page, Page) and page.asks == f"a sign-in at {host}"

@@ -30,17 +30,17 @@ _ADVICE = "Install a provisioner for NFS, or name the class in storage.shared_cl
 
 @given("a StorageClass for shared volumes", target_fixture="storage_class")
 def sharing_class(api: Api, inventory: Planned, record: Recorder) -> StorageClass:
-    found = _sharing(record("the StorageClasses", storage.classes(api)), inventory)
+    classes = _find_shared_classes(record("the StorageClasses", storage.classes(api)), inventory)
     with blaming(NONE_EXISTS, Ref("StorageClass", "", ""), _ADVICE):
-        assert found, "there is no StorageClass for shared volumes"
-    return found[0]
+        assert classes, "there is no StorageClass for shared volumes"
+    return classes[0]
 
 
-def _sharing(classes: tuple[StorageClass, ...], inventory: Planned) -> list[StorageClass]:
-    written = as_written(inventory).storage
-    if named := written and written.shared_class_name:
-        return [each for each in classes if each.name == named]
-    return [each for each in classes if _SHARING.search(each.provisioner)]
+def _find_shared_classes(classes: tuple[StorageClass, ...], inventory: Planned) -> list[StorageClass]:
+    settings = as_written(inventory).storage
+    if class_name := settings and settings.shared_class_name:
+        return [storage_class for storage_class in classes if storage_class.name == class_name]
+    return [storage_class for storage_class in classes if _SHARING.search(storage_class.provisioner)]
 
 
 @when("pods on two workers mount one volume of it", target_fixture="sharers")
@@ -68,9 +68,9 @@ def pods_mount_volume(
 @when("each of them writes a file")
 def write_files(in_pod: InPod, sharers: Mapping[str, Pod]) -> None:
     for node, pod in sharers.items():
-        done = in_pod(pod.namespace, pod.name).run(["sh", "-c", f"echo {node} > /{NAME}/{node}.txt"])
+        process = in_pod(pod.namespace, pod.name).run(["sh", "-c", f"echo {node} > /{NAME}/{node}.txt"])
         with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
-            assert (done.returncode == 0), (f"the pod could not write to the shared volume: {done}")
+            assert process.returncode == 0, f"the pod could not write to the shared volume: {process}"
 
 
 @then("in time each of them reads both files")
@@ -80,12 +80,12 @@ def read_files(
     # A client of NFS may keep the listing of a folder for half a minute.
     with blaming(WRITES_NOT_SHARED, Ref("StorageClass", "", storage_class.name)):
         eventually(
-            lambda: {node: _read(in_pod, pod) for node, pod in sharers.items()},
-            lambda found: all(lines == sorted(sharers) for lines in found.values()),
+            lambda: {node: _read_files(in_pod, pod) for node, pod in sharers.items()},
+            lambda contents: all(lines == sorted(sharers) for lines in contents.values()),
             expected=f"each pod reads the files of {' and '.join(sharers)}",
             timeouts="volume_mounted",
         )
 
 
-def _read(in_pod: InPod, pod: Pod) -> list[str]:
+def _read_files(in_pod: InPod, pod: Pod) -> list[str]:
     return sorted(in_pod(pod.namespace, pod.name).run(["sh", "-c", f"cat /{NAME}/*.txt"]).stdout.split())

@@ -44,7 +44,7 @@ class Shared:
     laptop: Laptop
 
 
-def _syncthing(running: tuple[Running, ...]) -> Ref:
+def _get_syncthing_ref(running: tuple[Running, ...]) -> Ref:
     """Return a reference to the application instead of its pod, because the scenario replaces the pod."""
     return Ref("Application", running[0].namespace, "Syncthing")
 
@@ -59,10 +59,10 @@ def laptop_shares(shared_folders: Folders) -> Shared:
 def has_file(
     eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: Shared
 ) -> None:
-    with blaming(DATA_NOT_STORED, _syncthing(running)):
+    with blaming(DATA_NOT_STORED, _get_syncthing_ref(running)):
         eventually(
             lambda: shared_folders.state(shared_folder.folder),
-            lambda lacking: not lacking,
+            lambda sync_problem: not sync_problem,
             expected="Syncthing has the laptop's file",
             timeouts="pod_ready",
         )
@@ -79,10 +79,10 @@ def pod_is_killed(kill_pod: KillPod, running: tuple[Running, ...], shared_folder
 def knows_folder(
     eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: Shared
 ) -> None:
-    with blaming(FILE_LOST, _syncthing(running)):
+    with blaming(FILE_LOST, _get_syncthing_ref(running)):
         eventually(
             lambda: shared_folders.state(shared_folder.folder),
-            lambda lacking: not lacking,
+            lambda sync_problem: not sync_problem,
             expected="the next pod has the laptop's file",
             timeouts="volume_mounted",
         )
@@ -92,10 +92,10 @@ def knows_folder(
 def another_gets_it(
     eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: Shared
 ) -> None:
-    another = shared_folders.join(shared_folder.folder)
-    with blaming(FILE_LOST, _syncthing(running)):
+    second_laptop = shared_folders.join(shared_folder.folder)
+    with blaming(FILE_LOST, _get_syncthing_ref(running)):
         eventually(
-            another.text,
+            second_laptop.text,
             lambda text: text == shared_folder.text,
             expected="another laptop has the same file",
             timeouts="pod_ready",

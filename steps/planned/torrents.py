@@ -49,11 +49,11 @@ class Cuts(Protocol):
     def make(self, pod: Running, address: str) -> str: ...
 
 
-def _pod(running: tuple[Running, ...]) -> Ref:
+def _get_pod_ref(running: tuple[Running, ...]) -> Ref:
     return Ref("Pod", running[0].namespace, running[0].name)
 
 
-def _container(in_pod: InPod, pod: Running) -> Vantage:
+def _get_container(in_pod: InPod, pod: Running) -> Vantage:
     return in_pod(pod.namespace, pod.name, pod.container(_PRODUCT).name)
 
 
@@ -64,15 +64,20 @@ def gets_torrent(new_torrent: Callable[[], Swarm]) -> Swarm:
 
 @then("a peer connects to the seed in time", target_fixture="seen_by_seed")
 def peer_connects(eventually: Wait, running: tuple[Running, ...], swarm: Swarm) -> frozenset[str]:
-    with blaming(DATA_NOT_STORED, _pod(running), "Check that the pod's VPN tunnel is up."):
+    with blaming(DATA_NOT_STORED, _get_pod_ref(running), "Check that the pod's VPN tunnel is up."):
         return eventually(swarm.at_seed, bool, expected="the seed has a peer", timeouts="pod_ready")
 
 
 @then("the download completes in time")
 def download_completes(eventually: Wait, running: tuple[Running, ...], swarm: Swarm) -> None:
     swarm.speed_up()
-    with blaming(DATA_NOT_STORED, _pod(running)):
-        eventually(swarm.progress, lambda part: part == 1, expected="the download is complete", timeouts="pod_ready")
+    with blaming(DATA_NOT_STORED, _get_pod_ref(running)):
+        eventually(
+            swarm.progress,
+            lambda fraction: fraction == 1,
+            expected="the download is complete",
+            timeouts="pod_ready",
+        )
 
 
 @then("neither tracker nor seed has seen the address of the other pods")
@@ -84,12 +89,14 @@ def home_is_hidden(
     swarm: Swarm,
     seen_by_seed: frozenset[str],
 ) -> None:
-    home = record(
+    home_addresses = record(
         "the public address of another pod", swarm.address_of(pod_on(inventory.workers[0].name)), _VPS
     )
-    seen = record("the peers that the tracker knows", swarm.at_tracker(), _VPS) | seen_by_seed
-    with blaming(TUNNEL_BYPASSED, _pod(running)):
-        assert not home & seen, f"the home address {', '.join(sorted(home))} was seen"
+    peer_addresses = record("the peers that the tracker knows", swarm.at_tracker(), _VPS) | seen_by_seed
+    with blaming(TUNNEL_BYPASSED, _get_pod_ref(running)):
+        assert not home_addresses & peer_addresses, (
+            f"the home address {', '.join(sorted(home_addresses))} was seen"
+        )
 
 
 @pytest.fixture
@@ -97,7 +104,7 @@ def leaving(
     inventory: Planned, in_pod: InPod, record: Recorder, running: tuple[Running, ...], swarm: Swarm
 ) -> Leaving:
     """Return a function that tests qBittorrent's egress. Its argument names the interface that is down, if any."""
-    container, name = _container(in_pod, running[0]), host_of(inventory, _PRODUCT)
+    container, name = _get_container(in_pod, running[0]), host_of(inventory, _PRODUCT)
     return lambda down: record(
         f"{'without' if down else 'with'} the tunnel {down}".strip(),
         egress(container, swarm.url, name, without=down),
@@ -107,9 +114,9 @@ def leaving(
 
 @then("its container reaches the tracker, and resolves a public name")
 def all_leaves(running: tuple[Running, ...], leaving: Leaving) -> None:
-    left = leaving("")
-    with blaming(UNEXPECTED_ANSWER, _pod(running)):
-        assert left == Egress(request=True, lookup=True), f"with the tunnel, {left}"
+    traffic = leaving("")
+    with blaming(UNEXPECTED_ANSWER, _get_pod_ref(running)):
+        assert traffic == Egress(request=True, lookup=True), f"with the tunnel, {traffic}"
 
 
 @when("its tunnel is cut", target_fixture="tunnel")
@@ -119,6 +126,6 @@ def tunnel_is_cut(cuts: Cuts, running: tuple[Running, ...], swarm: Swarm) -> str
 
 @then("its container does neither")
 def nothing_leaves(running: tuple[Running, ...], leaving: Leaving, tunnel: str) -> None:
-    left = leaving(tunnel)
-    with blaming(TUNNEL_BYPASSED, _pod(running)):
-        assert left == Egress(request=False, lookup=False), f"without the tunnel, {left}"
+    traffic = leaving(tunnel)
+    with blaming(TUNNEL_BYPASSED, _get_pod_ref(running)):
+        assert traffic == Egress(request=False, lookup=False), f"without the tunnel, {traffic}"

@@ -24,13 +24,15 @@ scenarios("planned/tracing.feature")
 
 @given("the OpenTelemetry collector of the cluster", target_fixture="collector")
 def collector_of_the_cluster(api: Api, record: Recorder) -> Service:
-    found = record(f"services that listen for OTLP ({planned.OTLP_PORT})", _listening(api, planned.OTLP_PORT))
+    collectors = record(
+        f"services that listen for OTLP ({planned.OTLP_PORT})", _find_services_by_port(api, planned.OTLP_PORT)
+    )
     with blaming(NONE_EXISTS, Ref("Application", "", "OpenTelemetry collector")):
-        assert found, f"no service of the cluster listens for OTLP ({planned.OTLP_PORT})"
-    return found[0]
+        assert collectors, f"no service of the cluster listens for OTLP ({planned.OTLP_PORT})"
+    return collectors[0]
 
 
-def _listening(api: Api, port: int) -> list[Service]:
+def _find_services_by_port(api: Api, port: int) -> list[Service]:
     """Return the services with a port."""
     return [
         service for service in kubernetes.services(api) if port in {offered.port for offered in service.ports}

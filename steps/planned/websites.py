@@ -36,17 +36,17 @@ def own_website_is_in_cluster(
     workstation: Vantage, internet: Vantage, inventory: Planned, acme: Acme, record: Recorder
 ) -> None:
     host, roots = inventory.dns.parent, acme.chosen.roots
-    shown = {
+    handshakes = {
         "at the ingress VIP": tls.handshake(workstation, str(inventory.vips.ingress), PORT, host, roots),
         "in public": tls.handshake(internet, host, PORT, host, roots),
     }
     with blaming(UNEXPECTED_CERTIFICATE, Ref("Host", "", host)):
-        assert _same(*record(f"the certificates of {host}", shown).values()), "; ".join(
-            f"{place}: {handshake}" for place, handshake in shown.items()
+        assert _is_same_certificate(*record(f"the certificates of {host}", handshakes).values()), "; ".join(
+            f"{location}: {handshake}" for location, handshake in handshakes.items()
         )
 
 
-def _same(inside: object, outside: object) -> bool:
+def _is_same_certificate(inside: object, outside: object) -> bool:
     if not isinstance(inside, Handshake) or not isinstance(outside, Handshake):
         return False
     return inside.verified and inside.fingerprints[0] == outside.fingerprints[0]
@@ -61,8 +61,8 @@ def comment_is_committed(inventory: Planned, edit_file: EditFile, scratch: Scrat
 
 def _end_page_with(text: str, inventory: Planned, edit_file: EditFile) -> None:
     """Append text to the page after removing all test comments, including any left by a killed run."""
-    place = str(inventory.gitops.website_branch), inventory.gitops.website_page
-    edit_file(*place, lambda page: _COMMENT.sub("", page) + text)
+    location = str(inventory.gitops.website_branch), inventory.gitops.website_page
+    edit_file(*location, lambda page: _COMMENT.sub("", page) + text)
 
 
 @then("the public internet gets the page with that comment in time")
@@ -73,7 +73,7 @@ def page_has_comment(
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
         eventually(
             lambda: request_https(internet, host, acme.chosen.roots),
-            _has(comment),
+            _build_text_matcher(comment),
             expected=f"https://{host} has the text {comment}",
             timeouts="reload",
             vantage=internet.name,
@@ -89,7 +89,7 @@ class Application:
     answer: str
 
 
-def _kustomization(*lines: str) -> dict[str, str]:
+def _render_kustomization(*lines: str) -> dict[str, str]:
     return {
         f"{_FOLDER}/kustomization.yaml": "".join(
             f"{line}\n" for line in ("resources: [service.yaml]", *lines)
@@ -105,26 +105,28 @@ def application_in_git(
     git_branch: GitBranch,
     start_greeters: StartGreeters,
 ) -> Application:
-    files = _https_component(read_folder, inventory, own_flux)
+    files = _read_https_component(read_folder, inventory, own_flux)
     greeters = start_greeters([inventory.workers[0].name])
-    return _applied(files, greeters.service, inventory, own_flux, git_branch)
+    return _deploy_application(files, greeters.service, inventory, own_flux, git_branch)
 
 
-def _https_component(read_folder: ReadFolder, inventory: Planned, own_flux: OwnFlux) -> Mapping[str, str]:
+def _read_https_component(
+    read_folder: ReadFolder, inventory: Planned, own_flux: OwnFlux
+) -> Mapping[str, str]:
     component = str(inventory.gitops.https_component)
     files = read_folder(own_flux.platform.branch, component)
     existing(f"folder {component}", files, Ref("Folder", "", component))
     return files
 
 
-def _applied(
+def _deploy_application(
     component: Mapping[str, str], label: str, inventory: Planned, own_flux: OwnFlux, git_branch: GitBranch
 ) -> Application:
     """Push a Service for the pods with that label beside the component's files, and have Flux apply it."""
     name = f"line-{own_flux.scratch.host_label}"
     spec = {"selector": {"app": label}, "ports": [{"port": 80, "targetPort": 8080}]}
     service = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": name}, "spec": spec}
-    files = {**component, f"{_FOLDER}/service.yaml": yaml.safe_dump(service), **_kustomization()}
+    files = {**component, f"{_FOLDER}/service.yaml": yaml.safe_dump(service), **_render_kustomization()}
     git_branch.push(files)
     own_flux.source(_FOLDER, git_branch.name)
     own_flux.kustomization(_FOLDER, _FOLDER, f"./{_FOLDER}", domain=inventory.cluster.domain)
@@ -134,7 +136,7 @@ def _applied(
 @when("a commit adds the line with the platform's component to its kustomization")
 def line_is_committed(inventory: Planned, git_branch: GitBranch, application: Application) -> None:
     git_branch.push(
-        {**application.files, **_kustomization(f"components: [../{inventory.gitops.https_component}]")}
+        {**application.files, **_render_kustomization(f"components: [../{inventory.gitops.https_component}]")}
     )
 
 
@@ -148,17 +150,19 @@ def application_is_public(
     application: Application,
 ) -> None:
     # The DNS record and the ACME challenge may each take one zone refresh to reach the VPS.
-    issued = timeouts["certificate_issued"]
+    issuance_timeouts = timeouts["certificate_issued"]
     host = f"{application.name}.{inventory.cluster.domain}"
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
         eventually(
             lambda: request_https(internet, host, acme.chosen.roots),
-            _has(application.answer),
+            _build_text_matcher(application.answer),
             expected=f"https://{host} has the text {application.answer}",
-            timeouts=replace(issued, within=issued.within + inventory.dns.refresh, every=2.0),
+            timeouts=replace(
+                issuance_timeouts, within=issuance_timeouts.within + inventory.dns.refresh, every=2.0
+            ),
             vantage=internet.name,
         )
 
 
-def _has(text: str) -> Callable[[object], bool]:
+def _build_text_matcher(text: str) -> Callable[[object], bool]:
     return lambda answer: isinstance(answer, Response) and text in answer.text

@@ -18,18 +18,18 @@ scenarios("planned/workloads.feature")
 
 @then("each of them has a persistent volume")
 def has_volume(running: tuple[Running, ...]) -> None:
-    lacking = [pod for pod in running if not pod.volumes]
-    with blaming(NOT_YET_BUILT, first("Pod", lacking)):
-        assert not lacking, f"pods without a persistent volume: {_names(lacking)}"
+    failing_pods = [pod for pod in running if not pod.volumes]
+    with blaming(NOT_YET_BUILT, first("Pod", failing_pods)):
+        assert not failing_pods, f"pods without a persistent volume: {_format_names(failing_pods)}"
 
 
 @then(parsers.parse("each of them shares a volume with {product}"))
 def shares_volume(api: Api, record: Recorder, running: tuple[Running, ...], product: str) -> None:
     others = record(f"the ready pods of {product}", products.ready_pods(api, product))
-    lacking = [pod for pod in running if not any(pod.volumes & other.volumes for other in others)]
-    with blaming(NOT_YET_BUILT, first("Pod", lacking)):
-        assert not lacking, f"pods that share no volume with {product}: {_names(lacking)}"
+    failing_pods = [pod for pod in running if not any(pod.volumes & other.volumes for other in others)]
+    with blaming(NOT_YET_BUILT, first("Pod", failing_pods)):
+        assert not failing_pods, f"pods that share no volume with {product}: {_format_names(failing_pods)}"
 
 
-def _names(pods: list[Running]) -> str:
+def _format_names(pods: list[Running]) -> str:
     return listed([f"{pod.namespace}/{pod.name}" for pod in pods])

@@ -45,15 +45,15 @@ class Name(NamedTuple):
 @given(parsers.parse("the CronJob that takes snapshots of {store}"), target_fixture="job")
 def cron_job_of(api: Api, inventory: Planned, store: str) -> Name:
     job = Name(*inventory.backups.job(store.lower()))
-    _require_promised(api, inventory, store.lower(), job)
+    _require_configured(api, inventory, store.lower(), job)
     return job
 
 
-def _require_promised(api: Api, inventory: Planned, store: str, job: Name) -> None:
+def _require_configured(api: Api, inventory: Planned, store: str, job: Name) -> None:
     """Raise LeftOut if the CronJob is missing and its name is only a default, which other platforms may not use."""
     is_assumed = inventory.backups is ASSUMED_BACKUPS
-    is_usual = job == ASSUMED_BACKUPS.job(store) and inventory.cluster.conventions is False
-    if (is_assumed or is_usual) and backups.cron_job(api, *job) is None:
+    has_default_name = job == ASSUMED_BACKUPS.job(store) and inventory.cluster.conventions is False
+    if (is_assumed or has_default_name) and backups.cron_job(api, *job) is None:
         raise LeftOut("[backups]" if is_assumed else f"backups.{store}")
 
 
@@ -61,21 +61,22 @@ def _require_promised(api: Api, inventory: Planned, store: str, job: Name) -> No
     parsers.parse("it last succeeded within {hours:d} hours and is not suspended"), target_fixture="cron_job"
 )
 def cron_job_succeeds(api: Api, record: Recorder, job: Name, hours: int) -> CronJob:
-    found = _existing(job, record(f"CronJob {job}", backups.cron_job(api, *job)))
+    cron_job = _require_cron_job(job, record(f"CronJob {job}", backups.cron_job(api, *job)))
     with blaming(SNAPSHOT_JOB_OVERDUE, job.ref):
-        assert (found.last is not None and _recent(found.last, hours), found.suspended) == (True, False), str(
-            found
-        )
-    return found
+        assert (cron_job.last is not None and _is_recent(cron_job.last, hours), cron_job.suspended) == (
+            True,
+            False,
+        ), str(cron_job)
+    return cron_job
 
 
-def _existing(job: Name, found: CronJob | None) -> CronJob:
+def _require_cron_job(job: Name, cron_job: CronJob | None) -> CronJob:
     with blaming(NONE_EXISTS, job.ref):
-        assert isinstance(found, CronJob), f"there is no CronJob {job}"
-    return found
+        assert isinstance(cron_job, CronJob), f"there is no CronJob {job}"
+    return cron_job
 
 
-def _recent(when: datetime, hours: int) -> bool:
+def _is_recent(when: datetime, hours: int) -> bool:
     return datetime.now(UTC) - when <= timedelta(hours=hours)
 
 
@@ -91,7 +92,7 @@ def snapshot_is_there(
 ) -> None:
     snapshots = _list_snapshots(api, at_node, record, job)
     with blaming(SNAPSHOT_OUTDATED, job.ref):
-        assert _has_recent(snapshots, hours), _outdated(cron_job, job, snapshots)
+        assert _has_recent(snapshots, hours), _describe_outdated(cron_job, job, snapshots)
 
 
 def _list_snapshots(api: Api, at_node: At, record: Recorder, job: Name) -> Sequence[Snapshot]:
@@ -102,10 +103,10 @@ def _list_snapshots(api: Api, at_node: At, record: Recorder, job: Name) -> Seque
 
 
 def _has_recent(snapshots: Sequence[Snapshot], hours: int) -> bool:
-    return any(snapshot.size and _recent(snapshot.taken, hours) for snapshot in snapshots)
+    return any(snapshot.size and _is_recent(snapshot.taken, hours) for snapshot in snapshots)
 
 
-def _outdated(cron_job: CronJob, job: Name, snapshots: Sequence[Snapshot]) -> str:
+def _describe_outdated(cron_job: CronJob, job: Name, snapshots: Sequence[Snapshot]) -> str:
     """Describe when the CronJob last succeeded and which snapshot its folder contains."""
     now = datetime.now(UTC)
     # Compare times, not names: a wrong sort order of names can make retention delete each new snapshot.
@@ -120,8 +121,9 @@ def _outdated(cron_job: CronJob, job: Name, snapshots: Sequence[Snapshot]) -> st
 
 @then(parsers.parse("its next run is within {hours:d} hours"))
 def cron_job_runs_again(api: Api, record: Recorder, job: Name, hours: int) -> None:
-    found, now = record(f"CronJob {job}", backups.cron_job(api, *job)), datetime.now(UTC)
-    following = found.next_run(now) if found else None
+    cron_job, now = record(f"CronJob {job}", backups.cron_job(api, *job)), datetime.now(UTC)
+    next_run = cron_job.next_run(now) if cron_job else None
     with blaming(SNAPSHOT_JOB_OVERDUE, job.ref):
-        assert (following is not None and following <= now + timedelta(hours=hours)), (  # noqa: PT018
-f"no run is scheduled within {hours} hours: {found or 'the CronJob does not exist'}")
+        assert next_run is not None and next_run <= now + timedelta(hours=hours), (  # noqa: PT018
+            f"no run is scheduled within {hours} hours: {cron_job or 'the CronJob does not exist'}"
+        )

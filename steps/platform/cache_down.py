@@ -23,7 +23,7 @@ def cache_is_down(breaking: Breaking, eventually: Wait, cache: Cache, image: Ima
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
         eventually(
             lambda: cache.images(image.registry),
-            lambda found: isinstance(found, NetworkFailure),
+            lambda cached: isinstance(cached, NetworkFailure),
             expected="the cache does not list its images",
             timeouts="service_answers",
         )
@@ -35,7 +35,7 @@ def cache_is_up(breaking: Breaking, eventually: Wait, cache: Cache, image: Image
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
         eventually(
             lambda: cache.images(image.registry),
-            lambda found: not isinstance(found, NetworkFailure),
+            lambda cached: not isinstance(cached, NetworkFailure),
             expected="the cache lists its images",
             timeouts="workload",
         )
@@ -47,8 +47,8 @@ def cache_lacks_image(eventually: Wait, cache: Cache, image: Image) -> None:
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
         eventually(
             lambda: cache.images(image.registry),
-            lambda found: not isinstance(found, NetworkFailure) and image.name not in found,
+            lambda cached: not isinstance(cached, NetworkFailure) and image.name not in cached,
             expected=f"the cache lists its images, without {image}",
             timeouts="service_answers",
-            abort_if=lambda found: None if isinstance(found, NetworkFailure) else f"the cache has {image}",
+            abort_if=lambda cached: None if isinstance(cached, NetworkFailure) else f"the cache has {image}",
         )

@@ -41,13 +41,13 @@ class Chat:
         return Ref("Host", "", self.guest.session.host)
 
 
-def _client(party: Party, person: Person, sign_in: SignIn, record: Recorder) -> Client:
-    def once() -> Login | Refusal | NetworkFailure:
+def _sign_in_client(party: Party, person: Person, sign_in: SignIn, record: Recorder) -> Client:
+    def try_login() -> Login | Refusal | NetworkFailure:
         attempt = sign_in(party, person)
         token = api.login_token(attempt.visitor, attempt.callback.url)
         return api.login(attempt.visitor, party.host, token) if isinstance(token, str) else token
 
-    login = admitted(once(), once, party.eventually)
+    login = admitted(try_login(), try_login, party.eventually)
     if isinstance(login, NetworkFailure):  # a successful login contains a token, so it is not recorded
         record(f"the login at {party.host}", login, party.internet)
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
@@ -59,15 +59,19 @@ def _client(party: Party, person: Person, sign_in: SignIn, record: Recorder) -> 
     "a user has created a private room with an alias, and another user has signed in", target_fixture="chat"
 )
 def room_and_users(relying_party: GetParty, people: People, sign_in: SignIn, record: Recorder) -> Chat:
-    owner, guest = (_client(relying_party("Matrix"), people.make(), sign_in, record) for _ in range(2))
+    owner, guest = (
+        _sign_in_client(relying_party("Matrix"), people.make(), sign_in, record) for _ in range(2)
+    )
     return Chat(record("the room", owner.create_room()), owner, guest)
 
 
 @then("the other user finds the room by its alias")
 def alias_resolves(chat: Chat, record: Recorder) -> None:
     with blaming(CONTENT_DIFFERS, chat.server):
-        room_id = (record("the room of the alias", chat.guest.resolve(chat.room.alias)))
-        assert (room_id == chat.room.id), (f"the alias resolves to room {format_value(room_id)}; expected {format_value(chat.room.id)}")
+        room_id = record("the room of the alias", chat.guest.resolve(chat.room.alias))
+        assert room_id == chat.room.id, (
+            f"the alias resolves to room {format_value(room_id)}; expected {format_value(chat.room.id)}"
+        )
 
 
 @then("can neither read nor join it")
@@ -97,4 +101,6 @@ def guest_receives(chat: Chat, position: str, digest: str, eventually: Wait, rec
             timeouts="service_answers",
         )
         content = chat.guest.download(messages[-1]["url"])
-        assert ((downloaded := record("the digest of the downloaded file", hashlib.sha256(content).hexdigest())) == digest), (f"the downloaded file has SHA-256 {downloaded}; the sent file has {digest}")
+        assert (
+            downloaded := record("the digest of the downloaded file", hashlib.sha256(content).hexdigest())
+        ) == digest, f"the downloaded file has SHA-256 {downloaded}; the sent file has {digest}"

@@ -59,27 +59,27 @@ class ColdStart:
     def pending(self, namespaces: Collection[str] = ()) -> list[str]:
         """Describe everything that has not restarted yet, optionally limiting workloads to these namespaces."""
         workloads = [workload for workload in kubernetes.workloads(self.api) if not workload.complete]
-        chosen = (workload for workload in workloads if not namespaces or workload.namespace in namespaces)
-        return [*self.power.outdated(), *map(str, chosen)]
+        selected = (workload for workload in workloads if not namespaces or workload.namespace in namespaces)
+        return [*self.power.outdated(), *map(str, selected)]
 
     def order(self) -> Mapping[str, int]:
         """Return the seconds until the last pod of each namespace was ready, the first namespace first."""
-        found = sorted(stale_status.ready_since(self.api).items(), key=lambda entry: entry[1])
-        return {namespace: self.seconds(since) for namespace, since in found}
+        ready_times = sorted(stale_status.ready_since(self.api).items(), key=lambda entry: entry[1])
+        return {namespace: self.seconds(since) for namespace, since in ready_times}
 
     def sign_in(self, party: Party, kind: str, person: Person) -> object:
         """Try a login, unless one has succeeded; return how it ended."""
         if party.name in self.logins:
             return SignedIn(party.username_of(person))
         visitor = party.visitor()
-        ended: object = party.begin(visitor)
-        if isinstance(ended, Start):
-            ended = codes.sign_in(visitor, kind, ended.location, person.username, person.password)
-        if isinstance(ended, Callback):
-            ended = party.finish(visitor, ended.url)
-        if isinstance(ended, SignedIn):
+        outcome: object = party.begin(visitor)
+        if isinstance(outcome, Start):
+            outcome = codes.sign_in(visitor, kind, outcome.location, person.username, person.password)
+        if isinstance(outcome, Callback):
+            outcome = party.finish(visitor, outcome.url)
+        if isinstance(outcome, SignedIn):
             self.logins[party.name] = self.seconds(datetime.now(UTC))
-        return ended
+        return outcome
 
 
 @when("the router is off")
@@ -137,10 +137,12 @@ def user_signs_in(
     timeouts: Table,
 ) -> None:
     parties = [relying_party(name) for name in inventory.relying_parties]
-    with blaming_last(NOT_STARTED_AFTER_POWER_CUT, partial(_without_login, parties)):
+    with blaming_last(NOT_STARTED_AFTER_POWER_CUT, partial(_get_first_failed_host, parties)):
         eventually(
             lambda: {party.name: cold.sign_in(party, inventory.identity.kind, person) for party in parties},
-            lambda found: bool(found) and all(isinstance(ended, SignedIn) for ended in found.values()),
+            lambda outcomes: (
+                bool(outcomes) and all(isinstance(outcome, SignedIn) for outcome in outcomes.values())
+            ),
             expected="the user has signed in to every application",
             timeouts=cold.left(timeouts["cold_start"]),
             vantage="the public internet",
@@ -148,9 +150,9 @@ def user_signs_in(
     record("seconds from power-on until the first login", cold.logins, "the public internet")
 
 
-def _without_login(parties: Collection[Party], ended: Mapping[str, object]) -> Ref:
+def _get_first_failed_host(parties: Collection[Party], outcomes: Mapping[str, object]) -> Ref:
     return first_named(
-        "Host", (party.host for party in parties if not isinstance(ended[party.name], SignedIn))
+        "Host", (party.host for party in parties if not isinstance(outcomes[party.name], SignedIn))
     )
 
 
@@ -169,11 +171,11 @@ def workloads_start(cold: ColdStart, eventually: Wait, record: Recorder, timeout
 @then("Flux fetches the platform's repository")
 def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
     with blaming_last(
-        NOT_STARTED_AFTER_POWER_CUT, lambda found: Ref("GitRepository", found.namespace, found.name)
+        NOT_STARTED_AFTER_POWER_CUT, lambda source: Ref("GitRepository", source.namespace, source.name)
     ):
         eventually(
             own_flux.platform.source,
-            lambda found: found.ready,
+            lambda source: source.ready,
             expected="the platform's source is Ready",
             timeouts=within(INTERVAL),
         )
@@ -182,7 +184,7 @@ def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
     with blaming(NOT_STARTED_AFTER_POWER_CUT, Ref("GitRepository", *own_flux.place(SOURCE))):
         eventually(
             lambda: called(flux.sources(own_flux.platform.api, OURS), *own_flux.place(SOURCE)),
-            lambda found: any(source.ready for source in found),
+            lambda sources: any(source.ready for source in sources),
             expected="a new GitRepository of the platform's branch is Ready",
             timeouts=within(INTERVAL),
         )

@@ -30,26 +30,33 @@ def applications_need_vault(
     needs: Needs, inventory: Planned, namespaces_of: NamespacesOf, record: Recorder
 ) -> None:
     """Each application receives its OIDC client secret from Vault when it starts."""
-    vault, others = namespaces_of("vault"), namespaces_of(*inventory.relying_parties.keys() - {"vault"})
-    found = record(
+    vault, applications = namespaces_of("vault"), namespaces_of(*inventory.relying_parties.keys() - {"vault"})
+    vault_dependencies = record(
         "what each application needs of Vault",
-        {name: _needed(needs, place, *vault.values()) for name, place in sorted(others.items())},
+        {
+            name: _list_dependencies(needs, namespace, *vault.values())
+            for name, namespace in sorted(applications.items())
+        },
     )
     with blaming(
         VAULT_DEPENDENCY_MISSING,
-        first_named("Namespace", (others[name] for name in found if not found[name])),
+        first_named(
+            "Namespace", (applications[name] for name in vault_dependencies if not vault_dependencies[name])
+        ),
     ):
-        assert ((independent := [name for name, needed in found.items() if not needed]) == []), (f"applications read no Secret from Vault at startup: {format_value(independent)}")
+        assert (independent := [name for name, needed in vault_dependencies.items() if not needed]) == [], (
+            f"applications read no Secret from Vault at startup: {format_value(independent)}"
+        )
 
 
-def _needed(needs: Needs, namespace: str, of: str) -> list[str]:
+def _list_dependencies(needs: Needs, namespace: str, source_namespace: str) -> list[str]:
     """Return the objects of one namespace that the workloads of another one need, directly or not."""
-    found = {needed for name in needs.workloads(namespace) for needed in needs.reach(name)}
-    return sorted(needed for needed in found if f" {of}/" in needed)
+    reachable = {needed for name in needs.workloads(namespace) for needed in needs.reach(name)}
+    return sorted(needed for needed in reachable if f" {source_namespace}/" in needed)
 
 
 @then("no dependency leads back to itself")
 def dependencies_have_no_cycle(needs: Needs) -> None:
     existing("workload with a dependency", needs.of)
     with blaming(DEPENDENCY_CYCLE, next(map(Ref.read, needs.cycle), CLUSTER)):
-        assert (needs.cycle == ()), (f"the startup dependencies form a cycle: {format_value(needs.cycle)}")
+        assert needs.cycle == (), f"the startup dependencies form a cycle: {format_value(needs.cycle)}"

@@ -58,5 +58,5 @@ def pushes(own_repository: Repository, record: Recorder, megabytes: int) -> str:
 @then("a new clone has the same commit")
 def clone_has_commit(own_repository: Repository, record: Recorder, commit: str) -> None:
     with blaming(CONTENT_DIFFERS, Ref("Host", "", host_of(own_repository.url))):
-        cloned = (record("the cloned commit", own_repository.clone()))
-        assert (cloned == commit), (f"the clone is at commit {cloned}; the pushed commit is {commit}")
+        cloned = record("the cloned commit", own_repository.clone())
+        assert cloned == commit, f"the clone is at commit {cloned}; the pushed commit is {commit}"

@@ -37,14 +37,14 @@ def worker_pulls(scratch: Scratch, api: Api, inventory: Planned, eventually: Wai
     node = inventory.workers[0].name
     scratch.apply("pull_only.yaml", name=PULLER, node=node, image=reference)
     eventually(
-        lambda: _unpulled(api, scratch.namespace, node),
+        lambda: _check_image_pulled(api, scratch.namespace, node),
         nothing_found,
         expected=f"{node} has pulled {reference}",
         timeouts="image_pulled",
     )
 
 
-def _unpulled(api: Api, namespace: str, node: str) -> tuple[Finding, ...]:
+def _check_image_pulled(api: Api, namespace: str, node: str) -> tuple[Finding, ...]:
     pod = api.get(f"the pod {PULLER}", f"/api/v1/namespaces/{namespace}/pods/{PULLER}") or {}
     if any(status.get("imageID") for status in parts(pod, "status", "containerStatuses")):
         return ()

@@ -29,7 +29,7 @@ def cache_has_image(eventually: Wait, cache: Cache, image: Image) -> None:
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
         eventually(
             lambda: cache.images(image.registry),
-            lambda found: not isinstance(found, NetworkFailure) and image.name in found,
+            lambda cached: not isinstance(cached, NetworkFailure) and image.name in cached,
             expected=f"the cache has {image.name}",
             timeouts="image_pulled",
         )
@@ -37,31 +37,43 @@ def cache_has_image(eventually: Wait, cache: Cache, image: Image) -> None:
 
 @then("every node has a mirror for each planned registry", target_fixture="found")
 def nodes_have_mirrors(inventory: Planned, at_node: At, record: Recorder) -> Mirrors:
-    found = record(
+    node_mirrors = record(
         "the mirrors", {node.name: mirrors.mirrors(at_node(node.name)) for node in inventory.nodes}
     )
-    with blaming(MIRRORS_DIFFER, first_named("Node", _lacking(found, inventory))):
-        assert ((nodes := _lacking(found, inventory)) == []), (f"nodes lack a mirror for a registry in registry.mirrored: {format_value(nodes)}")
-    return found
+    with blaming(MIRRORS_DIFFER, first_named("Node", _find_nodes_without_mirrors(node_mirrors, inventory))):
+        assert (nodes := _find_nodes_without_mirrors(node_mirrors, inventory)) == [], (
+            f"nodes lack a mirror for a registry in registry.mirrored: {format_value(nodes)}"
+        )
+    return node_mirrors
 
 
-def _lacking(found: Mirrors, inventory: Planned) -> list[str]:
-    return [node for node in found if _missing(found[node], inventory)]
+def _find_nodes_without_mirrors(node_mirrors: Mirrors, inventory: Planned) -> list[str]:
+    return [node for node in node_mirrors if _find_missing_mirrors(node_mirrors[node], inventory)]
 
 
-def _missing(found: tuple[Mirror, ...], inventory: Planned) -> set[str]:
-    return {*existing("planned mirror", inventory.registry.mirrored)} - {mirror.registry for mirror in found}
+def _find_missing_mirrors(configured: tuple[Mirror, ...], inventory: Planned) -> set[str]:
+    return {*existing("planned mirror", inventory.registry.mirrored)} - {
+        mirror.registry for mirror in configured
+    }
 
 
 @then("each mirror tries the cache first and the upstream registry last")
 def mirrors_fall_back(found: Mirrors, inventory: Planned) -> None:
     cache = inventory.host_of("registry")
-    wrong = [(node, mirror) for node in found for mirror in found[node] if not _falls_back(mirror, cache)]
-    with blaming(MIRRORS_DIFFER, first_named("Node", (node for node, _ in wrong))):
-        assert ([f"{node}: {mirror}" for node, mirror in wrong] == []), (f"mirrors do not try the cache first and the upstream registry last: {format_value([f'{node}: {mirror}' for node, mirror in wrong])}")
+    misordered = [
+        (node, mirror)
+        for node in found
+        for mirror in found[node]
+        if not _has_upstream_fallback(mirror, cache)
+    ]
+    with blaming(MIRRORS_DIFFER, first_named("Node", (node for node, _ in misordered))):
+        assert [f"{node}: {mirror}" for node, mirror in misordered] == [], (
+            "mirrors do not try the cache first and the upstream registry last: "
+            f"{format_value([f'{node}: {mirror}' for node, mirror in misordered])}"
+        )
 
 
-def _falls_back(mirror: Mirror, cache: str) -> bool:
+def _has_upstream_fallback(mirror: Mirror, cache: str) -> bool:
     """Return whether the order is right. The upstream may be a subdomain, as registry-1.docker.io of docker.io."""
     first, last = mirror.hosts[0], mirror.hosts[-1]
     return first == cache and last != cache and f".{last}".endswith(f".{mirror.registry}")

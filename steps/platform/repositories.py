@@ -43,7 +43,7 @@ class Pushed:
     commit: str
 
 
-def _new_user(party: Party, people: People, sign_in: SignIn) -> Walker:
+def _sign_in_new_user(party: Party, people: People, sign_in: SignIn) -> Walker:
     attempt = sign_in(party, people.make())
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
         assert isinstance(outcome := attempt.returns(), SignedIn), (
@@ -52,7 +52,7 @@ def _new_user(party: Party, people: People, sign_in: SignIn) -> Walker:
     return attempt.visitor
 
 
-def _hosted(party: Party, repository: Repository) -> Hosted:
+def _open_repository(party: Party, repository: Repository) -> Hosted:
     token = {"Authorization": f"token {repository.token.reveal()}"}
     return Hosted(Session("gitea", party.host, party.internet, party.roots, token), repository.url)
 
@@ -66,8 +66,8 @@ def user_has_pushed(
     record: Recorder,
 ) -> Pushed:
     party = relying_party(GITEA)
-    repository = new_repository(_new_user(party, people, sign_in), party.host)
-    return Pushed(_hosted(party, repository), record("the pushed commit", repository.push(0)))
+    repository = new_repository(_sign_in_new_user(party, people, sign_in), party.host)
+    return Pushed(_open_repository(party, repository), record("the pushed commit", repository.push(0)))
 
 
 @then("the Git server shows the commit, and the address to which it was pushed")
@@ -89,4 +89,4 @@ def user_edits(pushed: Pushed) -> None:
 
 @then("neither a visitor nor another user gets the repository")
 def repository_is_closed(pushed: Pushed, relying_party: GetParty, people: People, sign_in: SignIn) -> None:
-    no_findings(pushed.hosted.openings(_new_user(relying_party(GITEA), people, sign_in)))
+    no_findings(pushed.hosted.openings(_sign_in_new_user(relying_party(GITEA), people, sign_in)))

@@ -38,35 +38,33 @@ class Restored:
     snapshot: Snapshot
 
 
-def _take(drill: EtcdDrill | VaultDrill, api: Api, eventually: Wait) -> None:
+def _take_snapshot(drill: EtcdDrill | VaultDrill, api: Api, eventually: Wait) -> None:
     """Run the platform's snapshot job now."""
     job = drill.take()
     with blaming(SNAPSHOT_NOT_TAKEN, Ref("Job", drill.namespace, job)):
         eventually(
             lambda: backups.job(api, drill.namespace, job),
-            lambda found: bool(found.succeeded),
+            lambda status: bool(status.succeeded),
             expected=f"the snapshot Job {drill.namespace}/{job} succeeds",
             timeouts="snapshot_taken",
-            abort_if=_failed,
+            abort_if=_describe_job_failure,
         )
 
 
-def _failed(job: Job) -> str | None:
+def _describe_job_failure(job: Job) -> str | None:
     return str(job) if job.over else None
 
 
-def _prepare(drill: EtcdDrill | VaultDrill, eventually: Wait, record: Recorder) -> Restored:
+def _prepare_restore(drill: EtcdDrill | VaultDrill, eventually: Wait, record: Recorder) -> Restored:
     """Start a pod with access to the snapshots, and choose the newest one."""
     job = drill.begin()
     with blaming(TEST_POD_NOT_READY, Ref("Job", drill.namespace, job)):
-        place = eventually(
-            lambda: drill.place(job), bool, expected=f"{job} has its pod", timeouts="pod_ready"
-        )
-        assert place is not None
-    found = record("the snapshots", backups.snapshots(place), place)
+        pod = eventually(lambda: drill.place(job), bool, expected=f"{job} has its pod", timeouts="pod_ready")
+        assert pod is not None
+    snapshots = record("the snapshots", backups.snapshots(pod), pod)
     with blaming(SNAPSHOT_NOT_TAKEN, Ref("Namespace", "", drill.namespace)):
-        assert found, f"there is no snapshot in {backups.FOLDER}"
-    return Restored(job, place, found[-1])
+        assert snapshots, f"there is no snapshot in {backups.FOLDER}"
+    return Restored(job, pod, snapshots[-1])
 
 
 @given("a ConfigMap in the cluster")
@@ -83,12 +81,12 @@ def write_secret(scratch_kv: ScratchKv) -> None:
 
 @when("a snapshot of etcd is taken")
 def take_of_etcd(etcd_drill: EtcdDrill, api: Api, eventually: Wait) -> None:
-    _take(etcd_drill, api, eventually)
+    _take_snapshot(etcd_drill, api, eventually)
 
 
 @when("a snapshot of Vault is taken")
 def take_of_vault(vault_drill: VaultDrill, api: Api, eventually: Wait) -> None:
-    _take(vault_drill, api, eventually)
+    _take_snapshot(vault_drill, api, eventually)
 
 
 @when("the ConfigMap is changed")
@@ -105,23 +103,23 @@ def change_secret(scratch_kv: ScratchKv) -> None:
 
 @when("a new etcd restores the newest snapshot", target_fixture="restored")
 def restore_etcd(etcd_drill: EtcdDrill, eventually: Wait, record: Recorder) -> Restored:
-    restored = _prepare(etcd_drill, eventually, record)
+    restored = _prepare_restore(etcd_drill, eventually, record)
     etcd_drill.restore(restored.place, restored.snapshot)
     return restored
 
 
 @when("a new Vault server restores the newest snapshot", target_fixture="restored")
 def restore_vault(vault_drill: VaultDrill, eventually: Wait, record: Recorder) -> Restored:
-    restored = _answering(vault_drill, _prepare(vault_drill, eventually, record), eventually)
+    restored = _wait_for_server(vault_drill, _prepare_restore(vault_drill, eventually, record), eventually)
     vault_drill.restore(restored.job, restored.place, restored.snapshot)
     return restored
 
 
-def _answering(drill: VaultDrill, restored: Restored, eventually: Wait) -> Restored:
+def _wait_for_server(drill: VaultDrill, restored: Restored, eventually: Wait) -> Restored:
     with blaming(TEST_POD_NOT_READY, Ref("Job", drill.namespace, restored.job)):
         eventually(
             lambda: vault.member(drill.client(restored.job, anonymous=True), restored.job),
-            lambda found: isinstance(found, Member),
+            lambda member: isinstance(member, Member),
             expected="the new Vault server answers",
             timeouts="restored",
         )
@@ -135,7 +133,7 @@ def etcd_is_at_revision(restored: Restored, eventually: Wait, record: Recorder) 
         assert not record("the snapshot's revision", revision, restored.place).empty, "the snapshot is empty"
         eventually(
             lambda: backups.etcd_revision(restored.place),
-            lambda found: found == revision,
+            lambda current: current == revision,
             expected=f"the restored etcd is at revision {revision}",
             timeouts="restored",
             vantage=restored.place.name,
@@ -145,9 +143,14 @@ def etcd_is_at_revision(restored: Restored, eventually: Wait, record: Recorder) 
 @then("it has the original ConfigMap")
 def etcd_has_config_map(restored: Restored, scratch: Scratch, record: Recorder) -> None:
     key = f"/registry/configmaps/{scratch.namespace}/{NAME}"
-    found = record(f"{key} in the restored etcd", backups.etcd_value(restored.place, key), restored.place)
+    stored_value = record(
+        f"{key} in the restored etcd", backups.etcd_value(restored.place, key), restored.place
+    )
     with blaming(SNAPSHOT_NOT_RESTORED, ETCD):
-        assert ((ORIGINAL in found, CHANGED in found) == (True, False)), (f"the restored ConfigMap {'has the value written after the snapshot' if CHANGED in found else 'is missing or lacks its original value'}")
+        assert (ORIGINAL in stored_value, CHANGED in stored_value) == (True, False), (
+            "the restored ConfigMap "
+            f"{'has the value written after the snapshot' if CHANGED in stored_value else 'is missing or lacks its original value'}"
+        )
 
 
 @then("it is unsealed")
@@ -155,7 +158,7 @@ def vault_is_unsealed(vault_drill: VaultDrill, restored: Restored, eventually: W
     with blaming(SNAPSHOT_NOT_RESTORED, VAULT):
         eventually(
             lambda: vault.member(vault_drill.client(restored.job, anonymous=True), restored.job),
-            lambda found: isinstance(found, Member) and found.state is vault.State.ACTIVE,
+            lambda member: isinstance(member, Member) and member.state is vault.State.ACTIVE,
             expected="the restored Vault server is unsealed and active",
             timeouts="restored",
         )
@@ -172,7 +175,7 @@ def vault_has_secret(
             lambda: vault.read_secret(
                 vault_drill.client(restored.job), scratch_kv.mount, scratch_kv.path(NAME)
             ),
-            lambda found: found == original,
+            lambda secret: secret == original,
             expected="the restored Vault server has version 1 of the secret",
             timeouts="restored",
         )

@@ -24,7 +24,8 @@ SNAPSHOT_NOT_TAKEN = Rule(
 )
 SNAPSHOT_NOT_RESTORED = Rule(
     "SnapshotNotRestored",
-    summary="A new server restored from a fresh snapshot does not start, or lacks the data that existed when the snapshot was taken.",
+    summary="A new server restored from a fresh snapshot does not start, or lacks the data that existed when "
+    "the snapshot was taken.",
     remediation="Check which server the CronJob backs up, and restore the newest snapshot manually.",
 )
 SECRET_NOT_WRITTEN = Rule(
@@ -48,7 +49,8 @@ MIRRORS_DIFFER = Rule(
 NOT_STARTED_AFTER_POWER_CUT = Rule(
     "NotStartedAfterPowerCut",
     summary="After a power cut, a workload, a login or Flux does not recover in time.",
-    remediation="Find the components that did not recover in the report. Read the Events and the log of the one that the others depend on.",
+    remediation="Find the components that did not recover in the report. Read the Events and the log of the one "
+    "that the others depend on.",
 )
 VAULT_DEPENDENCY_MISSING = Rule(
     "VaultDependencyMissing",

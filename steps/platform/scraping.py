@@ -18,19 +18,19 @@ from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
 scenarios("platform/scraping.feature")
 
 
-def _site(inventory: Planned) -> str:
+def _get_site_url(inventory: Planned) -> str:
     return f"https://{inventory.host_of('test-app')}/"
 
 
 @given("the heading that the test website shows to a visitor", target_fixture="heading")
 def heading_of_site(workstation: Vantage, inventory: Planned, record: Recorder) -> str:
-    page = http.get(workstation, _site(inventory), verify=inventory.public_roots)
+    page = http.get(workstation, _get_site_url(inventory), verify=inventory.public_roots)
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", inventory.host_of("test-app"))):
-        assert _heading(page), f"the test website shows no heading: {page}"
-    return record("the heading", _heading(page), workstation)
+        assert _extract_heading(page), f"the test website shows no heading: {page}"
+    return record("the heading", _extract_heading(page), workstation)
 
 
-def _heading(page: object) -> str:
+def _extract_heading(page: object) -> str:
     if isinstance(page, http.Response) and page.status == HTTPStatus.OK:
         return written(page.text, "h1", "h2", "p")
     return ""
@@ -39,4 +39,6 @@ def _heading(page: object) -> str:
 @then("Firecrawl returns that website as Markdown, with this heading")
 def firecrawl_scrapes(workstation: Vantage, inventory: Planned, heading: str) -> None:
     origin = f"https://{inventory.host_of('firecrawl')}"
-    no_findings(firecrawl.unscraped(workstation, origin, _site(inventory), heading, inventory.public_roots))
+    no_findings(
+        firecrawl.unscraped(workstation, origin, _get_site_url(inventory), heading, inventory.public_roots)
+    )

@@ -19,9 +19,9 @@ scenarios("platform/workloads.feature")
 
 @then("every Deployment, StatefulSet and DaemonSet has its ready pods, and no pod is stuck")
 def workloads_are_available(unhealthy: Unhealthy, judged_objects: JudgedObjects, record: Recorder) -> None:
-    if found := unhealthy("workloads"):
+    if findings := unhealthy("workloads"):
         record("what is not available", facts.availability(judged_objects()))
-    no_findings(found)
+    no_findings(findings)
 
 
 @then("every pod has the latest version of its workload")
@@ -42,12 +42,12 @@ def rollouts_are_finished(
 
 @then("no Deployment is paused")
 def nothing_is_paused(unhealthy: Unhealthy, judged_objects: JudgedObjects, record: Recorder) -> None:
-    if found := unhealthy("paused"):
+    if findings := unhealthy("paused"):
         record(
             "the paused Deployments",
             [rollout for rollout in rollouts_of(judged_objects()).values() if rollout.paused],
         )
-    no_findings(found)
+    no_findings(findings)
 
 
 @then("every Deployment and StatefulSet has replicas, except the planned ones")
@@ -57,8 +57,8 @@ def workloads_have_replicas(unhealthy: Unhealthy) -> None:
 
 @then("no quota and no admission webhook rejects the next pod of a workload")
 def next_pods_are_admitted(api: Api, record: Recorder, some: Some, unaccepted: Unaccepted) -> None:
-    found = some("workload", record("the next pods", rollouts.next_pods(api, NOT_OURS)))
-    no_findings(unaccepted(admission.refusals(api, found)))
+    next_pods = some("workload", record("the next pods", rollouts.next_pods(api, NOT_OURS)))
+    no_findings(unaccepted(admission.refusals(api, next_pods)))
 
 
 @then("every PodDisruptionBudget allows an eviction while all its pods are healthy")

@@ -42,38 +42,38 @@ def running_out(inventory: Planned, remembered: Remembered, attach: Attach) -> R
     If several levels have the same name, the fullest one counts.
     """
 
-    def judged(found: Iterable[Level]) -> list[Finding]:
-        now, ranked = time.time(), sorted(found, key=lambda level: level.used / (level.limit or 1))
+    def check_levels(measurements: Iterable[Level]) -> list[Finding]:
+        now, ranked = time.time(), sorted(measurements, key=lambda level: level.used / (level.limit or 1))
         fullest = list({level.name: level for level in ranked}.values())
         attach("the levels", "\n".join(sorted(map(str, fullest))) or "none")
         history = remembered(list[tuple[float, float]], lambda before: levels.extended(before, fullest, now))
         return levels.running_out(fullest, history, now, inventory.cluster.days_left)
 
-    return judged
+    return check_levels
 
 
 @pytest.fixture
 def ending(inventory: Planned, record: Recorder) -> Ending:
     """Return a function that records the nearest expiry dates and reports everything that expires too soon."""
 
-    def judged(found: Iterable[Expiry]) -> list[Finding]:
-        every = sorted(found, key=lambda expiry: expiry.ends)
-        record(f"the nearest of {len(every)} expiry dates", list(map(str, every[:5])))
-        return levels.ending(every, datetime.now(UTC), inventory.cluster.days_left)
+    def check_expiries(expiries: Iterable[Expiry]) -> list[Finding]:
+        by_date = sorted(expiries, key=lambda expiry: expiry.ends)
+        record(f"the nearest of {len(by_date)} expiry dates", list(map(str, by_date[:5])))
+        return levels.ending(by_date, datetime.now(UTC), inventory.cluster.days_left)
 
-    return judged
+    return check_expiries
 
 
 @then("no node, volume or container runs out of space, inodes, processes or memory")
 def space_is_left(api: Api, at_node: At, away: Away, some: Some, running_out: RunningOut) -> None:
-    no_findings(running_out(some("node usage measurement", _measured(api, at_node, away))))
+    no_findings(running_out(some("node usage measurement", _measure_usage(api, at_node, away))))
 
 
-def _measured(api: Api, at_node: At, away: Away) -> list[Level]:
+def _measure_usage(api: Api, at_node: At, away: Away) -> list[Level]:
     objects = snapshots.take(api, *space.KINDS)
     folders = space.folders(objects)
-    places = {node: at_node(node) for node in folders if node not in away}
-    on_nodes = at_once(lambda node: space.of_folders(places[node], folders[node]), places, most=4)
+    vantages = {node: at_node(node) for node in folders if node not in away}
+    on_nodes = at_once(lambda node: space.of_folders(vantages[node], folders[node]), vantages, most=4)
     of_kubelets = (
         space.of_summary(api, objects, node.name) for node in objects.of("Node") if node.name not in away
     )
@@ -83,13 +83,13 @@ def _measured(api: Api, at_node: At, away: Away) -> list[Level]:
 @then("no ResourceQuota runs out")
 def quotas_are_left(unhealthy: Unhealthy, judged_objects: JudgedObjects, running_out: RunningOut) -> None:
     full, snapshot = unhealthy("quotas"), judged_objects()
-    no_findings((*full, *_further(running_out(nearly_full.of_quotas(snapshot)), snapshot)))
+    no_findings((*full, *_drop_reported(running_out(nearly_full.of_quotas(snapshot)), snapshot)))
 
 
-def _further(found: Iterable[Finding], snapshot: Snapshot) -> list[Finding]:
+def _drop_reported(findings: Iterable[Finding], snapshot: Snapshot) -> list[Finding]:
     """Drop the findings that the snapshot's own rules have already reported or that the user has accepted."""
-    judged = {(str(full.object), full.reason) for full in nearly_full.analyze_further(snapshot)}
-    return [finding for finding in found if (finding.object, finding.reason) not in judged]
+    reported = {(str(full.object), full.reason) for full in nearly_full.analyze_further(snapshot)}
+    return [finding for finding in findings if (finding.object, finding.reason) not in reported]
 
 
 @then("no node is near its pod limit, no range or pool is out of addresses, and no ConfigMap is near 1 MiB")
@@ -98,7 +98,7 @@ def addresses_are_left(
 ) -> None:
     full, snapshot, cluster = unhealthy("addresses"), judged_objects(), as_written(inventory).cluster
     measured = nearly_full.of_addresses(snapshot, cluster.pod_network, cluster.service_network)
-    no_findings((*full, *_further(running_out(measured), snapshot)))
+    no_findings((*full, *_drop_reported(running_out(measured), snapshot)))
 
 
 @then("no member of etcd runs out of its quota")
@@ -116,24 +116,24 @@ def etcd_has_space(
 @then("every certificate, kubeconfig and JWT in a Secret or ConfigMap stays valid for the planned days")
 def stored_credentials_last(api: Api, inventory: Planned, some: Some, ending: Ending) -> None:
     objects = snapshots.take(api, *credentials.KINDS)
-    window, rotated = timedelta(days=inventory.cluster.days_left), _rotated_by_operators(objects, inventory)
+    window, rotated = timedelta(days=inventory.cluster.days_left), _find_operator_rotated(objects, inventory)
     no_findings(ending(some("certificate", list(credentials.in_objects(objects, window, rotated)))))
 
 
-def _rotated_by_operators(objects: Objects, inventory: Planned) -> set[str]:
+def _find_operator_rotated(objects: Objects, inventory: Planned) -> set[str]:
     """Return the Secrets that an operator replaces by itself, although they name no owner."""
-    described = (
+    metadata_only = (
         {"apiVersion": "v1", "kind": "Secret", "metadata": secret["metadata"]}
         for secret in objects.all("Secret")
     )
-    secrets = Snapshot(described, datetime.now(UTC), {}).expecting(expectations_of(inventory.cluster))
+    secrets = Snapshot(metadata_only, datetime.now(UTC), {}).expecting(expectations_of(inventory.cluster))
     return {str(ref) for ref, secret in secrets.objects.items() if is_transient(secrets, secret)}
 
 
 @then("every Vault token in a Secret is valid, and stays so for the planned days")
 def vault_tokens_last(api: Api, products: Products, ending: Ending, unaccepted: Unaccepted) -> None:
-    ends, dead = credentials.vault_tokens(api, products.vault())
-    no_findings(unaccepted([*dead, *ending(ends)]))
+    expiries, invalid_tokens = credentials.vault_tokens(api, products.vault())
+    no_findings(unaccepted([*invalid_tokens, *ending(expiries)]))
 
 
 @then(

@@ -30,16 +30,18 @@ def backups_work(unhealthy: Unhealthy) -> None:
 def claims_are_mounted(
     api: Api, at_node: At, away: Away, record: Recorder, some: Some, unaccepted: Unaccepted
 ) -> None:
-    found = some("mounted PVC", _mounted(api, at_node, away))
-    record("the number of mounts", len(found))
-    no_findings(unaccepted(mounts.findings(found)))
+    pvc_mounts = some("mounted PVC", _read_mounts(api, at_node, away))
+    record("the number of mounts", len(pvc_mounts))
+    no_findings(unaccepted(mounts.findings(pvc_mounts)))
 
 
-def _mounted(api: Api, at_node: At, away: Away) -> list[mounts.Mounted]:
+def _read_mounts(api: Api, at_node: At, away: Away) -> list[mounts.Mounted]:
     declared = mounts.declared(api)
-    places = {node: at_node(node) for node in declared if node not in away}
+    vantages = {node: at_node(node) for node in declared if node not in away}
     return [
-        *chain(*at_once(lambda node: mounts.observed(places[node], declared[node]), places, most=4).values())
+        *chain(
+            *at_once(lambda node: mounts.observed(vantages[node], declared[node]), vantages, most=4).values()
+        )
     ]
 
 
@@ -56,8 +58,8 @@ def pool_levels(
     api: Api, at_node: At, away: Away, judged_objects: JudgedObjects, unsupported: SayUnsupported
 ) -> list[Level]:
     """The usage of Longhorn disks, and of LVM thin pools on the nodes that mount a PVC."""
-    places = {node: at_node(node) for node in mounts.declared(api) if node not in away}
-    of_lvm = at_once(lambda node: pools.of_lvm(places[node], node), places, most=4)
-    of_longhorn = map(pools.of_longhorn, judged_objects().of("Node.longhorn.io").values())
-    found = [*chain(*of_lvm.values()), *chain(*of_longhorn)]
-    return found or unsupported("no node has an LVM thin pool or a Longhorn disk")
+    vantages = {node: at_node(node) for node in mounts.declared(api) if node not in away}
+    lvm_levels = at_once(lambda node: pools.of_lvm(vantages[node], node), vantages, most=4)
+    longhorn_levels = map(pools.of_longhorn, judged_objects().of("Node.longhorn.io").values())
+    usage = [*chain(*lvm_levels.values()), *chain(*longhorn_levels)]
+    return usage or unsupported("no node has an LVM thin pool or a Longhorn disk")

@@ -32,7 +32,7 @@ def applications_are_closed(
     record("the applications", hosts, internet)
     no_findings(
         unaccepted(
-            _of_each(
+            _collect_findings(
                 lambda name: APPLICATIONS[name].open_to(
                     Visitor(
                         Ref("Application", "", name),
@@ -48,11 +48,11 @@ def applications_are_closed(
     )
 
 
-def _of_each(look: Callable[[str], Iterable[Finding]], names: Iterable[str]) -> list[Finding]:
+def _collect_findings(check: Callable[[str], Iterable[Finding]], names: Iterable[str]) -> list[Finding]:
     return [
         finding
-        for found in at_once(lambda name: list(look(name)), names, most=4).values()
-        for finding in found
+        for findings in at_once(lambda name: list(check(name)), names, most=4).values()
+        for finding in findings
     ]
 
 
@@ -84,7 +84,7 @@ def internals_are_private(
     hosts = some("website", sorted({service.host for service in inventory.services.values() if service.host}))
     no_findings(
         unaccepted(
-            _of_each(
+            _collect_findings(
                 lambda host: visitor.internals(
                     Visitor(Ref("Host", "", host), host, internet, inventory.public_roots)
                 ),

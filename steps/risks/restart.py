@@ -38,9 +38,9 @@ JudgedPulls = Callable[[images.Answers], images.Answers]
 @pytest.fixture
 def next_pods(api: Api, record: Recorder, some: Some) -> Templates:
     """The pod templates of all workloads that will start a pod again."""
-    found = templates(snapshots.take(api, *WORKLOADS))
-    record("the number of workloads", len(found))
-    return some("workload", found)
+    pod_templates = templates(snapshots.take(api, *WORKLOADS))
+    record("the number of workloads", len(pod_templates))
+    return some("workload", pod_templates)
 
 
 @then("every ConfigMap, key, account, claim, class and Service that a pod template names exists")
@@ -77,10 +77,10 @@ def pods_have_controllers(unhealthy: Unhealthy) -> None:
 def registries(target: Target, inventory: Planned, workstation: Vantage, at_node: At) -> images.Registries:
     """Registry clients that query from the workstation and fall back to a node."""
     on_node = not lacking(inventory, ["probe", "pod-nodes=1"])
-    places = (workstation, *(at_node(node.name) for node in (inventory.pod_nodes[:1] if on_node else ())))
-    own = f".{target.inventory.cluster.domain}"
+    vantages = (workstation, *(at_node(node.name) for node in (inventory.pod_nodes[:1] if on_node else ())))
+    domain_suffix = f".{target.inventory.cluster.domain}"
     return images.Registries(
-        places, lambda host: inventory.public_roots if f".{host}".endswith(own) else None
+        vantages, lambda host: inventory.public_roots if f".{host}".endswith(domain_suffix) else None
     )
 
 
@@ -92,18 +92,19 @@ def judged_pulls(inventory: Planned, remembered: Remembered, record: Recorder, s
     repository served.
     """
 
-    def judged(answers: images.Answers) -> images.Answers:
+    def select_pulls(answers: images.Answers) -> images.Answers:
         if inventory.conventions or not answers:
             return answers
-        known = remembered(bool, lambda before: before | dict.fromkeys(images.served(answers), True))
-        unseen = {pull for pull in images.for_nodes_only(answers) if pull.image.name not in known}
+        served_before = remembered(bool, lambda before: before | dict.fromkeys(images.served(answers), True))
+        unseen = {pull for pull in images.for_nodes_only(answers) if pull.image.name not in served_before}
         record(
-            "images not checked because the workstation has never been able to pull them", sorted({pull.image.name for pull in unseen})
+            "images not checked because the workstation has never been able to pull them",
+            sorted({pull.image.name for pull in unseen}),
         )
         counted = {pull: reply for pull, reply in answers.items() if pull not in unseen}
         return some("registry that serves the workstation", counted)
 
-    return judged
+    return select_pulls
 
 
 @then("the registry of every image of a pod template serves it, with the workload's pull secrets")
@@ -144,9 +145,9 @@ def values_are_tried(
     some: Some,
     unaccepted: Unaccepted,
 ) -> None:
-    found = some("value that a container reads", list(changes.values(api, next_pods)))
+    values = some("value that a container reads", list(changes.values(api, next_pods)))
     no_findings(
-        unaccepted(changes.untried(found, remembered(str, partial(changes.at_start, found)), at_node))
+        unaccepted(changes.untried(values, remembered(str, partial(changes.at_start, values)), at_node))
     )
 
 
@@ -154,11 +155,11 @@ def values_are_tried(
 def passwords_open(
     api: Api, in_pod: InPod, record: Recorder, unsupported: SayUnsupported, unaccepted: Unaccepted
 ) -> None:
-    found = databases.logins(api) or unsupported("no database has its password from a Secret")
-    record("the logins", list(map(str, found)))
+    logins = databases.logins(api) or unsupported("no database has its password from a Secret")
+    record("the logins", list(map(str, logins)))
     no_findings(
         unaccepted(
-            databases.refused(found, lambda login: in_pod(login.namespace, login.pod, login.container))
+            databases.refused(logins, lambda login: in_pod(login.namespace, login.pod, login.container))
         )
     )
 
@@ -172,21 +173,21 @@ def keys_unseal(
     unsupported: SayUnsupported,
     unaccepted: Unaccepted,
 ) -> None:
-    sealed = _sample(administered_vault)
+    sealed = _read_sealed_sample(administered_vault)
     if not record(f"the keys that the {sealed.kind} seal needs", sealed.threshold):
         unsupported(f"Vault has a seal of the type {sealed.kind}, or no Raft storage")
     no_findings(
-        unaccepted(_wrong_keys(api, sealed, administered_vault.namespace, inventory.vault.unseal_keys))
+        unaccepted(_check_unseal_keys(api, sealed, administered_vault.namespace, inventory.vault.unseal_keys))
     )
 
 
-def _sample(servers: VaultServers) -> unseal.Sealed:
+def _read_sealed_sample(servers: VaultServers) -> unseal.Sealed:
     active = existing("active server of Vault", vault.active_servers(servers))
     with reading(servers.client(active[0].name)) as reader:
         return unseal.sample(reader)
 
 
-def _wrong_keys(api: Api, sealed: unseal.Sealed, namespace: str, name: str) -> list[Finding]:
+def _check_unseal_keys(api: Api, sealed: unseal.Sealed, namespace: str, name: str) -> list[Finding]:
     secret = snapshots.take(api, "Secret").get(Ref("Secret", namespace, name))
     return unseal.wrong_keys(sealed, Ref("Secret", namespace, name), values_of(secret) if secret else None)
 
@@ -196,16 +197,16 @@ def surroundings(
     target: Target, inventory: Planned, workstation: Vantage, at_node: At, tmp_path: Path
 ) -> renewal.Surroundings:
     """The vantage points and DNS lookup for renewal checks. The cluster's zone is queried uncached, at its primary."""
-    outside, own = target.vantages.get("internet", workstation), target.inventory
+    outside, declared = target.vantages.get("internet", workstation), target.inventory
 
     @cache
-    def ask(name: str, rdtype: str) -> dns.Answer | NetworkFailure:
-        if own.vips.dns and f".{name}".endswith(f".{own.cluster.domain}"):
-            return dns.query(workstation, str(own.vips.dns), name, rdtype)
+    def query_dns(name: str, rdtype: str) -> dns.Answer | NetworkFailure:
+        if declared.vips.dns and f".{name}".endswith(f".{declared.cluster.domain}"):
+            return dns.query(workstation, str(declared.vips.dns), name, rdtype)
         return dns.query(outside, str(inventory.node.resolvers[0]), name, rdtype)
 
     node, namespace = at_node(inventory.pod_nodes[0].name), inventory.services["cert-manager"].namespace
-    return renewal.Surroundings(namespace, outside, node, ask, tmp_path)
+    return renewal.Surroundings(namespace, outside, node, query_dns, tmp_path)
 
 
 @then(

@@ -45,7 +45,7 @@ LATE = timedelta(minutes=2)
 """The operator works on one ExternalSecret after another and retries: a refresh this late is overdue."""
 
 
-def _of_the_platform(api: Api) -> tuple[ExternalSecret, ...]:
+def _list_platform_secrets(api: Api) -> tuple[ExternalSecret, ...]:
     return external_secrets.external_secrets(api, selector=NOT_OURS)
 
 
@@ -56,13 +56,14 @@ def stores_are_ready(unhealthy: Unhealthy) -> None:
 
 @then("every ExternalSecret is Ready and refreshed on schedule")
 def external_secrets_are_synced(api: Api, eventually: Wait, some: Some) -> None:
-    some("ExternalSecret", _of_the_platform(api))
+    some("ExternalSecret", _list_platform_secrets(api))
     with blaming_last(
-        EXTERNAL_SECRET_NOT_SYNCED, lambda found: subjects.first("ExternalSecret", filter(_is_behind, found))
+        EXTERNAL_SECRET_NOT_SYNCED,
+        lambda resources: subjects.first("ExternalSecret", filter(_is_behind, resources)),
     ):
         eventually(
-            lambda: _of_the_platform(api),
-            lambda found: bool(found) and not any(map(_is_behind, found)),
+            lambda: _list_platform_secrets(api),
+            lambda resources: bool(resources) and not any(map(_is_behind, resources)),
             expected="at least one ExternalSecret exists, all are Ready, and none is overdue",
             timeouts="secret_synced",
         )
@@ -76,13 +77,16 @@ def _is_behind(secret: ExternalSecret) -> bool:
 @then("each of their Secrets exists", target_fixture="targets")
 def targets_exist(api: Api, record: Recorder) -> Targets:
     targets = {
-        _name(secret): _target(api, secret) for secret in existing("ExternalSecret", _of_the_platform(api))
+        _get_target_name(secret): _read_target(api, secret)
+        for secret in existing("ExternalSecret", _list_platform_secrets(api))
     }
     with blaming(
         EXTERNAL_SECRET_NOT_SYNCED,
         subjects.first_named("Secret", (name for name in targets if targets[name] is None)),
     ):
-        assert ((missing := [name for name, target in record("the Secrets", targets).items() if target is None]) == []), (f"the Secrets of ExternalSecrets do not exist: {format_value(missing)}")
+        assert (
+            missing := [name for name, target in record("the Secrets", targets).items() if target is None]
+        ) == [], f"the Secrets of ExternalSecrets do not exist: {format_value(missing)}"
     return targets
 
 
@@ -91,19 +95,19 @@ def targets_are_complete(targets: Targets, inventory: Planned) -> None:
     if inventory.conventions:
         incomplete = {name: str(target) for name, target in targets.items() if not _is_complete(target)}
         with blaming(SECRET_VALUE_EMPTY, subjects.first_named("Secret", incomplete)):
-            assert (incomplete == {}), (f"Secrets have no keys or an empty value: {format_value(incomplete)}")
+            assert incomplete == {}, f"Secrets have no keys or an empty value: {format_value(incomplete)}"
 
 
-def _name(secret: ExternalSecret) -> str:
+def _get_target_name(secret: ExternalSecret) -> str:
     return f"{secret.namespace}/{secret.target}"
 
 
-def _target(api: Api, secret: ExternalSecret) -> SecretDigests | None:
+def _read_target(api: Api, secret: ExternalSecret) -> SecretDigests | None:
     return secrets.read(api, secret.namespace, secret.target)
 
 
-def _is_complete(found: SecretDigests | None) -> bool:
-    return found is not None and bool(found.digests) and all(found.digests.values())
+def _is_complete(secret: SecretDigests | None) -> bool:
+    return secret is not None and bool(secret.digests) and all(secret.digests.values())
 
 
 @dataclass(frozen=True, slots=True)
@@ -137,7 +141,7 @@ def secrets_match_vault(api: Api, administered_vault: VaultServers, eventually: 
     with blaming(EXTERNAL_SECRET_NOT_SYNCED, _EXTERNAL_SECRETS):
         return eventually(
             lambda: _compare(api, administered_vault.client()),
-            lambda found: bool(found.compared) and not found.differing,
+            lambda comparison: bool(comparison.compared) and not comparison.differing,
             expected="at least one Secret was compared, and none differs from Vault",
             timeouts="secret_synced",
         )
@@ -148,7 +152,9 @@ def relying_parties_are_compared(comparison: Comparison, inventory: Planned) -> 
     parties = inventory.relying_parties.keys() & inventory.services.keys()
     skipped = comparison.skipped({inventory.services[name].namespace for name in parties})
     with blaming(SECRET_NOT_COMPARED, subjects.first_named("Secret", skipped)):
-        assert (skipped == []), (f"Secrets could not be compared because Vault changed after their last refresh: {format_value(skipped)}")
+        assert skipped == [], (
+            f"Secrets could not be compared because Vault changed after their last refresh: {format_value(skipped)}"
+        )
 
 
 def _compare(api: Api, client: VaultClient) -> Comparison:
@@ -156,26 +162,27 @@ def _compare(api: Api, client: VaultClient) -> Comparison:
     # Another scenario reports an ExternalSecret that was never synced.
     copied = {
         secret: store
-        for secret in _of_the_platform(api)
+        for secret in _list_platform_secrets(api)
         for store in stores
         if secret.is_from(store) and secret.synced and secret.sources
     }
-    places = {store.place(source.path) for secret, store in copied.items() for source in secret.sources}
-    stored = {place: vault.read_secret(client, *place) for place in places}
+    locations = {store.place(source.path) for secret, store in copied.items() for source in secret.sources}
+    stored = {location: vault.read_secret(client, *location) for location in locations}
     undecided, differing = set[str](), list[str]()
     for secret, store in copied.items():
-        target = _target(api, secret)
+        target = _read_target(api, secret)
         for source in secret.sources:
-            found = stored[store.place(source.path)]
+            vault_secret = stored[store.place(source.path)]
             differences = [
-                f"{_name(secret)}: {difference}" for difference in _differences(target, found, source, secret)
+                f"{_get_target_name(secret)}: {difference}"
+                for difference in _find_differences(target, vault_secret, source, secret)
             ]
             # A later version in Vault may differ, and proves nothing then.
-            if differences and not _is_comparable(found, secret):
-                undecided.add(_name(secret))
-            if _is_comparable(found, secret) or not isinstance(found, KvSecret):
+            if differences and not _is_comparable(vault_secret, secret):
+                undecided.add(_get_target_name(secret))
+            if _is_comparable(vault_secret, secret) or not isinstance(vault_secret, KvSecret):
                 differing += differences
-    names = frozenset(map(_name, copied))
+    names = frozenset(map(_get_target_name, copied))
     return Comparison(names - undecided, tuple(differing), names)
 
 
@@ -186,7 +193,7 @@ def _is_comparable(stored: KvSecret | NetworkFailure | None, secret: ExternalSec
     )
 
 
-def _differences(
+def _find_differences(
     target: SecretDigests | None,
     stored: KvSecret | NetworkFailure | None,
     source: Source,
@@ -196,12 +203,14 @@ def _differences(
     if not isinstance(stored, KvSecret):
         yield f"{source.path} in Vault: {stored or 'does not exist'}"
     elif source.property in stored.digests or "." not in source.property:  # else a path into a nested value
-        wanted = {source.key: stored.digests.get(source.property, "")}
+        expected = {source.key: stored.digests.get(source.property, "")}
         if not source.key:
-            named = {other.key for other in secret.sources}
-            wanted = {key: digest for key, digest in stored.digests.items() if key not in named}
+            explicit_keys = {other.key for other in secret.sources}
+            expected = {key: digest for key, digest in stored.digests.items() if key not in explicit_keys}
         actual = target.digests if target else {}
-        yield from (f"{key} differs from {source.path}" for key in wanted if actual.get(key) != wanted[key])
+        yield from (
+            f"{key} differs from {source.path}" for key in expected if actual.get(key) != expected[key]
+        )
 
 
 @given("an ExternalSecret for a path that Vault does not have")
@@ -213,14 +222,14 @@ def missing_path(from_vault: FromVault) -> None:
 def is_not_ready(api: Api, scratch: Scratch, eventually: Wait, reason: str) -> None:
     with blaming(MISSING_PATH_NOT_REPORTED, _EXTERNAL_SECRETS):
         eventually(
-            lambda: _reasons(api, scratch.namespace),
-            lambda reasons: any(reason in said.lower() for said in reasons),
+            lambda: _list_unready_reasons(api, scratch.namespace),
+            lambda reasons: any(reason in message.lower() for message in reasons),
             expected=f"the ExternalSecret is not Ready: {reason}",
             timeouts="secret_synced",
         )
 
 
-def _reasons(api: Api, namespace: str) -> list[str]:
+def _list_unready_reasons(api: Api, namespace: str) -> list[str]:
     """Return why ExternalSecrets are not Ready: the condition is generic, the event has Vault's answer."""
     waiting = [secret for secret in external_secrets.external_secrets(api, namespace) if not secret.ready]
     names = {f"ExternalSecret/{secret.name}" for secret in waiting}
@@ -234,45 +243,55 @@ def _reasons(api: Api, namespace: str) -> list[str]:
 @then("it creates no Secret")
 def no_secret_is_created(api: Api, scratch: Scratch) -> None:
     with blaming(MISSING_PATH_NOT_REPORTED, _EXTERNAL_SECRETS):
-        assert (secrets.read(api, scratch.namespace, NAME) is None), ("a Secret was created for a path that does not exist in Vault")
+        assert secrets.read(api, scratch.namespace, NAME) is None, (
+            "a Secret was created for a path that does not exist in Vault"
+        )
 
 
 @then(
     parsers.parse("every ExternalSecret with a generator has a refresh interval of at least {hours:d} hours")
 )
 def generated_once(api: Api, record: Recorder, hours: int, unsupported: SayUnsupported) -> None:
-    found = record("the ExternalSecrets with a generator", _generated(api, unsupported))
-    regenerated = [secret for secret in found if secret.refresh and secret.refresh < timedelta(hours=hours)]
+    resources = record("the ExternalSecrets with a generator", _list_generated(api, unsupported))
+    regenerated = [
+        secret for secret in resources if secret.refresh and secret.refresh < timedelta(hours=hours)
+    ]
     with blaming(REFRESH_INTERVAL_WRONG, subjects.first("ExternalSecret", regenerated)):
-        assert ([str(secret) for secret in regenerated] == []), (f"generated values are refreshed more often than every {hours} hours: {format_value(regenerated)}")
+        assert [str(secret) for secret in regenerated] == [], (
+            f"generated values are refreshed more often than every {hours} hours: {format_value(regenerated)}"
+        )
 
 
 @then("no pod is older than a generated Secret that it uses")
 def pods_are_younger(api: Api, record: Recorder, unsupported: SayUnsupported) -> None:
-    found = record(
-        "the pods with a generated Secret, and when it was generated", _with_generated(api, unsupported)
+    uses = record(
+        "the pods with a generated Secret, and when it was generated", _list_generated_uses(api, unsupported)
     )
     older = [
         use
-        for use, generated in existing("pod with a generated Secret", found)
+        for use, generated in existing("pod with a generated Secret", uses)
         if use.started and use.started < generated
     ]
     with blaming(
         POD_OLDER_THAN_SECRET, subjects.first_named("Pod", (f"{use.namespace}/{use.pod}" for use in older))
     ):
-        assert ([str(use) for use in older] == []), (f"pods started before their Secret was last generated: {format_value(older)}")
+        assert [str(use) for use in older] == [], (
+            f"pods started before their Secret was last generated: {format_value(older)}"
+        )
 
 
-def _generated(api: Api, unsupported: SayUnsupported) -> list[ExternalSecret]:
+def _list_generated(api: Api, unsupported: SayUnsupported) -> list[ExternalSecret]:
     """Return the ExternalSecrets with a generator. Having none is no failure: the roadmap plans to remove them."""
-    found = [secret for secret in existing("ExternalSecret", _of_the_platform(api)) if secret.generators]
-    return found or unsupported("there is no ExternalSecret with a generator")
+    resources = [
+        secret for secret in existing("ExternalSecret", _list_platform_secrets(api)) if secret.generators
+    ]
+    return resources or unsupported("there is no ExternalSecret with a generator")
 
 
-def _with_generated(api: Api, unsupported: SayUnsupported) -> list[tuple[SecretUse, datetime]]:
+def _list_generated_uses(api: Api, unsupported: SayUnsupported) -> list[tuple[SecretUse, datetime]]:
     generated = {
         (secret.namespace, secret.target): secret.synced
-        for secret in _generated(api, unsupported)
+        for secret in _list_generated(api, unsupported)
         if secret.synced
     }
     uses = [(use, generated.get((use.namespace, use.secret))) for use in secrets.uses(api)]
@@ -281,7 +300,13 @@ def _with_generated(api: Api, unsupported: SayUnsupported) -> list[tuple[SecretU
 
 @then("every ExternalSecret with values from a store has a refresh interval")
 def values_are_refreshed(api: Api, record: Recorder) -> None:
-    found = [secret for secret in record("the ExternalSecrets", _of_the_platform(api)) if secret.reads_store]
-    never = [secret for secret in existing("ExternalSecret from a store", found) if secret.refresh is None]
-    with blaming(REFRESH_INTERVAL_WRONG, subjects.first("ExternalSecret", never)):
-        assert ([str(secret) for secret in never] == []), (f"ExternalSecrets are never refreshed: {format_value(never)}")
+    resources = [
+        secret for secret in record("the ExternalSecrets", _list_platform_secrets(api)) if secret.reads_store
+    ]
+    never_refreshed = [
+        secret for secret in existing("ExternalSecret from a store", resources) if secret.refresh is None
+    ]
+    with blaming(REFRESH_INTERVAL_WRONG, subjects.first("ExternalSecret", never_refreshed)):
+        assert [str(secret) for secret in never_refreshed] == [], (
+            f"ExternalSecrets are never refreshed: {format_value(never_refreshed)}"
+        )

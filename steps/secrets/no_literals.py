@@ -20,22 +20,26 @@ scenarios("secrets/no_literals.feature")
 @then("no object contains the value of a Secret in plain text or base64")
 def no_secret_value_elsewhere(api: Api, record: Recorder) -> None:
     search = record("values of Secrets in other objects", literals.of_secrets(api))
-    with blaming(SECRET_IN_PLAIN_TEXT, _first_holder(search)):
-        assert ([str(literal) for literal in search.found] == []), (f"Secret values appear in other objects: {format_value(search.found)}")
+    with blaming(SECRET_IN_PLAIN_TEXT, _get_first_holder(search)):
+        assert [str(literal) for literal in search.found] == [], (
+            f"Secret values appear in other objects: {format_value(search.found)}"
+        )
 
 
 @then("no environment variable contains a password, token or key as a literal")
 def no_literal_variable(api: Api, record: Recorder, some: Some) -> None:
-    search = record("environment variables with the name of a secret", _searched(api, some))
-    with blaming(SECRET_IN_PLAIN_TEXT, _first_holder(search)):
-        assert ([str(literal) for literal in search.found] == []), (f"environment variables contain literal secrets: {format_value(search.found)}")
+    search = record("environment variables with the name of a secret", _search_environments(api, some))
+    with blaming(SECRET_IN_PLAIN_TEXT, _get_first_holder(search)):
+        assert [str(literal) for literal in search.found] == [], (
+            f"environment variables contain literal secrets: {format_value(search.found)}"
+        )
     some("environment variable with the name of a secret", search.values)
 
 
-def _searched(api: Api, some: Some) -> literals.Search:
+def _search_environments(api: Api, some: Some) -> literals.Search:
     some("pod", snapshots.take(api, "Pod").all("Pod"))
     return literals.of_environments(api)
 
 
-def _first_holder(search: literals.Search) -> Ref:
+def _get_first_holder(search: literals.Search) -> Ref:
     return Ref.read(search.found[0].where.partition(": ")[0]) if search.found else subjects.CLUSTER

@@ -21,7 +21,7 @@ scenarios("secrets/readers.feature")
 VAULT, NAME, VALUES = "Vault", "note", {"text": "for administrators"}
 
 
-def _session(party: Party, person: Person, sign_in: SignIn) -> Session:
+def _open_session(party: Party, person: Person, sign_in: SignIn) -> Session:
     attempt = sign_in(party, person)
     login = api.login(attempt.visitor, attempt.callback.url)
     with blaming(VAULT_LOGIN_FAILS, subjects.host(party.host)):
@@ -29,7 +29,7 @@ def _session(party: Party, person: Person, sign_in: SignIn) -> Session:
     return Session("vault", party.host, party.internet, party.roots, login.headers)
 
 
-def _values(session: Session, path: str, record: Recorder) -> object:
+def _read_values(session: Session, path: str, record: Recorder) -> object:
     answer = session.reads("read a secret as an administrator", "GET", path)
     return record("what the administrator reads", part(answer, "data", "data"), session.vantage)
 
@@ -47,9 +47,11 @@ def administrator_reads(
     relying_party: GetParty, people: People, sign_in: SignIn, secret_path: str, record: Recorder
 ) -> None:
     party = relying_party(VAULT)
-    session = _session(party, people.make(str(party.planned.admin_group)), sign_in)
+    session = _open_session(party, people.make(str(party.planned.admin_group)), sign_in)
     with blaming(ADMINISTRATOR_CANNOT_READ, subjects.host(party.host)):
-        assert ((values := _values(session, secret_path, record)) == VALUES), (f"the administrator read {format_value(values)} from the test secret; expected {format_value(VALUES)}")
+        assert (values := _read_values(session, secret_path, record)) == VALUES, (
+            f"the administrator read {format_value(values)} from the test secret; expected {format_value(VALUES)}"
+        )
 
 
 @then("a user outside that group signs in, and is denied access to it")
@@ -57,5 +59,5 @@ def user_is_refused(relying_party: GetParty, people: People, sign_in: SignIn, se
     advice = (
         "Remove the secrets' paths from the policy default, and from the token_policies of the login's role."
     )
-    session = _session(relying_party(VAULT), people.make(), sign_in)
+    session = _open_session(relying_party(VAULT), people.make(), sign_in)
     no_findings(session.unrefused("every user who may sign in", "read a secret", "GET", secret_path, advice))

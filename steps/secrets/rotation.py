@@ -64,8 +64,8 @@ class Deployments:
 
     def ready(self, name: str = NAME) -> tuple[Pod, ...]:
         """Return its ready pods, without terminating ones."""
-        found = kubernetes.pods(self.api, self.scratch.namespace, f"app={name}")
-        return tuple(pod for pod in found if pod.ready and not pod.terminating)
+        pods = kubernetes.pods(self.api, self.scratch.namespace, f"app={name}")
+        return tuple(pod for pod in pods if pod.ready and not pod.terminating)
 
 
 @pytest.fixture
@@ -109,7 +109,7 @@ def change_in_vault(scratch_kv: ScratchKv) -> None:
 def _write_to_vault(scratch_kv: ScratchKv, value: str) -> None:
     version = scratch_kv.write(NAME, **{KEY: value})
     with blaming(VAULT_WRITE_FAILS, VAULT):
-        assert (not isinstance(version, NetworkFailure)), (f"the write to Vault failed: {version}")
+        assert not isinstance(version, NetworkFailure), f"the write to Vault failed: {version}"
 
 
 @then("the Secret has the new value")
@@ -117,7 +117,7 @@ def secret_follows(api: Api, scratch: Scratch, eventually: Wait) -> None:
     with blaming(EXTERNAL_SECRET_NOT_SYNCED, Ref("ExternalSecret", scratch.namespace, NAME)):
         eventually(
             lambda: secrets.read(api, scratch.namespace, NAME),
-            lambda found: found is not None and found.digests == {KEY: digest(NEW)},
+            lambda secret: secret is not None and secret.digests == {KEY: digest(NEW)},
             expected="the Secret has the new value",
             timeouts="secret_synced",
         )
@@ -130,14 +130,14 @@ def pods_are_replaced(
     # Read the ready pods and their values in one poll, because a pod may be replaced between polls.
     with blaming(POD_NOT_RELOADED, _RELOADER):
         eventually(
-            lambda: _values(deployments.ready(), in_pod),
-            lambda values: set(values.values()) == {NEW} and not values.keys() & _names(old_pods),
+            lambda: _read_values(deployments.ready(), in_pod),
+            lambda values: set(values.values()) == {NEW} and not values.keys() & _get_names(old_pods),
             expected="new pods are ready, and each has the new value",
             timeouts="reload",
         )
 
 
-def _values(pods: tuple[Pod, ...], in_pod: InPod) -> Mapping[str, str]:
+def _read_values(pods: tuple[Pod, ...], in_pod: InPod) -> Mapping[str, str]:
     """Return the value in the environment of each pod."""
     return {
         pod.name: in_pod(pod.namespace, pod.name).run(["sh", "-c", 'echo "$VALUE"']).stdout.strip()
@@ -145,21 +145,25 @@ def _values(pods: tuple[Pod, ...], in_pod: InPod) -> Mapping[str, str]:
     }
 
 
-def _names(pods: tuple[Pod, ...]) -> set[str]:
+def _get_names(pods: tuple[Pod, ...]) -> set[str]:
     return {pod.name for pod in pods}
 
 
 @then("every workload with a Secret from Vault is annotated for Reloader")
 def workloads_are_annotated(api: Api, record: Recorder) -> None:
-    found = record("the workloads with a Secret from Vault", _with_a_secret_from_vault(api))
-    lacking = [
-        workload for workload in existing("workload with a Secret from Vault", found) if workload.not_reloaded
+    consumers = record("the workloads with a Secret from Vault", _list_vault_consumers(api))
+    unannotated = [
+        workload
+        for workload in existing("workload with a Secret from Vault", consumers)
+        if workload.not_reloaded
     ]
-    with blaming(NOT_ANNOTATED_FOR_RELOADER, subjects.first("Deployment", lacking)):
-        assert ([str(workload) for workload in lacking] == []), (f"workloads with a Secret from Vault have no Reloader annotation: {format_value(lacking)}")
+    with blaming(NOT_ANNOTATED_FOR_RELOADER, subjects.first("Deployment", unannotated)):
+        assert [str(workload) for workload in unannotated] == [], (
+            f"workloads with a Secret from Vault have no Reloader annotation: {format_value(unannotated)}"
+        )
 
 
-def _with_a_secret_from_vault(api: Api) -> tuple[Consumer, ...]:
+def _list_vault_consumers(api: Api) -> tuple[Consumer, ...]:
     """Return the workloads, each with only its Secrets from Vault."""
     stores = [store for store in external_secrets.stores(api) if store.provider == "vault"]
     from_vault = {
@@ -176,8 +180,8 @@ def _with_a_secret_from_vault(api: Api) -> tuple[Consumer, ...]:
 def other_pods_stay(deployments: Deployments, other_pods: tuple[Pod, ...], holds: Wait) -> None:
     with blaming(POD_NOT_RELOADED, _RELOADER):
         holds(
-            lambda: _names(deployments.ready(OTHER)),
-            lambda names: names == _names(other_pods),
+            lambda: _get_names(deployments.ready(OTHER)),
+            lambda names: names == _get_names(other_pods),
             expected="the other Deployment has the same pods as before",
             timeouts="stays_ready",
         )

@@ -15,7 +15,8 @@ SECRET_VALUE_EMPTY = Rule(
 SECRET_NOT_COMPARED = Rule(
     "SecretNotCompared",
     summary="A Secret differs from a value that was written to Vault after its last refresh.",
-    remediation="Run the scenario again after the next refresh. If the difference persists, find out what keeps writing the value.",
+    remediation="Run the scenario again after the next refresh. If the difference persists, find out what keeps "
+    "writing the value.",
 )
 MISSING_PATH_NOT_REPORTED = Rule(
     "MissingPathNotReported",
@@ -56,7 +57,8 @@ POD_NOT_RELOADED = Rule(
 )
 NOT_ANNOTATED_FOR_RELOADER = Rule(
     "NotAnnotatedForReloader",
-    summary="A workload uses a Secret from Vault but has no Reloader annotation, so it is not restarted when the Secret changes.",
+    summary="A workload uses a Secret from Vault but has no Reloader annotation, so it is not restarted when "
+    "the Secret changes.",
     remediation='Annotate the workload with `reloader.stakater.com/auto: "true"`.',
 )
 SEALING_KEY_DIFFERS = Rule(
@@ -74,7 +76,8 @@ SEALING_KEY_UNFIT = Rule(
 SEALED_SECRET_NOT_SYNCED = Rule(
     "SealedSecretNotSynced",
     summary="A SealedSecret is not decrypted, or its Secret does not have exactly the sealed keys and values.",
-    remediation="Read the SealedSecret's condition and the sealed-secrets controller's log. If it is Synced, check the Secret's `managedFields` for another writer.",
+    remediation="Read the SealedSecret's condition and the sealed-secrets controller's log. If it is Synced, check "
+    "the Secret's `managedFields` for another writer.",
 )
 WRONG_SEAL_NOT_REFUSED = Rule(
     "WrongSealNotRefused",

@@ -40,11 +40,11 @@ Apply = Callable[[bytes, str], None]
 def apply(scratch: Scratch) -> Apply:
     """``apply(certificate, name)``: create the SealedSecret NAME with a value that was sealed for this name."""
 
-    def call(certificate: bytes, name: str) -> None:
+    def apply_sealed_value(certificate: bytes, name: str) -> None:
         value = sealed_secrets.seal(certificate, scratch.namespace, name, VALUE)
         scratch.apply("sealed_secret.yaml", name=NAME, sealed=value)
 
-    return call
+    return apply_sealed_value
 
 
 @pytest.fixture
@@ -63,20 +63,24 @@ def controller_namespace(inventory: Planned) -> str:
 def cluster_has_the_pair(
     api: Api, controller_namespace: str, sealing_pair_before: Pair, record: Recorder
 ) -> None:
-    found = record("the keys of the controller", sealed_secrets.keys(api, controller_namespace))
-    private = {key.certificate.serial: key.private for key in found}
+    controller_keys = record("the keys of the controller", sealed_secrets.keys(api, controller_namespace))
+    private = {key.certificate.serial: key.private for key in controller_keys}
     with blaming(SEALING_KEY_DIFFERS, Ref("Namespace", "", controller_namespace)):
-        assert (private.get(sealing_pair_before.certificate.serial) == sealing_pair_before.private), (f"the controller does not hold the layer 00 private key for certificate {sealing_pair_before.certificate.serial}; its certificates are {format_value(list(private))}")
+        assert private.get(sealing_pair_before.certificate.serial) == sealing_pair_before.private, (
+            "the controller does not hold the layer 00 private key for certificate "
+            f"{sealing_pair_before.certificate.serial}; its certificates are "
+            f"{format_value(list(private))}"
+        )
 
 
 @then("the sealed-secrets controller serves the certificate of layer 00")
 def serves_the_certificate(
     api: Api, controller_namespace: str, sealing_pair_before: Pair, record: Recorder
 ) -> None:
-    found = record("the served certificate", sealed_secrets.served(api, controller_namespace))
+    certificate = record("the served certificate", sealed_secrets.served(api, controller_namespace))
     with blaming(SEALING_KEY_DIFFERS, Ref("Namespace", "", controller_namespace)):
-        assert found.serial == sealing_pair_before.certificate.serial, (
-            f"the served certificate has the serial number {found.serial}; "
+        assert certificate.serial == sealing_pair_before.certificate.serial, (
+            f"the served certificate has the serial number {certificate.serial}; "
             f"the sealing certificate has {sealing_pair_before.certificate.serial}"
         )
 
@@ -86,11 +90,13 @@ def all_are_decrypted(api: Api, eventually: Wait, some: Some) -> None:
     some("SealedSecret", sealed.of_the_platform(api))
     with blaming_last(
         SEALED_SECRET_NOT_SYNCED,
-        lambda found: subjects.first("SealedSecret", (secret for secret in found if not secret.decrypted)),
+        lambda resources: subjects.first(
+            "SealedSecret", (secret for secret in resources if not secret.decrypted)
+        ),
     ):
         eventually(
             lambda: sealed.of_the_platform(api),
-            lambda found: bool(found) and all(secret.decrypted for secret in found),
+            lambda resources: bool(resources) and all(secret.decrypted for secret in resources),
             expected="at least one SealedSecret exists, and all are Synced",
             timeouts="sealed_secret",
         )
@@ -99,31 +105,40 @@ def all_are_decrypted(api: Api, eventually: Wait, some: Some) -> None:
 @then("each of their Secrets has the sealed keys", target_fixture="further_keys")
 def secrets_have_the_keys(api: Api, record: Recorder) -> Mapping[str, frozenset[str]]:
     """Return the keys that a template or another writer has added, by Secret."""
-    wanted, found = _keys(api, record)
+    sealed_keys, actual_keys = _read_keys(api, record)
     with blaming(
         SEALED_SECRET_NOT_SYNCED,
         subjects.first_named(
-            "SealedSecret", (name for name in wanted if name not in found or wanted[name] - found[name])
+            "SealedSecret",
+            (
+                name
+                for name in sealed_keys
+                if name not in actual_keys or sealed_keys[name] - actual_keys[name]
+            ),
         ),
     ):
-        assert (present := {name: keys & wanted[name] for name, keys in found.items()}) == existing(
-            "SealedSecret", wanted
-        ), describe_mismatch("sealed keys present in each Secret", present, wanted)
-    return {name: keys - wanted[name] for name, keys in found.items() if keys - wanted[name]}
+        assert (
+            present := {name: keys & sealed_keys[name] for name, keys in actual_keys.items()}
+        ) == existing("SealedSecret", sealed_keys), describe_mismatch(
+            "sealed keys present in each Secret", present, sealed_keys
+        )
+    return {name: keys - sealed_keys[name] for name, keys in actual_keys.items() if keys - sealed_keys[name]}
 
 
-def _keys(api: Api, record: Recorder) -> tuple[Mapping[str, frozenset[str]], Mapping[str, frozenset[str]]]:
+def _read_keys(
+    api: Api, record: Recorder
+) -> tuple[Mapping[str, frozenset[str]], Mapping[str, frozenset[str]]]:
     """Return the sealed keys, and those of the Secrets that exist."""
-    wanted = {f"{secret.namespace}/{secret.name}": secret.keys for secret in sealed.of_the_platform(api)}
+    sealed_keys = {f"{secret.namespace}/{secret.name}": secret.keys for secret in sealed.of_the_platform(api)}
     opened = record("the Secrets of all SealedSecrets", sealed.opened(api))
-    return wanted, {name: frozenset(secret.digests) for name, secret in opened.items() if secret}
+    return sealed_keys, {name: frozenset(secret.digests) for name, secret in opened.items() if secret}
 
 
 @then("on the roadmap's platform, none has any other key")
 def secrets_have_no_other_key(further_keys: Mapping[str, frozenset[str]], inventory: Planned) -> None:
     if inventory.conventions:
         with blaming(SEALED_SECRET_NOT_SYNCED, subjects.first_named("SealedSecret", further_keys)):
-            assert (further_keys == {}), (f"Secrets have keys that were not sealed: {format_value(further_keys)}")
+            assert further_keys == {}, f"Secrets have keys that were not sealed: {format_value(further_keys)}"
 
 
 @when("a value is sealed with the layer 00 certificate")
@@ -145,8 +160,10 @@ def seal_for_another_name(apply: Apply, layer_00: bytes) -> None:
 def is_decrypted(api: Api, scratch: Scratch, eventually: Wait) -> None:
     with blaming(SEALED_SECRET_NOT_SYNCED, Ref("SealedSecret", scratch.namespace, NAME)):
         eventually(
-            lambda: (_own(api, scratch), secrets.read(api, scratch.namespace, NAME)),
-            lambda now: now[0].decrypted and now[1] is not None and now[1].digests == {KEY: digest(VALUE)},
+            lambda: (_get_test_secret(api, scratch), secrets.read(api, scratch.namespace, NAME)),
+            lambda state: (
+                state[0].decrypted and state[1] is not None and state[1].digests == {KEY: digest(VALUE)}
+            ),
             expected="the SealedSecret is Synced, and its Secret contains the sealed value",
             timeouts="sealed_secret",
         )
@@ -156,8 +173,10 @@ def is_decrypted(api: Api, scratch: Scratch, eventually: Wait) -> None:
 def is_not_decrypted(api: Api, scratch: Scratch, eventually: Wait, reason: str) -> None:
     with blaming(WRONG_SEAL_NOT_REFUSED, Ref("SealedSecret", scratch.namespace, NAME)):
         eventually(
-            lambda: _own(api, scratch),
-            lambda found: not found.decrypted and found.undecryptable and reason in found.reason,
+            lambda: _get_test_secret(api, scratch),
+            lambda sealed_secret: (
+                not sealed_secret.decrypted and sealed_secret.undecryptable and reason in sealed_secret.reason
+            ),
             expected=f"the SealedSecret is not Synced: {reason}",
             timeouts="sealed_secret",
         )
@@ -166,40 +185,49 @@ def is_not_decrypted(api: Api, scratch: Scratch, eventually: Wait, reason: str) 
 @then("its Secret does not exist")
 def no_secret(api: Api, scratch: Scratch) -> None:
     with blaming(WRONG_SEAL_NOT_REFUSED, Ref("SealedSecret", scratch.namespace, NAME)):
-        assert (secrets.read(api, scratch.namespace, NAME) is None), ("a Secret was created from a SealedSecret that should not be decryptable")
+        assert secrets.read(api, scratch.namespace, NAME) is None, (
+            "a Secret was created from a SealedSecret that should not be decryptable"
+        )
 
 
-def _own(api: Api, scratch: Scratch) -> SealedSecret:
-    found = sealed_secrets.sealed_secrets(api, scratch.namespace)
+def _get_test_secret(api: Api, scratch: Scratch) -> SealedSecret:
+    resources = sealed_secrets.sealed_secrets(api, scratch.namespace)
     with blaming(
         NONE_EXISTS,
         Ref("SealedSecret", scratch.namespace, NAME),
         "Find out which controller or user deleted the test SealedSecret or added another one.",
     ):
-        names = ([secret.name for secret in found])
-        assert (names == [NAME]), (f"the test namespace has the SealedSecrets {format_value(names)}; expected only {NAME}")
-    return found[0]
+        names = [secret.name for secret in resources]
+        assert names == [NAME], (
+            f"the test namespace has the SealedSecrets {format_value(names)}; expected only {NAME}"
+        )
+    return resources[0]
 
 
 @then("every Secret of a SealedSecret has the values that the layer 00 key decrypts")
 def sealed_values_are_kept(api: Api, credential: CredentialFile, record: Recorder) -> None:
-    wanted = sealed_secrets.unsealed(api, credential("sealing_key").read_bytes(), NOT_OURS)
-    changed = _changed_by_secret(record("the Secrets of all SealedSecrets", sealed.opened(api)), wanted)
+    sealed_keys = sealed_secrets.unsealed(api, credential("sealing_key").read_bytes(), NOT_OURS)
+    changed = _find_changes_by_secret(
+        record("the Secrets of all SealedSecrets", sealed.opened(api)), sealed_keys
+    )
     with blaming(
         SEALED_SECRET_NOT_SYNCED, subjects.first_named("SealedSecret", filter(changed.get, changed))
     ):
-        assert (changed == dict.fromkeys(wanted, ())), (describe_mismatch("keys whose values differ from the sealed values", changed, dict.fromkeys(wanted, ())))
+        assert changed == dict.fromkeys(sealed_keys, ()), describe_mismatch(
+            "keys whose values differ from the sealed values", changed, dict.fromkeys(sealed_keys, ())
+        )
 
 
-def _changed_by_secret(
-    found: Mapping[str, SecretDigests | None], wanted: Mapping[str, Mapping[str, str]]
+def _find_changes_by_secret(
+    unsealed: Mapping[str, SecretDigests | None], sealed_keys: Mapping[str, Mapping[str, str]]
 ) -> dict[str, tuple[str, ...]]:
     return {
-        name: _changed(found.get(name), digests) for name, digests in existing("SealedSecret", wanted).items()
+        name: _find_changed_keys(unsealed.get(name), digests)
+        for name, digests in existing("SealedSecret", sealed_keys).items()
     }
 
 
-def _changed(found: SecretDigests | None, wanted: Mapping[str, str]) -> tuple[str, ...]:
+def _find_changed_keys(secret: SecretDigests | None, sealed_keys: Mapping[str, str]) -> tuple[str, ...]:
     """Return the keys whose values differ from the sealed ones."""
-    has = found.digests if found else {}
-    return tuple(key for key, digest_ in wanted.items() if has.get(key) != digest_)
+    digests = secret.digests if secret else {}
+    return tuple(key for key, digest_ in sealed_keys.items() if digests.get(key) != digest_)

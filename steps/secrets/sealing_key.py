@@ -21,7 +21,11 @@ _CERTIFICATE = Ref("Credential", "", "sealing_certificate")
 def key_is_strong(sealing_pair_before: Pair, record: Recorder, bits: int) -> None:
     pair = record("the sealing key pair", sealing_pair_before)
     with blaming(SEALING_KEY_UNFIT, _CERTIFICATE):
-        assert ((pair.certificate.key, pair.whole) == (f"RSA {bits}", True)), (f"the sealing certificate's key is {pair.certificate.key} and {'matches' if pair.whole else 'does not match'} the private key; expected a matching RSA {bits} key")
+        assert (pair.certificate.key, pair.whole) == (f"RSA {bits}", True), (
+            f"the sealing certificate's key is {pair.certificate.key} and "
+            f"{'matches' if pair.whole else 'does not match'} the private key; expected a matching RSA "
+            f"{bits} key"
+        )
 
 
 @then(parsers.parse("the sealing certificate is valid for the next {days:d} days"))

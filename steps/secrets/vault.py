@@ -51,7 +51,7 @@ def all_are_voters(administered_vault: VaultServers, inventory: Planned, eventua
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
             lambda: cluster(administered_vault),
-            lambda found: len(found.voters) == count == len({voter.address for voter in found.voters}),
+            lambda raft: len(raft.voters) == count == len({voter.address for voter in raft.voters}),
             expected=f"{count} voters with different addresses",
             timeouts="vault",
         )
@@ -63,7 +63,7 @@ def one_leader(administered_vault: VaultServers, eventually: Wait) -> None:
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
             lambda: cluster(administered_vault),
-            lambda found: found.leader is not None,
+            lambda raft: raft.leader is not None,
             expected="one server is active, and the voters follow it",
             timeouts="vault",
         )
@@ -71,17 +71,21 @@ def one_leader(administered_vault: VaultServers, eventually: Wait) -> None:
 
 @then("each server has its own volume with access mode RWO")
 def own_volumes(administered_vault: VaultServers, api: Api, record: Recorder) -> None:
-    found = record("the volumes of the servers", _volumes(administered_vault, api))
+    server_pvcs = record("the volumes of the servers", _list_server_pvcs(administered_vault, api))
     with blaming(VAULT_VOLUME_WRONG, Ref("Namespace", "", administered_vault.namespace)):
-        assert ((invalid := {
-            name: list(map(str, claims)) for name, claims in found.items() if not _is_one_rwo(claims)
-        }) == {}), (f"Vault servers do not have exactly one bound ReadWriteOnce PVC: {format_value(invalid)}")
-        assert len({claim.volume for claims in found.values() for claim in claims}) == len(found), (
-            f"some of the {len(found)} Vault servers share a volume"
-        )
+        assert (
+            invalid := {
+                name: list(map(str, claims))
+                for name, claims in server_pvcs.items()
+                if not _is_one_rwo(claims)
+            }
+        ) == {}, f"Vault servers do not have exactly one bound ReadWriteOnce PVC: {format_value(invalid)}"
+        assert len({claim.volume for claims in server_pvcs.values() for claim in claims}) == len(
+            server_pvcs
+        ), f"some of the {len(server_pvcs)} Vault servers share a volume"
 
 
-def _volumes(servers: VaultServers, api: Api) -> Mapping[str, list[Claim]]:
+def _list_server_pvcs(servers: VaultServers, api: Api) -> Mapping[str, list[Claim]]:
     """Return the PersistentVolumeClaims that each server's pod mounts, by the pod's name."""
     claims = storage.claims(api, servers.namespace)
     mounted = storage.mounted(api, servers.namespace)
@@ -117,7 +121,7 @@ def both_versions_exist(administered_vault: VaultServers, scratch_kv: ScratchKv,
     with blaming(VAULT_WRITE_FAILS, VAULT):
         eventually(
             lambda: [vault.read_secret(client, scratch_kv.mount, path, version) for version in (None, 1)],
-            lambda found: found == [KvSecret(2, {KEY: digest(NEW)}), KvSecret(1, {KEY: digest(OLD)})],
+            lambda versions: versions == [KvSecret(2, {KEY: digest(NEW)}), KvSecret(1, {KEY: digest(OLD)})],
             expected="the latest version, 2, has the new value, and version 1 the old value",
             timeouts="vault",
         )
@@ -131,7 +135,9 @@ def token_is_required(
         "the answers to a read without a token", _read_anonymously(administered_vault, scratch_kv)
     )
     with blaming(VAULT_READ_NOT_REFUSED, VAULT):
-        assert (answers == dict.fromkeys(answers, VaultRefused(status))), (describe_mismatch("responses to a read without a token", answers, dict.fromkeys(answers, VaultRefused(status))))
+        assert answers == dict.fromkeys(answers, VaultRefused(status)), describe_mismatch(
+            "responses to a read without a token", answers, dict.fromkeys(answers, VaultRefused(status))
+        )
 
 
 def _read_anonymously(servers: VaultServers, scratch_kv: ScratchKv) -> Mapping[str, object]:
@@ -151,8 +157,9 @@ def auth_method_is_enabled(
     require_use(api, method, unsupported)
     enabled = record("the auth methods", again_if_late(partial(vault.logins, administered_vault.client())))
     with blaming(VAULT_LOGIN_FAILS, VAULT):
-        assert (not isinstance(enabled, NetworkFailure) and enabled.kinds.get(f"{method}/") == method), (  # noqa: PT018 - one claim
-f"the auth method {method} was not found: {enabled}")
+        assert not isinstance(enabled, NetworkFailure) and enabled.kinds.get(f"{method}/") == method, (  # noqa: PT018 - one claim
+            f"the auth method {method} was not found: {enabled}"
+        )
 
 
 def require_use(api: Api, method: str, unsupported: SayUnsupported) -> None:
@@ -172,25 +179,25 @@ def role_is_accepted(
     eventually: Wait,
     method: str,
 ) -> None:
-    roles = _roles(api, inventory, method, unsupported)
+    roles = _list_roles(api, inventory, method, unsupported)
     # For OIDC, Vault may first request the identity provider's configuration.
     with blaming(VAULT_LOGIN_FAILS, VAULT):
         eventually(
-            lambda: _accepted(administered_vault, method, (*roles, UNKNOWN_ROLE)),
+            lambda: _try_roles(administered_vault, method, (*roles, UNKNOWN_ROLE)),
             lambda accepted: accepted == {**dict.fromkeys(roles, True), UNKNOWN_ROLE: False},
             expected=f"{method} accepts {', '.join(roles)} and rejects {UNKNOWN_ROLE}",
             timeouts="vault",
         )
 
 
-def _accepted(
+def _try_roles(
     servers: VaultServers, method: str, roles: tuple[str, ...]
 ) -> Mapping[str, bool | NetworkFailure]:
     client = servers.client(anonymous=True)
     return {role: vault.accepts_role(client, method, method, role) for role in roles}
 
 
-def _roles(api: Api, inventory: Planned, method: str, unsupported: SayUnsupported) -> list[str]:
+def _list_roles(api: Api, inventory: Planned, method: str, unsupported: SayUnsupported) -> list[str]:
     """Return the roles of pods, from the secret stores, or the role of users, from the inventory."""
     if method == "oidc":
         party = inventory.relying_parties["vault"]
@@ -216,6 +223,8 @@ def open_page(
 def page_loads(page: Response | NetworkFailure) -> None:
     # The client trusts only the chosen environment: another certificate is a failure, not a response.
     with blaming(VAULT_UI_NOT_SERVED, VAULT):
-        assert (isinstance(page, Response)), (f"the Vault UI did not load: {page}")
-        assert (page.status == OK), (f"the Vault UI returned {page}; expected HTTP {OK}")
-        assert (any(title in page.text for title in TITLES)), (f"the page does not have the title of Vault or OpenBao: {page}")
+        assert isinstance(page, Response), f"the Vault UI did not load: {page}"
+        assert page.status == OK, f"the Vault UI returned {page}; expected HTTP {OK}"
+        assert any(title in page.text for title in TITLES), (
+            f"the page does not have the title of Vault or OpenBao: {page}"
+        )

@@ -65,8 +65,8 @@ class Writer:
         return [name for name in self.acknowledged if client is None or not self._exists(client, name)]
 
     def _exists(self, client: VaultClient, name: str) -> bool:
-        found = vault.read_secret(client, self.scratch_kv.mount, self.scratch_kv.path(name))
-        return found == KvSecret(1, {KEY: digest(name)})
+        secret = vault.read_secret(client, self.scratch_kv.mount, self.scratch_kv.path(name))
+        return secret == KvSecret(1, {KEY: digest(name)})
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,7 +96,7 @@ class Pods:
         with blaming(RAFT_DEGRADED, VAULT):
             leader = self.eventually(
                 lambda: cluster(self.servers).leader,
-                lambda found: found is not None,
+                lambda member: member is not None,
                 expected="Vault has a leader",
                 timeouts="vault",
             )
@@ -123,7 +123,7 @@ def leader_accepts_writes(administered_vault: VaultServers, eventually: Wait, wr
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
             lambda: (writer.write(), cluster(administered_vault)),
-            lambda seen: seen[0] and seen[1].leader is not None,
+            lambda state: state[0] and state[1].leader is not None,
             expected="there is a leader, and it accepts a write",
             timeouts="vault",
         )
@@ -172,7 +172,7 @@ def elected_anew(
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
             lambda: (writer.write(), cluster(administered_vault)),
-            lambda seen: seen[0] and seen[1].leader not in (None, disturbed.leader),
+            lambda state: state[0] and state[1].leader not in (None, disturbed.leader),
             expected=f"a leader other than {disturbed.leader} accepts a write",
             timeouts=Timeouts(within=timeouts["vault_leader_lost"].within, every=0.25),
         )
@@ -197,7 +197,7 @@ def all_vote_again(administered_vault: VaultServers, inventory: Planned, eventua
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
             lambda: cluster(administered_vault),
-            lambda found: len(found.voters) == count and not_unsealed(found.members) == {},
+            lambda raft: len(raft.voters) == count and not_unsealed(raft.members) == {},
             expected=f"{count} voters, all unsealed",
             timeouts="vault",
         )
@@ -210,11 +210,11 @@ def unseals_itself(
     with blaming(VAULT_NOT_UNSEALED, Ref("Pod", disturbed.pod.namespace, disturbed.pod.name)):
         eventually(
             lambda: (vault_pods.pod(disturbed.pod.name), members(administered_vault)[disturbed.pod.name]),
-            lambda now: (
-                now[0].started not in (None, disturbed.pod.started)
-                and now[0].ready
-                and isinstance(now[1], Member)
-                and now[1].unsealed
+            lambda state: (
+                state[0].started not in (None, disturbed.pod.started)
+                and state[0].ready
+                and isinstance(state[1], Member)
+                and state[1].unsealed
             ),
             expected=f"a new pod {disturbed.pod.name}, Ready and unsealed",
             timeouts="vault",
@@ -226,14 +226,14 @@ def only_it_is_sealed(administered_vault: VaultServers, eventually: Wait, distur
     with blaming(VAULT_SEAL_STATE_WRONG, VAULT):
         eventually(
             lambda: members(administered_vault),
-            lambda found: sealed_alone(found, disturbed.leader),
+            lambda server_states: sealed_alone(server_states, disturbed.leader),
             expected=f"{disturbed.pod.name} is sealed or no longer the leader, and no other server is sealed",
             timeouts="vault",
         )
 
 
-def sealed_alone(found: Members, leader: Member) -> bool:
+def sealed_alone(server_states: Members, leader: Member) -> bool:
     """Return whether no server but the former leader is sealed. The bank-vaults sidecar may unseal it within 5 s."""
-    now = found[leader.name]
-    unsealed_again = isinstance(now, Member) and now.unsealed and now != leader
-    return not_unsealed(found) == ({} if unsealed_again else {leader.name: State.SEALED.value})
+    member = server_states[leader.name]
+    unsealed_again = isinstance(member, Member) and member.unsealed and member != leader
+    return not_unsealed(server_states) == ({} if unsealed_again else {leader.name: State.SEALED.value})

@@ -45,12 +45,12 @@ class Keepers:
         """Start a pod on any node except `avoids`, and wait until it is Ready."""
         self.scratch.apply("keeper.yaml", name=name, claim=CLAIM, image=self.image, avoids=avoids)
         self.eventually(
-            lambda: self._unmounted(name, avoids),
+            lambda: self._check_mounted(name, avoids),
             nothing_found,
             expected=f"the pod {name} is Ready with its volume",
             timeouts="volume_mounted",
         )
-        return self._pods(name)[0]
+        return self._list_pods(name)[0]
 
     def volumes(self) -> list[storage.Volume]:
         """Return the PVC's PersistentVolume, if it has one."""
@@ -65,17 +65,17 @@ class Keepers:
         """The class of the volume."""
         return Ref("StorageClass", "", self.class_name)
 
-    def _pods(self, name: str) -> tuple[Pod, ...]:
+    def _list_pods(self, name: str) -> tuple[Pod, ...]:
         return kubernetes.pods(self.api, self.scratch.namespace, f"app={name}")
 
-    def _unmounted(self, name: str, avoids: str) -> tuple[Finding, ...]:
-        if any(pod.ready for pod in self._pods(name)):
+    def _check_mounted(self, name: str, avoids: str) -> tuple[Finding, ...]:
+        if any(pod.ready for pod in self._list_pods(name)):
             return ()
-        events = sorted(kubernetes.events(self.api, self.scratch.namespace), key=lambda each: each.last)
-        said = next(
+        events = sorted(kubernetes.events(self.api, self.scratch.namespace), key=lambda event: event.last)
+        message = next(
             (event.message for event in reversed(events) if event.type == "Warning"), "the pod is not Ready"
         )
-        return (Finding.of(VOLUME_NOT_MOVED if avoids else VOLUME_NOT_PROVIDED, self.storage_class, said),)
+        return (Finding.of(VOLUME_NOT_MOVED if avoids else VOLUME_NOT_PROVIDED, self.storage_class, message),)
 
 
 @pytest.fixture
@@ -85,25 +85,25 @@ def keepers(
     """A PersistentVolumeClaim for pods that move; its volume is deleted with it."""
     class_name = inventory.storage.moving_class_name or inventory.storage.class_name
     scratch.apply("kept_volume.yaml", name=CLAIM, class_name=class_name)
-    made = Keepers(scratch, api, pod_image, class_name, eventually)
-    yield made
-    for volume in made.volumes():
+    pods = Keepers(scratch, api, pod_image, class_name, eventually)
+    yield pods
+    for volume in pods.volumes():
         scratch.apply("volume_to_delete.yaml", name=volume.name)
 
 
 @given("a pod has written a file to a volume that is not the disk of its node", target_fixture="first")
 def first_pod_writes(keepers: Keepers, scratch: Scratch, in_pod: InPod, unsupported: SayUnsupported) -> Pod:
     pod = keepers.start(FIRST)
-    _write(keepers, in_pod(scratch.namespace, FIRST), unsupported)
+    _write_file(keepers, in_pod(scratch.namespace, FIRST), unsupported)
     return pod
 
 
-def _write(keepers: Keepers, pod: Vantage, unsupported: SayUnsupported) -> None:
+def _write_file(keepers: Keepers, pod: Vantage, unsupported: SayUnsupported) -> None:
     if any(volume.node for volume in keepers.volumes()):
         unsupported(f"the volumes of {keepers.class_name} are disks of single nodes")
-    done = pod.run(["sh", "-c", f"echo {keepers.scratch.namespace} > {FILE}"])
+    process = pod.run(["sh", "-c", f"echo {keepers.scratch.namespace} > {FILE}"])
     with blaming(DATA_NOT_KEPT, keepers.storage_class):
-        assert (done.returncode == 0), (f"the pod could not write to its volume: {done}")
+        assert process.returncode == 0, f"the pod could not write to its volume: {process}"
 
 
 @when("the pod is replaced by one on another worker", target_fixture="second")
@@ -114,10 +114,10 @@ def pod_is_replaced(keepers: Keepers, scratch: Scratch, first: Pod) -> Pod:
 
 @then("that pod reads the same file")
 def second_pod_reads(keepers: Keepers, scratch: Scratch, in_pod: InPod, first: Pod, second: Pod) -> None:
-    done = in_pod(scratch.namespace, SECOND).run(["cat", FILE])
-    said = f"a pod on {second.node} does not read what one on {first.node} wrote: {done}"
+    process = in_pod(scratch.namespace, SECOND).run(["cat", FILE])
+    message = f"a pod on {second.node} does not read what one on {first.node} wrote: {process}"
     no_findings(
         []
-        if done.stdout.strip() == scratch.namespace
-        else [Finding.of(DATA_LEFT_BEHIND, keepers.storage_class, said)]
+        if process.stdout.strip() == scratch.namespace
+        else [Finding.of(DATA_LEFT_BEHIND, keepers.storage_class, message)]
     )

@@ -42,7 +42,8 @@ VOLUME_NOT_RETAINED = Rule(
 VOLUME_NOT_RWO = Rule(
     "VolumeNotRwo",
     summary="A volume of the planned StorageClass may be mounted on several nodes at once.",
-    remediation="Check whether the application needs shared access. Access modes are immutable, so changing them requires a new PVC and a copy of the data.",
+    remediation="Check whether the application needs shared access. Access modes are immutable, so changing them "
+    "requires a new PVC and a copy of the data.",
 )
 STRATEGY_NOT_RECREATE = Rule(
     "StrategyNotRecreate",

@@ -90,16 +90,17 @@ def own_claim(
 
 @then("the planned StorageClass is the only default", target_fixture="default")
 def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> storage.StorageClass:
-    found = [
+    defaults = [
         storage_class
         for storage_class in record("the StorageClasses", storage.classes(api))
         if storage_class.default
     ]
     with blaming(DEFAULT_CLASS_DIFFERS, Ref("StorageClass", "", inventory.storage.class_name)):
-        assert [storage_class.name for storage_class in found] == [inventory.storage.class_name], (
-            _describe_defaults(found, inventory.storage.class_name)
+        assert [storage_class.name for storage_class in defaults] == [inventory.storage.class_name], (
+            _describe_defaults(defaults, inventory.storage.class_name)
         )
-    return found[0]
+    return defaults[0]
+
 
 def _describe_defaults(defaults: list[storage.StorageClass], expected: str) -> str:
     names = ", ".join(f"`{storage_class.name}`" for storage_class in defaults)
@@ -116,21 +117,28 @@ def volumes_are_retained(
 ) -> None:
     if inventory.conventions:
         with blaming(VOLUME_NOT_RETAINED, Ref("StorageClass", "", default.name)):
-            assert (default.reclaim_policy == "Retain"), (f"StorageClass {default.name} has the reclaim policy {format_value(default.reclaim_policy)}; expected Retain")
-        deleted = _not_retained(api, default.name, record)
-        with blaming(VOLUME_NOT_RETAINED, _first(deleted)):
-            assert ([str(volume) for volume in deleted] == []), (f"PersistentVolumes do not have the reclaim policy Retain: {format_value(deleted)}")
+            assert default.reclaim_policy == "Retain", (
+                f"StorageClass {default.name} has the reclaim policy "
+                f"{format_value(default.reclaim_policy)}; expected Retain"
+            )
+        unretained = _find_unretained(api, default.name, record)
+        with blaming(VOLUME_NOT_RETAINED, _get_first_ref(unretained)):
+            assert [str(volume) for volume in unretained] == [], (
+                f"PersistentVolumes do not have the reclaim policy Retain: {format_value(unretained)}"
+            )
 
 
-def _not_retained(api: Api, class_name: str, record: Recorder) -> list[Volume]:
-    own = record(
+def _find_unretained(api: Api, class_name: str, record: Recorder) -> list[Volume]:
+    volumes = record(
         "the volumes",
         [volume for volume in storage.volumes(api, NOT_OURS) if volume.class_name == class_name],
     )
-    return [volume for volume in existing("volume of this class", own) if volume.reclaim_policy != "Retain"]
+    return [
+        volume for volume in existing("volume of this class", volumes) if volume.reclaim_policy != "Retain"
+    ]
 
 
-def _first(volumes: list[Volume]) -> Ref:
+def _get_first_ref(volumes: list[Volume]) -> Ref:
     return subjects.first_named("PersistentVolume", (volume.name for volume in volumes))
 
 
@@ -140,7 +148,7 @@ def claims_are_bound(api: Api, eventually: Wait, record: Recorder, some: Some) -
     with blaming_last(CLAIM_PENDING, lambda unbound: subjects.first("PersistentVolumeClaim", unbound)):
         eventually(
             lambda: storage.unbound(api, NOT_OURS),
-            lambda found: not found,
+            lambda unbound: not unbound,
             expected="every PersistentVolumeClaim that a pod mounts is Bound",
             timeouts="volume_mounted",
         )
@@ -149,28 +157,30 @@ def claims_are_bound(api: Api, eventually: Wait, record: Recorder, some: Some) -
 @then("on the roadmap's platform, every PersistentVolume of the planned StorageClass is RWO")
 def volumes_are_rwo(api: Api, inventory: Planned, record: Recorder) -> None:
     if inventory.conventions:
-        found = record("the volumes", _of_class(api, inventory.storage.class_name))
+        volumes = record("the volumes", _list_class_volumes(api, inventory.storage.class_name))
         shared = [
             volume
-            for volume in existing("PersistentVolume of the planned StorageClass", found)
+            for volume in existing("PersistentVolume of the planned StorageClass", volumes)
             if not storage.is_rwo(volume)
         ]
-        with blaming(VOLUME_NOT_RWO, _first(shared)):
-            assert ([str(volume) for volume in shared] == []), (f"PersistentVolumes are not ReadWriteOnce: {format_value(shared)}")
+        with blaming(VOLUME_NOT_RWO, _get_first_ref(shared)):
+            assert [str(volume) for volume in shared] == [], (
+                f"PersistentVolumes are not ReadWriteOnce: {format_value(shared)}"
+            )
 
 
-def _of_class(api: Api, name: str) -> list[Volume]:
+def _list_class_volumes(api: Api, name: str) -> list[Volume]:
     return [volume for volume in storage.volumes(api) if volume.class_name == name]
 
 
 @given("the single-replica Deployments with an RWO volume", target_fixture="deployments")
 def single_replica_deployments(api: Api, record: Recorder, some: Some) -> tuple[Deployment, ...]:
     return some(
-        "single-replica Deployment with an RWO volume", record("the Deployments", _single_replica(api))
+        "single-replica Deployment with an RWO volume", record("the Deployments", _list_single_replica(api))
     )
 
 
-def _single_replica(api: Api) -> tuple[Deployment, ...]:
+def _list_single_replica(api: Api) -> tuple[Deployment, ...]:
     claims = storage.claims(api)
     return tuple(
         deployment
@@ -183,7 +193,9 @@ def _single_replica(api: Api) -> tuple[Deployment, ...]:
 def deployments_are_recreated(deployments: tuple[Deployment, ...]) -> None:
     rolling = [deployment for deployment in deployments if deployment.strategy != "Recreate"]
     with blaming(STRATEGY_NOT_RECREATE, subjects.first("Deployment", rolling)):
-        assert ([str(deployment) for deployment in rolling] == []), (f"Deployments with a ReadWriteOnce volume do not use the Recreate strategy: {format_value(rolling)}")
+        assert [str(deployment) for deployment in rolling] == [], (
+            f"Deployments with a ReadWriteOnce volume do not use the Recreate strategy: {format_value(rolling)}"
+        )
 
 
 @given("a pod with a PersistentVolumeClaim")
@@ -193,22 +205,24 @@ def pod_with_claim(own_claim: OwnClaim) -> None:
 
 @when("the pod writes a file and is replaced")
 def write_and_replace(in_pod: InPod, scratch: Scratch, own_claim: OwnClaim) -> None:
-    _write(in_pod, scratch)
+    _write_file(in_pod, scratch)
     scratch.delete("Pod", FIRST)
     own_claim.start_pod(SECOND)
 
 
-def _write(in_pod: InPod, scratch: Scratch) -> None:
-    done = in_pod(scratch.namespace, FIRST).run(["sh", "-c", f"echo {scratch.namespace} > {FILE}"])
+def _write_file(in_pod: InPod, scratch: Scratch) -> None:
+    process = in_pod(scratch.namespace, FIRST).run(["sh", "-c", f"echo {scratch.namespace} > {FILE}"])
     with blaming(DATA_NOT_KEPT, Ref("PersistentVolumeClaim", scratch.namespace, CLAIM)):
-        assert (done.returncode == 0), (f"the pod could not write to its volume: {done}")
+        assert process.returncode == 0, f"the pod could not write to its volume: {process}"
 
 
 @then("the new pod reads the same file")
 def read_file(in_pod: InPod, scratch: Scratch, record: Recorder) -> None:
-    done = record("the file", in_pod(scratch.namespace, SECOND).run(["cat", FILE]), "the new pod")
+    process = record("the file", in_pod(scratch.namespace, SECOND).run(["cat", FILE]), "the new pod")
     with blaming(DATA_NOT_KEPT, Ref("PersistentVolumeClaim", scratch.namespace, CLAIM)):
-        assert (done.stdout.strip() == scratch.namespace), (f"the new pod did not read the file that the old pod wrote: {done}")
+        assert process.stdout.strip() == scratch.namespace, (
+            f"the new pod did not read the file that the old pod wrote: {process}"
+        )
 
 
 @when("the pod and the claim are deleted", target_fixture="volume")
@@ -225,8 +239,9 @@ def volume_is_retained(eventually: Wait, api: Api, volume: str) -> None:
     with blaming(VOLUME_NOT_RETAINED, Ref("PersistentVolume", "", volume)):
         eventually(
             lambda: storage.volume(api, volume),
-            lambda found: (
-                isinstance(found, Volume) and (found.phase, found.reclaim_policy) == ("Released", "Retain")
+            lambda current: (
+                isinstance(current, Volume)
+                and (current.phase, current.reclaim_policy) == ("Released", "Retain")
             ),
             expected=f"the volume {volume} is Released, with the reclaim policy Retain",
             timeouts="volume_mounted",
@@ -235,6 +250,6 @@ def volume_is_retained(eventually: Wait, api: Api, volume: str) -> None:
 
 @then("no PersistentVolumeClaim waits for its pod to end, to be deleted")
 def claims_are_not_deleted(unhealthy: Unhealthy, judged_objects: JudgedObjects, record: Recorder) -> None:
-    if found := unhealthy("claims"):
+    if findings := unhealthy("claims"):
         record("the PVCs that are being deleted", facts.deleted_claims(judged_objects()))
-    no_findings(found)
+    no_findings(findings)

@@ -30,14 +30,19 @@ _CONDITION = parsers.re(
 )
 
 
-def _workload(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Workload | str]:
+def _build_workload_reader(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Workload | str]:
     if not namespace:
         raise ValueError(f'a {kind} has a namespace: write "NAMESPACE/{name}"')
     return lambda: _READERS[kind](api, namespace, name) or f"there is no {kind} {namespace}/{name}"
 
 
-def _available(found: Workload | str, pods: int = 1) -> bool:
-    return isinstance(found, Workload) and found.complete and not found.surge and found.ready >= max(pods, 1)
+def _is_available(workload: Workload | str, pods: int = 1) -> bool:
+    return (
+        isinstance(workload, Workload)
+        and workload.complete
+        and not workload.surge
+        and workload.ready >= max(pods, 1)
+    )
 
 
 def _are_all_available(workloads: tuple[Workload, ...]) -> bool:
@@ -47,25 +52,25 @@ def _are_all_available(workloads: tuple[Workload, ...]) -> bool:
         for workload in workloads
         if workload.kind != "DaemonSet" or workload.desired or not workload.complete
     ]
-    return bool(required) and all(map(_available, required))
+    return bool(required) and all(map(_is_available, required))
 
 
-def _resource(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Resource | str]:
+def _build_resource_reader(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Resource | str]:
     """Return a function that reads an object. It raises ValueError unless the step identifies exactly one."""
-    known: list[Served] = []
+    kinds: list[Served] = []
 
     def observe() -> Resource | str:
-        known[:] = known or resources.served(api, kind)
-        if not known:
+        kinds[:] = kinds or resources.served(api, kind)
+        if not kinds:
             return f"the cluster has no kind {kind}"
-        if known[1:]:
-            raise ValueError(f"write {' or '.join(f'{served.kind}.{served.group}' for served in known)}")
-        if known[0].namespaced != bool(namespace):
-            raise ValueError(f'write the name of a {kind} as "{"NAMESPACE/" * known[0].namespaced}{name}"')
-        if known[0].plural == "secrets" and not known[0].group:
+        if kinds[1:]:
+            raise ValueError(f"write {' or '.join(f'{served.kind}.{served.group}' for served in kinds)}")
+        if kinds[0].namespaced != bool(namespace):
+            raise ValueError(f'write the name of a {kind} as "{"NAMESPACE/" * kinds[0].namespaced}{name}"')
+        if kinds[0].plural == "secrets" and not kinds[0].group:
             raise ValueError("a Secret has no conditions, and its value is not read")
-        found = resources.resource(api, known[0], namespace, name)
-        return found or f"there is no {kind} {'/'.join(filter(None, (namespace, name)))}"
+        resource = resources.resource(api, kinds[0], namespace, name)
+        return resource or f"there is no {kind} {'/'.join(filter(None, (namespace, name)))}"
 
     return observe
 
@@ -81,8 +86,8 @@ def workload_is_available(
     """
     with blaming(WORKLOAD_INCOMPLETE, Ref(kind, *sentence.named(name))):
         eventually(
-            _workload(api, kind, *sentence.named(name)),
-            lambda found: _available(found, int(pods or 1)),
+            _build_workload_reader(api, kind, *sentence.named(name)),
+            lambda workload: _is_available(workload, int(pods or 1)),
             expected=f"the {kind} {sentence.text(name)} has all its pods, up to date and ready: at least {pods or 1}",
             timeouts=sentence.timeouts(within, "workload"),
         )
@@ -121,8 +126,8 @@ def object_meets_condition(
     """
     with blaming(CONDITION_NOT_MET, Ref(kind, *sentence.named(name))):
         eventually(
-            _resource(api, kind, *sentence.named(name)),
-            lambda found: isinstance(found, Resource) and found.meets(condition or "Ready"),
+            _build_resource_reader(api, kind, *sentence.named(name)),
+            lambda resource: isinstance(resource, Resource) and resource.meets(condition or "Ready"),
             expected=f"the {kind} {sentence.text(name)} has {condition or 'Ready'}=True",
             timeouts=sentence.timeouts(within, "workload"),
         )

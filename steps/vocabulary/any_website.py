@@ -36,7 +36,7 @@ from clusterspec.steps.wiring import JudgedObjects, Wait
 from clusterspec.websites import checks, promises
 from clusterspec.websites.visitor import Visitor
 
-_USUAL = "website_answers"
+_DEFAULT_TIMEOUT = "website_answers"
 _EVERY_SECONDS = 10.0
 """The pause between two rounds of requests to a host."""
 _PUBLISH = "Publish the host with an Ingress or a route, or correct its name in the scenario."
@@ -55,11 +55,11 @@ _CERTIFICATE = parsers.re(
 _WORKS = parsers.re(rf"the host {quoted('host')} works for a visitor{WITHIN}")
 
 
-def _redirects(page: Page | NetworkFailure, location: str) -> bool:
+def _has_redirect(page: Page | NetworkFailure, location: str) -> bool:
     """Return whether the page redirected to this URL. The query is ignored unless the URL has one."""
-    found = page.redirects if isinstance(page, Page) else ()
+    redirects = page.redirects if isinstance(page, Page) else ()
     return location.rstrip("/") in {
-        text.rstrip("/") for redirect in found for text in (redirect, redirect.partition("?")[0])
+        text.rstrip("/") for redirect in redirects for text in (redirect, redirect.partition("?")[0])
     }
 
 
@@ -101,7 +101,7 @@ def _fetch_login(vantage: Vantage, url: str, roots: Path | None, provider: str) 
     return page
 
 
-def _addresses(
+def _resolve_addresses(
     vantage: Vantage, sentence: Sentence, name: str, server: str | None
 ) -> tuple[str, ...] | NetworkFailure:
     if server is None:
@@ -109,23 +109,25 @@ def _addresses(
     return lookup.at_server(vantage, sentence.text(name), *sentence.address(server, dns.PORT))
 
 
-def _resolves(found: tuple[str, ...] | NetworkFailure, wanted: str) -> bool:
+def _has_addresses(resolved: tuple[str, ...] | NetworkFailure, expected: str) -> bool:
     """Return whether a name has any address or, if some are expected, exactly those in their IP versions."""
-    if not isinstance(found, tuple):
+    if not isinstance(resolved, tuple):
         return False
-    named = set(map(ip_address, wanted.replace(",", " ").split()))
-    if not named:
+    expected_addresses = set(map(ip_address, expected.replace(",", " ").split()))
+    if not expected_addresses:
         # DNS blockers return the unspecified address for a blocked name.
-        return any(not ip_address(address).is_unspecified for address in found)
-    versions = {address.version for address in named}
-    return {address for address in map(ip_address, found) if address.version in versions} == named
+        return any(not ip_address(address).is_unspecified for address in resolved)
+    versions = {address.version for address in expected_addresses}
+    return {
+        address for address in map(ip_address, resolved) if address.version in versions
+    } == expected_addresses
 
 
-def _lasts(shown: Handshake | NetworkFailure, days: int) -> bool:
+def _is_valid_for(handshake: Handshake | NetworkFailure, days: int) -> bool:
     return (
-        isinstance(shown, Handshake)
-        and shown.verified
-        and shown.not_after > datetime.now(UTC) + timedelta(days)
+        isinstance(handshake, Handshake)
+        and handshake.verified
+        and handshake.not_after > datetime.now(UTC) + timedelta(days)
     )
 
 
@@ -151,7 +153,7 @@ def url_answers(
             lambda page: _has_content(page, text),
             expected=f"{url} answers with a status 2xx{f' and “{text}”' if text else ''}, "
             "not a login page (for that, use `requires a login`)",
-            timeouts=sentence.timeouts(within, _USUAL),
+            timeouts=sentence.timeouts(within, _DEFAULT_TIMEOUT),
             vantage=vantage.name,
         )
 
@@ -173,7 +175,7 @@ def url_has_status(
             lambda: _fetch_status(vantage, url, trusted_roots, int(status)),
             lambda answer: isinstance(answer, Response) and answer.status == int(status),
             expected=f"{url} answers with the status {status}",
-            timeouts=sentence.timeouts(within, _USUAL),
+            timeouts=sentence.timeouts(within, _DEFAULT_TIMEOUT),
             vantage=vantage.name,
         )
 
@@ -193,9 +195,9 @@ def url_redirects(
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
         eventually(
             lambda: pages.visit(vantage, url, trusted_roots),
-            lambda page: _redirects(page, location),
+            lambda page: _has_redirect(page, location),
             expected=f"{url} redirects to {location}",
-            timeouts=sentence.timeouts(within, _USUAL),
+            timeouts=sentence.timeouts(within, _DEFAULT_TIMEOUT),
             vantage=vantage.name,
         )
 
@@ -220,7 +222,7 @@ def url_requires_login(
             lambda: _fetch_login(vantage, url, trusted_roots, provider),
             lambda page: isinstance(page, Page) and page.barrier.kind == "login" and _ends_at(page, provider),
             expected=f"{url} asks for a login{f' at {provider}' if provider else ''}",
-            timeouts=sentence.timeouts(within, _USUAL),
+            timeouts=sentence.timeouts(within, _DEFAULT_TIMEOUT),
             vantage=vantage.name,
         )
 
@@ -240,13 +242,13 @@ def name_resolves(
 
     Then the name "wiki.example.org" resolves to "{vips.ingress}" at the name server "{vips.dns}".
     """
-    vantage, wanted = sentence.vantage(place), sentence.expand_nonempty(addresses)
+    vantage, expected = sentence.vantage(place), sentence.expand_nonempty(addresses)
     with blaming(UNEXPECTED_DNS_ANSWER, Ref("Host", "", sentence.text(name))):
         eventually(
-            lambda: _addresses(vantage, sentence, name, server),
-            lambda found: _resolves(found, wanted),
-            expected=f"{sentence.text(name)} resolves to {wanted or 'an address'}",
-            timeouts=sentence.timeouts(within, _USUAL),
+            lambda: _resolve_addresses(vantage, sentence, name, server),
+            lambda resolved: _has_addresses(resolved, expected),
+            expected=f"{sentence.text(name)} resolves to {expected or 'an address'}",
+            timeouts=sentence.timeouts(within, _DEFAULT_TIMEOUT),
             vantage=vantage.name,
         )
 
@@ -266,24 +268,24 @@ def certificate_is_valid(
     Then the certificate of "wiki.example.org:8443" is valid for 14 more days.
     """
     vantage, (name, port) = sentence.vantage(place), sentence.address(host, PORT)
-    lasting = f"is valid for {days} more days" if days else "has not expired"
+    validity = f"is valid for {days} more days" if days else "has not expired"
     with blaming(UNEXPECTED_CERTIFICATE, Ref("Host", "", name)):
         eventually(
             lambda: tls.handshake(vantage, name, port, name, trusted_roots),
-            lambda shown: _lasts(shown, int(days or 0)),
-            expected=f"the certificate of {name} is trusted, covers that host, and {lasting}",
-            timeouts=sentence.timeouts(within, _USUAL),
+            lambda handshake: _is_valid_for(handshake, int(days or 0)),
+            expected=f"the certificate of {name} is trusted, covers that host, and {validity}",
+            timeouts=sentence.timeouts(within, _DEFAULT_TIMEOUT),
             vantage=vantage.name,
         )
 
 
-def _findings(survey: checks.Survey, name: str) -> tuple[Finding, ...] | str:
+def _check_host(survey: checks.Survey, name: str) -> tuple[Finding, ...] | str:
     if not survey.hosts:
         return f"no Ingress and no route publishes {name}"
-    found = checks.of_all_promises(survey)
-    if not found and not (answered := checks.outcome(survey, promises.ANSWER)).is_decided:
+    findings = checks.of_all_promises(survey)
+    if not findings and not (answered := checks.outcome(survey, promises.ANSWER)).is_decided:
         raise CannotObserve(name, survey.names[name].vantage.name, answered.undecided[0].why)
-    return found
+    return findings
 
 
 @then(_WORKS)
@@ -299,11 +301,11 @@ def host_works(
 ) -> None:
     """Then the host "wiki.example.org" works for a visitor."""
     name, visitor = sentence.text(host), replace(website_visitor, roots=trusted_roots)
-    limit = sentence.timeouts(within, _USUAL)
+    limit = sentence.timeouts(within, _DEFAULT_TIMEOUT)
     with blaming(NONE_EXISTS, Ref("Host", "", name), _PUBLISH):
         eventually(
-            lambda: _findings(checks.Survey(judged_objects(), visitor, [name]), name),
-            lambda found: found == (),
+            lambda: _check_host(checks.Survey(judged_objects(), visitor, [name]), name),
+            lambda findings: findings == (),
             expected=f"{name} passes every website check",
             timeouts=Timeouts((timeouts[limit] if isinstance(limit, str) else limit).within, _EVERY_SECONDS),
         )
