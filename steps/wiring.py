@@ -29,10 +29,10 @@ OnNode: TypeAlias = Callable[[str], Host]
 ServicesOn: TypeAlias = Callable[[str], tuple[NodeService, ...]]
 """Takes a node's name; returns the services that its init supervises, sorted by name."""
 BeingRemoved: TypeAlias = Callable[[], list[str]]
-"""Returns the namespaces and volumes of this run's ended scenarios that are not gone yet."""
+"""Returns the namespaces and volumes of this run's finished scenarios that are still being deleted."""
 CredentialFile: TypeAlias = Callable[[str], Path]
 EditOwner: TypeAlias = Callable[[str], None]
-"""Takes an object, "KIND.GROUP NAMESPACE/NAME"; changes its label with the name of its Kustomization."""
+"""Takes an object as "KIND.GROUP NAMESPACE/NAME", and edits the label that names its Kustomization."""
 KillPod: TypeAlias = Callable[[str, str], None]
 """Takes a namespace and a pod's name."""
 Inject: TypeAlias = Callable[[str], AbstractContextManager[None]]
@@ -62,7 +62,7 @@ class Wait(Protocol):
 
 
 class Unhealthy(Protocol):
-    """Returns the causes of what is wrong with the objects of one scenario (`health.judge`)."""
+    """Returns the root causes of the problems that one health check finds."""
 
     def __call__(self, check: Check) -> Sequence[Finding]: ...
 
@@ -134,9 +134,9 @@ class ScratchZone(Protocol):
 
 
 ReadFolder: TypeAlias = Callable[[str, str], Mapping[str, str]]
-"""``read_folder(branch, folder)``, in the platform's Git repository."""
+"""``read_folder(branch, folder)`` returns a folder's files from the platform's Git repository."""
 EditFile: TypeAlias = Callable[[str, str, Callable[[str], str]], None]
-"""``edit_file(branch, path, change)``, by a commit there."""
+"""``edit_file(branch, path, change)`` commits a change to a file in the platform's Git repository."""
 
 
 class GitBranch(Protocol):

@@ -149,7 +149,7 @@ def etcd_has_config_map(restored: Restored, scratch: Scratch, record: Recorder) 
     with blaming(SNAPSHOT_NOT_RESTORED, ETCD):
         assert (ORIGINAL in stored_value, CHANGED in stored_value) == (True, False), (
             "the restored ConfigMap "
-            f"{'has the value written after the snapshot' if CHANGED in stored_value else 'is missing or lacks its original value'}"
+            f"{'has the changed value' if CHANGED in stored_value else 'lacks its original value'}"
         )
 
 

@@ -20,13 +20,13 @@ def bootstrapped_from_scratch(target: Target, bootstrap_runs: Sequence[Bootstrap
     found = [run for run in bootstrap_runs if run.from_nothing]
     if not found:
         raise CannotObserve(
-            "a bootstrap from scratch", "this run", f"{target.name} existed before: destroy it"
+            "a bootstrap from scratch", "this run", f"{target.name} already existed before this run; destroy it first"
         )
     return found[-1]
 
 
 def troubled_unit(bootstrap: Bootstrap) -> Ref:
-    """Return the first unit that has failed; without one, the bootstrap."""
+    """Return a reference to the first failed unit, or to the bootstrap if none failed."""
     failed = (phase.unit for phase in bootstrap.phases if str(phase.outcome) != "ready")
     return next((Ref("Unit", "", unit) for unit in failed), BOOTSTRAP)
 

@@ -1,4 +1,4 @@
-"""A decision holds if the owner's repository has no violation of its rule."""
+"""The shared step for repository checks, which passes if the repository has no violation of a rule."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The types of the fixtures for restore drills."""
+"""Types of the fixtures for etcd and Vault restore tests."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The websites of a cluster as a visitor without a cookie finds them, each with where its login leads."""
+"""Visit the cluster's websites anonymously, and find out where each one's login leads."""
 
 from __future__ import annotations
 
@@ -25,12 +25,15 @@ from clusterspec.websites.entrances import addresses
 from clusterspec.websites.visitor import Visitor
 
 AT_ONCE = 8
-"""Websites that are asked at the same time; most of them lead to one provider."""
+"""The maximum number of websites requested concurrently. Most of them redirect to the same provider."""
 
 
 @dataclass(frozen=True, slots=True)
 class Website:
-    """An entrance, and who has found it. object: its route. promised: `sign_in.websites` has it."""
+    """A website's entry point, and the anonymous client that visited it.
+
+    `object` is the website's route, and `promised` tells whether `sign_in.websites` lists it.
+    """
 
     entrance: Entrance
     stranger: Stranger
@@ -39,13 +42,13 @@ class Website:
 
     @property
     def is_broken(self) -> bool:
-        """Whether a login that it promises or offers fails. Another feature judges any other page that does."""
+        """Whether a required or offered login fails. Another feature checks failures of other pages."""
         return self.entrance.outage is not None and (self.promised or self.entrance.dead_end is not None)
 
 
 @dataclass(frozen=True, slots=True)
 class Logins:
-    """All entrances, and what the inventory names. stranger: asks what belongs to no website."""
+    """All websites with their logins. `stranger` is the anonymous client for requests outside any website."""
 
     websites: Sequence[Website]
     stranger: Stranger
@@ -64,7 +67,7 @@ class Logins:
 
     @property
     def clients(self) -> list[Website]:
-        """One website for each client of a provider that may be asked, and for each portal."""
+        """One website for each OIDC client and each login portal of the providers that may be tested."""
         found: dict[tuple[str, ...], Website] = {}
         for website in self.websites:
             entrance, request = website.entrance, website.entrance.request
@@ -79,11 +82,11 @@ class Logins:
         return not all(isinstance(website.entrance.answer, NetworkFailure) for website in self.websites)
 
     def none(self, why: str) -> NoReturn:
-        """End a scenario that has nothing to judge: as unknown if a broken login may hide it, else as unsupported."""
+        """End a scenario that has no login to check: as unknown if a login is broken, otherwise as unsupported."""
         for website in self.websites:
             if website.is_broken:
                 raise CannotObserve("a login", website.stranger.vantage.name, str(website.entrance))
-        self.unsupported(why if self.is_reached else "no published host answers by HTTPS")
+        self.unsupported(why if self.is_reached else "no published host responds over HTTPS")
 
 
 FollowLogins = Callable[[], Logins]
@@ -93,7 +96,7 @@ FollowLogins = Callable[[], Logins]
 def follow_logins(
     inventory: Planned, api: Api, website_visitor: Visitor, record: Recorder, unsupported: SayUnsupported
 ) -> FollowLogins:
-    """``follow_logins()``: the logins of the published hosts, and of the addresses that the inventory names."""
+    """Return a function that follows the logins of all published hosts and of the URLs in the inventory."""
 
     def follow() -> Logins:
         written = as_written(inventory)
@@ -129,7 +132,7 @@ def follow_logins(
 
 
 def _strangers(visitor: Visitor, hosts: Iterable[str]) -> tuple[Stranger, Stranger]:
-    """Return the visitor on the internet, for which the workstation may stand in, and that at the workstation."""
+    """Return anonymous clients for the internet and the workstation. The first falls back to the workstation."""
     own = frozenset(filter(None, hosts))
     return (
         Stranger(visitor.internet or visitor.workstation, visitor.roots, own),

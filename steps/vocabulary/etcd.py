@@ -21,7 +21,7 @@ ETCD = Ref("etcd", "", "")
 States = dict[str, "Status | NetworkFailure"]
 """The status of each member, by the name of its control-plane node."""
 Access = Certificates | Path | None
-"""The client certificate; on Talos, which gives none away, talosctl's configuration (None: its default)."""
+"""etcd's client certificate, or on Talos, which exports none, the talosconfig path (None for the default)."""
 
 
 @pytest.fixture
@@ -32,7 +32,7 @@ def etcd_certificates(inventory: Planned, credential: CredentialFile, talosconfi
 
 
 def states(workstation: Vantage, inventory: Planned, access: Access) -> States:
-    """Ask all members at the same time."""
+    """Query the status of all etcd members concurrently."""
     address = {node.name: str(node.address) for node in inventory.controlplanes}
     return at_once(lambda name: _status(workstation, address[name], access), address)
 
@@ -44,7 +44,7 @@ def _status(workstation: Vantage, address: str, access: Access) -> Status | Netw
 
 
 def members(workstation: Vantage, inventory: Planned, access: Access) -> tuple[Member, ...] | NetworkFailure:
-    """Return the members that the one on the first control-plane node lists."""
+    """Return the member list as reported by etcd on the first control-plane node."""
     first = str(inventory.controlplanes[0].address)
     if isinstance(access, Certificates):
         return etcd.members(workstation, etcd.endpoint(first), access)

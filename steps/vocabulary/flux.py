@@ -1,4 +1,4 @@
-"""What Flux reconciles: the platform, and a scenario's own sources and Kustomizations in its namespace."""
+"""Read the platform's Flux objects, and create test sources and Kustomizations for a scenario."""
 
 from __future__ import annotations
 
@@ -34,9 +34,9 @@ KINDS: Mapping[str, Callable[[Api], tuple[Reconciled, ...]]] = {
     "HelmRelease": flux.helm_releases,
 }
 INTERVAL = timedelta(seconds=10)
-"""Of a scenario's own sources and Kustomizations."""
+"""The reconcile interval of a scenario's own sources and Kustomizations."""
 _WORK = timedelta(seconds=60)
-"""For the work of Flux itself, on a busy machine."""
+"""The time allowed for one reconciliation on a busy machine."""
 LOGIN, UNKNOWN_LOGIN = "login", "unknown-login"
 
 
@@ -51,15 +51,16 @@ def pod_manifest(name: str, image: str, probe: Mapping[str, object]) -> str:
 
 
 def within(interval: timedelta) -> Timeouts:
-    """Return the timeouts for what Flux does once in an interval."""
+    """Return timeouts that cover one reconcile interval and the reconciliation itself."""
     return Timeouts(within=(interval + _WORK).total_seconds(), every=0.5)
 
 
 @dataclass(frozen=True, slots=True)
 class Flux:
-    """Flux, as it applies the platform's repository. planned: the inventory's table [gitops].
+    """The Flux installation that applies the platform's repository.
 
-    ours: patterns of what the owner installs for this suite.
+    `planned` is the inventory's [gitops] table. `ours` holds patterns for the objects that the user installs for
+    clusterspec.
     """
 
     api: Api
@@ -102,7 +103,7 @@ class Flux:
         return found
 
     def beside_git(self) -> Holdings:
-        """Return what differs from Git, without what the inventory allows."""
+        """Return the differences between the cluster and Git, except those that the inventory allows."""
         return ownership.beside_git(self.api, self.kustomizations()).without(
             (*self.planned.unowned, *self.ours)
         )
@@ -110,10 +111,10 @@ class Flux:
 
 @dataclass(frozen=True, slots=True)
 class OwnFlux:
-    """Creates sources and Kustomizations.
+    """Creates a scenario's own sources and Kustomizations.
 
-    No login is copied, as it may be the owner's own key: a source that needs it is created beside the platform's, and
-    names the same Secret. beside: the names of these.
+    Git credentials are never copied, because they may be the user's own key. A source that needs them is created in
+    the namespace of the platform's source and refers to the same Secret. `beside` holds the names of such sources.
     """
 
     platform: Flux
@@ -203,14 +204,14 @@ def own_flux(flux: Flux, git_remote: Remote, scratch: Scratch) -> Iterator[OwnFl
     """Sources and Kustomizations of the scenario."""
     own = OwnFlux(flux, scratch, git_remote)
     yield own
-    # Its namespace takes a while to go, in which a source without its branch would raise the owner's Alerts.
+    # Deleting the namespace takes a while, and meanwhile a source without its branch would trigger the user's Alerts.
     for name in own.beside.values():
         with contextlib.suppress(CannotObserve, LookupError):
             scratch.delete("GitRepository", name)
 
 
 def called(found: Iterable[R], namespace: str, name: str) -> tuple[R, ...]:
-    """Return those with this name."""
+    """Return the Flux objects with this namespace and name."""
     return tuple(item for item in found if (item.namespace, item.name) == (namespace, name))
 
 

@@ -56,26 +56,26 @@ class Cache:
     roots: Path | None
 
     def images(self, upstream: str) -> frozenset[str] | NetworkFailure:
-        """Return the names of the images that it has from an upstream registry."""
+        """Return the names of the cached images of an upstream registry."""
         endpoints = [mirror.endpoints[0] for mirror in self.mirrors if mirror.registry == upstream]
         if not endpoints:
             raise CannotObserve("the cache", self.workstation.name, f"no node has a mirror for {upstream}")
         return registry.images(self.workstation, endpoints[0], self.roots)
 
     def ref(self, upstream: str) -> Ref:
-        """Return its host for an upstream registry."""
+        """Return a reference to the cache's host for an upstream registry."""
         own = (url for mirror in self.mirrors if mirror.registry == upstream for url in mirror.endpoints)
         return Ref("Host", "", host_of(next(own, "")) or upstream)
 
     def first_without(self, images: list[Image]) -> Image:
-        """Return the first image that it does not have. Raises CannotObserve if it has all, or does not answer."""
+        """Return the first uncached image. Raise CannotObserve if all are cached or the cache does not respond."""
         for image in images:
             found = self.images(image.registry)
             if isinstance(found, NetworkFailure):
                 raise CannotObserve("the cache", self.workstation.name, str(found))
             if image.name not in found:
                 return image
-        raise CannotObserve("a pull", self.workstation.name, "no image of [registry] unseen is left")
+        raise CannotObserve("a pull", self.workstation.name, "every image in registry.unseen has already been pulled")
 
 
 @pytest.fixture

@@ -1,4 +1,4 @@
-"""What the answers of an ingress controller mean."""
+"""Interpret an ingress controller's TLS handshakes and HTTP responses."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ REDIRECTS = {301, 302, 307, 308}
 
 
 def named(shown: Handshake | NetworkFailure, hosts: tuple[str, ...]) -> tuple[str, ...] | None:
-    """Return which hosts the certificate names; a refused handshake names none. None: nothing accepted it."""
+    """Return the hosts that a certificate covers: none for a rejected handshake, and None if connecting failed."""
     if isinstance(shown, Handshake):
         return tuple(host for host in hosts if shown.covers(host))
     return () if isinstance(shown, TlsFailed | Reset | Truncated) else None

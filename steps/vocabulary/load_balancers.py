@@ -37,12 +37,12 @@ AUTO_ASSIGNED, INGRESS = "the auto-assigned pool", "the ingress pool"
 PORT = 80
 """The port of these Services and of the echo pods', see `steps/manifests`."""
 CALLS = 8
-"""Calls for each pod of a Service: enough for each to answer, as Services choose at random. A wait repeats the rest."""
+"""Requests per pod of a Service. Services pick pods at random, so this usually reaches all; waits retry if not."""
 
 _POOL_DIFFERS = "Compare the pool's addresses with the inventory, and read the log of MetalLB's controller."
 _SECONDS = 3
 REPEATED = f"""for _ in $(seq "$2"); do timeout "${{limit:-{_SECONDS}}}" wget -qO- "$1" || exit; echo; done"""
-"""A program for pods, with a URL and a number of calls: it prints one answer a line, until a call fails."""
+"""A shell script that takes a URL and a count, and prints one response per line until a request fails."""
 _TERMINATED = 143
 """The exit code of a shell whose program was ended by `timeout`."""
 
@@ -60,7 +60,7 @@ class Balanced:
 
 
 def balanced(done: Completed) -> Balanced:
-    """Return the answers that `REPEATED` printed, one a line."""
+    """Parse the responses that the request loop script printed, one per line."""
     found = [greeting.parse(HTTPStatus.OK, line.encode()) for line in done.stdout.splitlines() if line]
     failures: list[NetworkFailure] = [answer for answer in found if isinstance(answer, NetworkFailure)]
     if done.returncode:
@@ -72,7 +72,7 @@ def balanced(done: Completed) -> Balanced:
 
 
 def call_from_pod(client: Vantage, host: str, count: int, pods: Mapping[str, Pod]) -> Balanced:
-    """Call a Service `count` times, until one call fails. pods: those that are to answer, by their nodes."""
+    """Call a Service `count` times, stopping at a failure. `pods` holds the expected backends by node."""
     found = _repeated(client, host, count)
     # If a filter drops a SYN, the next one may go to another pod: no call fails, and one pod never answers.
     for node, pod in pods.items():
@@ -95,8 +95,8 @@ class ServiceCalls:
     host: str
 
     def answers(self, count: int, pods: Mapping[str, Pod] | None = None) -> Mapping[str, Balanced]:
-        """Call it `count` times from each pod, until one call fails. pods: those that are to answer, by node."""
-        # In turn, the calls of busy nodes would use up the whole wait, and one late answer would be final.
+        """Call the host `count` times from each client, stopping at a failure. `pods` holds the backends by node."""
+        # Run concurrently: sequential calls from busy nodes would use up the timeout and leave no time to retry.
         return at_once(
             lambda node: call_from_pod(self.clients[node], self.host, count, pods or {}), self.clients
         )
@@ -220,9 +220,9 @@ class LoadBalancers:
 def announcer(
     api: Api, inventory: Planned, eventually: Wait, service: Service, other_than: Collection[Node] = ()
 ) -> Node:
-    """Wait until a node, other than these, announces a Service; return it.
+    """Wait until a node that is not in `other_than` announces a Service, and return that node.
 
-    Without a failure it waits too: MetalLB may name no node while another one takes over.
+    Waiting is needed even without a failure, because MetalLB may report no node during a handover.
     """
     wanted = {node.name: node for node in inventory.nodes if node not in other_than}
     with blaming(ADDRESS_NOT_ANNOUNCED, Ref("Service", service.namespace, service.name)):

@@ -1,4 +1,4 @@
-"""Which paths of a website are requested without a login, and which of the answers the plan forbids."""
+"""Choose which paths of a website to request anonymously, and find those that lack a required login."""
 
 from __future__ import annotations
 
@@ -37,14 +37,15 @@ def answers_of(visits: Visits) -> list[str]:
 
 
 def is_answer(found: Visit | NetworkFailure) -> bool:
-    """Return whether it is the answer of a website, and no error of a server."""
+    """Return whether a visit got a real response from the website, not a server or network error."""
     return isinstance(found, Visit) and (bool(found.asks or found.doubt) or found.served)
 
 
 def requested(host: str, planned: Paths, ingresses: Iterable[Ingress]) -> tuple[str, ...]:
-    """Return the planned paths, those of the host's Ingresses, and one that does not exist near each planned one.
+    """Return the paths to request: those in the inventory and the host's Ingresses, plus nonexistent ones.
 
-    Below a path that needs a login, and beside a public one: an exception that is too wide covers it.
+    A nonexistent path is added below each protected path and beside each public path, to detect an exception that is
+    too broad.
     """
     routed = {
         path.removeprefix(host)

@@ -1,4 +1,4 @@
-"""The servers for metrics, alerts, logs, traces and dashboards, and the wait until nothing is wrong with them."""
+"""Access to the servers for metrics, alerts, logs, traces and dashboards, and a wait for their checks."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ from clusterspec.steps.vocabulary.record import nothing_found
 from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
 
 SETTING = Timeouts(within=10.0, every=2.0)
-"""For what no later scrape changes: time for a reload."""
+"""Timeouts for configuration checks, which no later scrape can change: just enough time for a reload."""
 
 
 @dataclass(frozen=True, slots=True)
 class Monitoring:
-    """The Services of the inventory. One that it leaves out makes the scenario unsupported."""
+    """The monitoring Services in the inventory. Using one that is not listed makes the scenario unsupported."""
 
     api: Api
     inventory: Planned
@@ -90,13 +90,13 @@ def past(remembered: Callable[..., Any]) -> Past:
 
 @dataclass(frozen=True, slots=True)
 class Requires:
-    """For what the roadmap's platform has, and another need not have."""
+    """Checks a prerequisite that the reference platform has but other clusters may lack."""
 
     inventory: Planned
     unsupported: SayUnsupported
 
     def __call__(self, has: Callable[[], object], lack: str, *, promised: bool = False) -> None:
-        """Without it the scenario is unsupported, unless it is promised. A silent server is left to the step."""
+        """Mark the scenario unsupported if an optional prerequisite is missing. The step reports server failures."""
         with contextlib.suppress(Failed):
             if not (promised or self.inventory.conventions or has()):
                 self.unsupported(lack)
@@ -110,7 +110,7 @@ def requires(inventory: Planned, unsupported: SayUnsupported) -> Requires:
 
 @dataclass(frozen=True, slots=True)
 class Settles:
-    """Waits until a look finds nothing; what it still finds then are the causes of the failure."""
+    """Waits until a check returns no findings. Any that remain at the timeout are the causes of the failure."""
 
     eventually: Wait
     unaccepted: Callable[[Iterable[Finding]], list[Finding]] = list
@@ -118,7 +118,7 @@ class Settles:
     def __call__(
         self, look: Callable[[], Iterable[Finding]], expected: str, *, timeouts: str | Timeouts = "scraped"
     ) -> None:
-        """A server that does not answer is a finding too."""
+        """Poll the check until it passes. An unresponsive server counts as a finding."""
         self.eventually(
             lambda: self.unaccepted(servers.findings(look)),
             nothing_found,
@@ -129,5 +129,5 @@ class Settles:
 
 @pytest.fixture
 def settles(eventually: Wait, unaccepted: Unaccepted) -> Settles:
-    """``settles(look, expected)``: wait until nothing is wrong but what the inventory accepts."""
+    """Return a function that waits until a check has no findings except accepted ones."""
     return Settles(eventually, unaccepted)

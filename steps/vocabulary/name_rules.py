@@ -1,4 +1,4 @@
-"""The ways in which a name or its certificate fails, for the steps about DNS, networking and certificates."""
+"""Rules about DNS records and certificates, shared by the DNS, networking and certificate steps."""
 
 from clusterspec.findings.rule import Rule
 
@@ -22,11 +22,11 @@ OTHER_RECORD_CHANGED = Rule(
 CLUSTER_DNS_FAILS = Rule(
     "ClusterDnsFails",
     summary="The cluster's DNS does not give a pod or a node the right answer for a name.",
-    remediation="Read the log of CoreDNS and its Corefile, and query the servers to which that forwards the name.",
+    remediation="Read the log of CoreDNS and its Corefile, and query the servers to which CoreDNS forwards the name.",
 )
 CERTIFICATE_NOT_ISSUED = Rule(
     "CertificateNotIssued",
     summary="cert-manager does not issue or renew a Certificate in time, or not for the requested names.",
-    remediation="Check that its issuer exists and is Ready, and read the events of its CertificateRequest, Order "
+    remediation="Check that the Certificate's issuer exists and is Ready, and read the events of its CertificateRequest, Order "
     "and Challenge, and the log of cert-manager.",
 )

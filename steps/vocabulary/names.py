@@ -64,7 +64,7 @@ class Names:
         return dns.query(self.internet, self.vps, name, rdtype, recurse=False, **how)
 
     def soa(self, query: Callable[[str, str], Answer | NetworkFailure]) -> Soa:
-        """Return the domain's SOA at one of them."""
+        """Return the domain's SOA, using `at_primary` or `at_vps` as the query function."""
         answer = query(self.domain, "SOA")
         found = serials.soa(answer)
         with blaming(UNEXPECTED_DNS_ANSWER, self.zone):
@@ -87,7 +87,7 @@ def no_wildcard(workstation: Vantage, inventory: Planned, unsupported: SayUnsupp
 
 
 def _wildcard(client: Vantage, server: str, domain: str) -> tuple[Finding, ...]:
-    """A server that does not answer is left to the next step, which says so."""
+    """Return a finding if the zone has a wildcard record. The next step reports an unresponsive server."""
     ask = partial(dns.query, client, server, search_list.made_up(domain), recurse=False)
     first = ask("A")
     exists = isinstance(first, Answer) and not is_nxdomain(first)
@@ -98,7 +98,7 @@ def _wildcard(client: Vantage, server: str, domain: str) -> tuple[Finding, ...]:
 def vantage_of(
     workstation: Vantage, vps: Vantage, internet: Vantage, inventory: Planned, pod_on: At
 ) -> VantageOf:
-    """``vantage_of("a pod on the first worker")``: the vantage point of a client that a sentence names."""
+    """``vantage_of("a pod on the first worker")``: the vantage point of a client that a step names."""
     known = {"the operator's workstation": workstation, "the VPS": vps, "the public internet": internet}
 
     def vantage(client: str) -> Vantage:
@@ -144,13 +144,13 @@ def zone_records(in_powerdns: Callable[[], Vantage], inventory: Planned) -> Zone
 
 @pytest.fixture
 def within_refresh(inventory: Planned, timeouts: Table) -> Timeouts:
-    """The bound for a change to reach the VPS: the SOA's refresh interval and the time of a transfer."""
+    """The timeout for a change to reach the VPS: the SOA's refresh interval and the time of a transfer."""
     return Timeouts(within=inventory.dns.refresh + timeouts["zone_transfer"].within, every=0.5)
 
 
 @pytest.fixture
 def within_issuance(within_refresh: Timeouts, timeouts: Table) -> Timeouts:
-    """The bound for the certificate of a new name: the VPS answers its DNS-01 challenge after a refresh."""
+    """The timeout for the certificate of a new name: the VPS answers its DNS-01 challenge after a refresh."""
     issued = timeouts["certificate_issued"]
     return replace(issued, within=max(issued.within, within_refresh.within))
 
@@ -178,7 +178,7 @@ class PublishIngress:
         self._scratch, self._inventory = scratch, inventory
 
     def __call__(self, name: str, count: int = 1, *, beside: tuple[str, ...] = ()) -> PublishedIngress:
-        """Create one with the hosts in `beside`, and then `count` unique ones."""
+        """Create an Ingress with the hosts in `beside`, followed by `count` unique hosts."""
         suffix = f"{self._scratch.host_label}.{self._inventory.cluster.domain}"
         hosts = (*beside, *(f"{name}-{number}-{suffix}" for number in range(count)))
         self._scratch.apply(
@@ -205,7 +205,7 @@ def new_ingress_at_primary(
 def await_at_primary(
     eventually: Wait, names: Names, hosts: Collection[str], timeouts: str | Timeouts = "record_written"
 ) -> Mapping[str, str]:
-    """Wait until the primary has exactly the VPS' address for each host; return the hosts without it: none."""
+    """Wait until the primary resolves every host to the VPS only. Return the (empty) last set of failures."""
     with blaming(RECORD_NOT_WRITTEN, names.zone):
         return eventually(
             lambda: lacking(names.workstation, names.primary, hosts, names.vps),
@@ -219,11 +219,11 @@ def await_at_primary(
 def await_at_vps(
     eventually: Wait, names: Names, hosts: Collection[str], timeouts: Timeouts
 ) -> Mapping[str, str]:
-    """Wait until the VPS serves exactly its own address for each host; return the hosts without it: none."""
+    """Wait until the VPS resolves every host to itself only. Return the (empty) last set of failures."""
     ask = partial(lacking, names.internet, names.vps, address=names.vps)
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         return eventually(
-            # A transfer brings all names at once, so one of them is asked for until then.
+            # A zone transfer delivers all records at once, so poll a single host until it arrives.
             lambda: ask([*hosts][-1:]) or ask(hosts),
             lambda found: not found,
             expected=f"the VPS serves its own address for {_some(hosts)}",
@@ -253,7 +253,7 @@ def is_nxdomain(answer: Answer | NetworkFailure) -> bool:
 
 
 def await_in_step(eventually: Wait, names: Names, inventory: Planned, timeouts: Timeouts) -> object:
-    """Wait until the VPS has the primary's serial of now, or a later one; return its standing."""
+    """Wait until the VPS has at least the primary's current serial, and return its replication state."""
     wanted, first_seen = names.soa(names.at_primary).serial, SYSTEM.now()
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         return eventually(

@@ -1,4 +1,4 @@
-"""The nodes that a scenario about every node judges."""
+"""Select the nodes that scenarios about every node check."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Test pods as clients of what lies outside the cluster."""
+"""Use test pods as clients of servers outside the cluster."""
 
 from __future__ import annotations
 
@@ -21,18 +21,18 @@ from clusterspec.steps.wiring import At, InPod
 
 @dataclass(frozen=True, slots=True)
 class Clients:
-    """pods: the vantage point in the test pod of each node."""
+    """Test pods that connect to external hosts. `pods` maps each node to the vantage point in its pod."""
 
     pods: Mapping[str, Vantage]
     at_node: At
 
     def resolving(self, host: str) -> tuple[Finding, ...]:
-        """Return why pods do not get the address of a host."""
+        """Return findings for the pods that cannot resolve a host correctly."""
         lookups = self._lookups(host)
         return self._misled(host, lookups) or tuple(traffic.unresolved(lookups, host))
 
     def connecting(self, host: str, port: int) -> tuple[Finding, ...]:
-        """Return why pods do not reach a server. The name comes first: a wrong address may accept connections too."""
+        """Return findings for pods that cannot reach a server. DNS comes first: a wrong address may also accept."""
         lookups = self._lookups(host)
         return self._misled(host, lookups) or tuple(traffic.shut_in(self.pods, host, port, lookups))
 

@@ -1,4 +1,4 @@
-"""Users that a scenario creates, and their browser windows, as steps use them."""
+"""Types of the fixtures for test users and their browser windows."""
 
 from __future__ import annotations
 
@@ -39,5 +39,5 @@ class Windows(Protocol):
         ...
 
     def learn(self) -> None:
-        """Register the cookies and tokens of all windows as secrets, which no record shows."""
+        """Register the cookies and tokens of all windows as secrets, so that reports redact them."""
         ...

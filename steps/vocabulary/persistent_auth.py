@@ -23,7 +23,7 @@ _NAME_IT = "Name the credentials sealing_certificate and sealing_key in the inve
 
 
 def has_layer_00(inventory: Planned) -> bool:
-    """Whether it must have one, and SealedSecrets. A cluster that two commands rebuild may have neither."""
+    """Return whether the cluster must have a layer 00 and SealedSecrets. A two-command rebuild may have neither."""
     rebuild = as_written(inventory).rebuild
     return inventory.conventions or rebuild is None or not rebuild.destroy
 
@@ -41,14 +41,18 @@ def sealing_pair_before(credential: CredentialFile) -> Pair:
 
 @dataclass(frozen=True, slots=True)
 class Layer00:
-    """pair: None if the inventory does not name it. states: of an owner's persistent layers, by their names."""
+    """The data that survives a rebuild.
+
+    `pair` is the sealing key pair, or None if the inventory has none. `states` holds the fingerprint of each
+    persistent layer's state, by layer name.
+    """
 
     pair: Pair | None
     states: Mapping[str, str]
 
     def __str__(self) -> str:
         states = (f"the state of {name}: {found}" for name, found in self.states.items())
-        return "; ".join([*([str(self.pair)] if self.pair else []), *states]) or "nothing of it is known"
+        return "; ".join([*([str(self.pair)] if self.pair else []), *states]) or "no sealing key pair and no persistent state"
 
 
 def _layer_00(inventory: Planned, credential: CredentialFile, provider: Provider) -> Layer00:
@@ -71,6 +75,7 @@ def layer_00_is_unchanged(
     record: Recorder,
 ) -> None:
     with blaming(NONE_EXISTS, LAYER_00, _NAME_IT):
-        assert layer_00_before.pair or layer_00_before.states or not has_layer_00(inventory), layer_00_before
+        assert (layer_00_before.pair or layer_00_before.states or not has_layer_00(inventory)), (f"layer 00 has {layer_00_before}")
     with blaming(PERSISTENT_LAYER_CHANGED, LAYER_00):
-        assert record("layer 00", _layer_00(inventory, credential, provider)) == layer_00_before
+        current = (record("layer 00", _layer_00(inventory, credential, provider)))
+        assert (current == layer_00_before), (f"layer 00 changed; it now has {current}; before, it had {layer_00_before}")

@@ -40,6 +40,6 @@ def node(inventory: Planned, words: str) -> Node:
 
 
 def pod_node(inventory: Planned, words: str) -> Node:
-    """As `node`, for a place to start a pod: a control plane that runs the applications stands in for the workers."""
+    """Like `node`, but for starting a pod: control-plane nodes that run applications count as workers."""
     nth, role = words.removeprefix("the ").split(" ", 1)
     return inventory.pod_nodes.called(nth) if role == "worker" else node(inventory, words)

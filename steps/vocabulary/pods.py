@@ -49,7 +49,7 @@ class StartGreeters:
         self._scratch, self._api, self._image, self._eventually = scratch, api, image, eventually
 
     def __call__(self, nodes: Collection[str], name: str = "greeter") -> Greeters:
-        """Start one on each of these nodes, and a Service of the same name in front of them."""
+        """Start a test pod on each of these nodes, and a Service of the same name in front of them."""
         self._scratch.apply("greeters.yaml", name=name, nodes=sorted(nodes), image=self._image, sysctls={})
         with blaming(TEST_POD_NOT_READY, Ref("Namespace", "", self._scratch.namespace)):
             found = self._eventually(

@@ -9,6 +9,7 @@ from pytest_bdd import parsers, when
 from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Node, Planned
 from clusterspec.steps.vocabulary import places
+from clusterspec.steps.vocabulary.messages import describe_mismatch
 from clusterspec.steps.vocabulary.rules import POWER_NOT_SWITCHED
 from clusterspec.steps.vocabulary.subjects import first_differing
 from clusterspec.steps.wiring import Power
@@ -44,5 +45,5 @@ def switch(power: Power, nodes: tuple[Node, ...], way: str) -> tuple[Node, ...]:
     is_on = {node.name: power.is_on(node.name) for node in nodes}
     expected = dict.fromkeys(is_on, way == "on")
     with blaming(POWER_NOT_SWITCHED, first_differing("Node", is_on, expected)):
-        assert is_on == expected
+        assert (is_on == expected), (describe_mismatch("whether each machine is powered on", is_on, expected))
     return nodes

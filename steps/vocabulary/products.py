@@ -23,7 +23,7 @@ _PRODUCT = rf"(?P<product>{'|'.join(products.IMAGES)})"
 def ready_pods(api: Api, record: Recorder, product: str) -> tuple[Running, ...]:
     found = record(f"the ready pods of {product}", products.ready_pods(api, product))
     with blaming(
-        NONE_EXISTS, Ref("Application", "", product), "Install it, or find out why its pods are not ready."
+        NONE_EXISTS, Ref("Application", "", product), "Install the application, or find out why its pods are not ready."
     ):
         assert found, f"there is no ready pod of {product}"
     return found

@@ -101,16 +101,16 @@ class GetClient:
         record: Recorder,
     ) -> None:
         self._inventory, self._internet, self._roots = inventory, internet, acme.chosen.roots
-        self._credential, self._unsupported, self._seen = credential, unsupported, record
+        self._credential, self._unsupported, self._record = credential, unsupported, record
 
     def __call__(self, name: str) -> AsClient:
-        """Return it for this party, "Gitea"; without its secret in the inventory the scenario is unsupported."""
+        """Return the client for a relying party such as "Gitea". Without its secret, the scenario is unsupported."""
         if why := lacking(name, self._inventory, client=True):
             self._unsupported(why)
         return self._as(name.lower(), Kept(self._credential(f"{name.lower()}-client")))
 
     def with_wrong_secret(self, name: str) -> AsClient:
-        """Return it for a client with the ID of this party and a wrong secret."""
+        """Return a client with this relying party's ID and a wrong secret."""
         return self._as(name.lower(), Wrong())
 
     def _as(self, slug: str, secret: Revealed) -> AsClient:
@@ -122,13 +122,13 @@ class GetClient:
         ):
             assert isinstance(described, Discovery), f"there is no discovery document: {described}"
         kind = self._inventory.identity.kind
-        return AsClient(kind, planned, client, described, self._internet, self._roots, self._seen)
+        return AsClient(kind, planned, client, described, self._internet, self._roots, self._record)
 
     def describe(self, planned: RelyingParty) -> Discovery | Response | NetworkFailure:
         """Request the discovery document of a relying party's issuer."""
         issuer = self._inventory.identity.issuer_of(planned.client_id)
         found = discovery.discover(self._internet, issuer, self._roots)
-        return self._seen(f"the discovery document for {planned.client_id}", found, self._internet)
+        return self._record(f"the discovery document for {planned.client_id}", found, self._internet)
 
 
 @pytest.fixture

@@ -1,4 +1,4 @@
-"""Logins that an application's rate limit refuses: no failure of the platform, and no answer to the scenario."""
+"""Retry rate-limited logins. A rate limit is not a platform failure, and says nothing about the login."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from clusterspec.steps.wiring import Wait
 
 T = TypeVar("T")
 _WAITS, _LONGEST = 5, 900.0
-"""How often a limit is waited out, since other scenarios sign in too, and for how many seconds each at most."""
+"""The maximum number of retries (other scenarios sign in too), and the longest wait for each, in seconds."""
 _SPARE = 10.0
-"""Seconds for a login that is quicker than the one before."""
+"""A margin, in seconds, in case a login is faster than the previous one."""
 
 
 def admitted(
@@ -23,12 +23,13 @@ def admitted(
     answer: Callable[[T], object] = lambda found: found,
     logins: int = 1,
 ) -> T:
-    """Return `found`; while a rate limit refuses its answer, wait as long as that asks, and sign in again.
+    """Return the first login attempt that is not rate-limited, waiting as long as the server requests.
 
-    again: a whole new login, since codes and login tokens expire meanwhile. logins: how many the limit counts for it.
+    `again` must perform a complete new login, because codes and login tokens expire during the wait. `logins` is the
+    number of logins that the rate limit counts for one attempt.
 
     Raises:
-        CannotObserve: the limit stays.
+        CannotObserve: the login is still rate-limited after all retries.
 
     """
     asked = 0.0
@@ -38,8 +39,8 @@ def admitted(
             return found
         if seconds > _LONGEST or waits == _WAITS:
             break
-        # A limit tells only the time until the next login. Each further one takes a whole interval, of which that time
-        # is what was left; the times of two refusals in a row add up to one.
+        # The server reports only the time until the next login, which is the remainder of one interval. Each further
+        # login needs a full interval, and the delays of two consecutive rejections add up to one.
         asked = min(asked + seconds + _SPARE, _LONGEST)
         eventually(
             lambda: "a rate limit",

@@ -1,4 +1,4 @@
-"""Observations are recorded in the step that makes them."""
+"""Helpers with which steps record observations and fail on findings."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ from clusterspec.steps.wiring import Observed, SayUnsupported
 T = TypeVar("T")
 WORKSTATION = "the operator's workstation"
 COUNTING = ContextVar[Callable[[Iterable[Finding]], Iterable[Finding]]]("counting", default=iter)
-"""While a scenario runs: returns those of its findings that count, and keeps the others in its record."""
+"""The running scenario's filter. It returns the findings that fail the scenario, and records the others."""
 
 
 def existing(kind: str, found: T, missing: Ref | None = None) -> T:
-    """Return the objects of a kind; fail if there are none, of which any condition would be true.
+    """Return the objects, and fail if there are none, because any condition would then hold trivially.
 
-    missing: the object to blame, if a certain one is meant.
+    `missing` is the object to report, if a specific one is expected.
     """
     with blaming(NONE_EXISTS, missing or Ref(kind, "", "")):
         assert found, f"there is no {kind}"
@@ -39,7 +39,7 @@ def no_findings(findings: Iterable[Finding]) -> None:
 
 
 def nothing_found(findings: Collection[Finding]) -> bool:
-    """The condition of a wait that fails by its findings, and so needs no `blaming`."""
+    """Return whether there are no findings. A wait with this condition reports them, so needs no `blaming`."""
     return not findings
 
 
@@ -53,7 +53,7 @@ class Some(Protocol):
 
 @pytest.fixture
 def some(inventory: Planned, unsupported: SayUnsupported) -> Some:
-    """``some("PodDisruptionBudget", found)``: the positive witness of a scenario that holds on any cluster."""
+    """Return the positive control for scenarios that run on any cluster: ``some("Ingress", ingresses)``."""
 
     def witness(kind: str, found: T) -> T:
         if not found and not inventory.conventions:

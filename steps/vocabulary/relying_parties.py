@@ -23,6 +23,7 @@ from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM, Timeouts
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.people import People, Person
 from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder
@@ -49,7 +50,7 @@ class Wrong:
 
 @dataclass(frozen=True, slots=True)
 class Party:
-    """A relying party, reached from the public internet. access: of the administrator that reads accounts."""
+    """A relying party, reached from the public internet. `access` returns the admin credentials for its API."""
 
     planned: RelyingParty
     application: Application
@@ -65,7 +66,7 @@ class Party:
 
     @property
     def host(self) -> str:
-        """Its public host name."""
+        """The application's public hostname."""
         return host_of(self.planned.redirect_uri)
 
     @property
@@ -75,7 +76,7 @@ class Party:
 
     @property
     def client_ref(self) -> Ref:
-        """Its client at the identity provider."""
+        """The application's OIDC client at the identity provider."""
         return Ref("Client", "", self.planned.client_id)
 
     def name_of(self, person: Person) -> str:
@@ -116,9 +117,10 @@ class Party:
 
 @dataclass(frozen=True, slots=True)
 class Attempt:
-    """A login. ended: its result at the identity provider; at: when that was, by `SYSTEM`.
+    """A login attempt.
 
-    outcome: the relying party's answer to the callback; None before the user returns. again: the same login anew.
+    `ended` is the result at the identity provider, and `at` is its time on the `SYSTEM` clock. `outcome` is the
+    relying party's response to the callback, or None until then. `again` repeats the login.
     """
 
     party: Party
@@ -137,7 +139,7 @@ class Attempt:
         return self.ended
 
     def returns(self) -> SignedIn | Refusal | NetworkFailure:
-        """Follow the redirect to the relying party; behind a rate limit, that of a later login."""
+        """Follow the redirect back to the relying party, and sign in again if that is rate-limited."""
 
         def finish(attempt: Attempt) -> SignedIn | Refusal | NetworkFailure:
             return attempt.party.finish(attempt.visitor, attempt.callback.url)
@@ -167,7 +169,7 @@ class GetParty:
         self._credential, self._unsupported, self._eventually = credential, unsupported, eventually
 
     def __call__(self, name: str) -> Party:
-        """Return it; without it in the inventory the scenario is unsupported."""
+        """Return a relying party. If the inventory does not list it, the scenario is unsupported."""
         if why := lacking(name, self._inventory):
             self._unsupported(why)
         planned, application = self._inventory.relying_parties[name.lower()], APPLICATIONS[name.lower()]
@@ -176,7 +178,7 @@ class GetParty:
         return Party(planned, application, self._internet, roots, access, eventually)
 
     def another(self, name: str) -> Party:
-        """Return another relying party than this."""
+        """Return any relying party other than this one."""
         others = [slug for slug in self._inventory.relying_parties if slug != name.lower()]
         return self(others[0]) if others else self._unsupported("the inventory has only one relying party")
 
@@ -204,12 +206,12 @@ class SignIn:
     """Signs users in at the identity provider, from a relying party; the callback is not followed."""
 
     def __init__(self, identity: Identity, record: Recorder) -> None:
-        self._identity, self._seen = identity, record
+        self._identity, self._record = identity, record
 
     def __call__(self, party: Party, person: Person, *, wrongly: bool = False, besides: str = "") -> Attempt:
-        """wrongly: with a wrong password. besides: a scope that the browser adds to the request."""
+        """Sign a user in. `wrongly` uses a wrong password, and `besides` adds a scope to the request."""
         visitor = party.visitor()
-        start = self._seen(f"the start of a login to {party.name}", party.begin(visitor), party.internet)
+        start = self._record(f"the start of a login to {party.name}", party.begin(visitor), party.internet)
         with blaming(LOGIN_NOT_STARTED, party.ref):
             assert isinstance(start, Start), (
                 f"a login to {party.name} does not redirect to the provider: {start}"
@@ -218,7 +220,7 @@ class SignIn:
         scopes = " ".join((*start.scopes, besides))
         url = codes.altered(start.location, scope=scopes) if besides else start.location
         ended = codes.sign_in(visitor, self._identity.kind, url, person.username, password)
-        self._seen("the provider's answer", ended, party.internet)
+        self._record("the provider's answer", ended, party.internet)
         again = partial(self, party, person, wrongly=wrongly, besides=besides)
         return Attempt(party, visitor, ended, SYSTEM.now(), again=again)
 
@@ -242,7 +244,7 @@ def expire(inventory: Planned, eventually: Wait) -> Expire:
             lambda: round(SYSTEM.now() - since, 1),
             lambda _age: True,
             expected=f"the code is older than {lifetime:g} s",
-            # A hold and not a deadline, which the proof shortens.
+            # Use a hold, because fault-injection tests shorten deadlines.
             timeouts=Timeouts(within=1.0, every=1.0, hold=max(0.0, since + lifetime + 1 - SYSTEM.now())),
         )
 
@@ -268,4 +270,7 @@ def disabled_user(people: People) -> Person:
 def no_session_and_no_account(attempt: Attempt, person: Person) -> None:
     session = attempt.party.application.api.session(attempt.visitor, attempt.party.host)
     with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.ref):
-        assert (session, attempt.party.account(person)) == ("", None)
+        account = attempt.party.account(person)
+        assert (session, account) == ("", None), (
+            f"after a rejected login, {attempt.party.name} has the session {format_value(session)} and the account {format_value(account)}; expected neither"
+        )

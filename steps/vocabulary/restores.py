@@ -1,4 +1,4 @@
-"""Sentences that restore a backup and ask its copy. The docstring of a step has examples, which `explain` prints."""
+"""Steps that restore a backup and check the data. Their docstrings are the examples that `explain` prints."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from clusterspec.steps.vocabulary.sentences import Sentence, quoted
 RESTORED = (
     rf"the newest backup of {quoted('data')}(?: by {quoted('plan')})? is restored(?: from {quoted('path')})?"
 )
-"""How the sentence begins that makes a scenario a drill."""
+"""The start of the step that makes a scenario a restore test."""
 _RESTORED = parsers.re(RESTORED)
 _BY_COMMAND = parsers.re(
     rf"{RESTORED}(?: in the image {quoted('image')}(?: with the Secrets? {quoted('secrets')})?)? by this command:?"
@@ -156,7 +156,10 @@ def _authorization(
     secret: str | None,
     user: str | None,
 ) -> dict[str, str]:
-    """secret: its name among the inventory's credentials. The user of "APPLICATION-admin" is its administrator."""
+    """Build the Authorization header from the inventory credential named `secret`.
+
+    For a credential named "APPLICATION-admin", the user defaults to that application's administrator.
+    """
     if not secret:
         return {}
     value = credential(secret).read_text(encoding="utf-8").strip()

@@ -1,4 +1,4 @@
-"""What the steps of the chapter Risks share."""
+"""Types of the fixtures shared by the steps in the Risks category."""
 
 from __future__ import annotations
 

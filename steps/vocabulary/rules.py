@@ -1,4 +1,4 @@
-"""The ways in which shared steps fail, and those that several chapters have in common."""
+"""Rules reported by shared steps, or by the steps of several categories."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from clusterspec.findings.rule import Rule
 
 NONE_EXISTS = Rule(
     "NoneExists",
-    summary="Something that a scenario is about does not exist.",
-    remediation="Install it, or correct its name in the inventory or the scenario.",
+    summary="An object that a scenario requires does not exist.",
+    remediation="Create the object, or correct its name in the inventory or the scenario.",
 )
 WORKLOAD_INCOMPLETE = Rule(
     "WorkloadIncomplete",
@@ -18,18 +18,18 @@ WORKLOAD_INCOMPLETE = Rule(
 CONDITION_NOT_MET = Rule(
     "ConditionNotMet",
     summary="An object does not exist, or does not report a condition as True in time.",
-    remediation="See whether it exists, and read its status and Events: `kubectl describe`",
+    remediation="Check that the object exists, and read its status and Events: `kubectl describe`",
 )
 NODE_STATE_DIFFERS = Rule(
     "NodeStateDiffers",
-    summary="The nodes are not those of the inventory, or one of them is not in the expected state in time.",
+    summary="The cluster's nodes differ from the inventory, or a node does not reach the expected state in time.",
     remediation="Compare `kubectl get nodes` with the inventory. Read the conditions of the node that differs, and "
     "the log of its kubelet.",
 )
 POWER_NOT_SWITCHED = Rule(
     "PowerNotSwitched",
     summary="A machine is still on after it was switched off, or the reverse.",
-    remediation="Look at the machine's power state, and try by hand what switches it.",
+    remediation="Check the machine's power state, and run its power command manually.",
 )
 TEST_POD_NOT_READY = Rule(
     "TestPodNotReady",
@@ -39,27 +39,26 @@ TEST_POD_NOT_READY = Rule(
 )
 TEST_OBJECTS_REMAIN = Rule(
     "TestObjectsRemain",
-    summary="What an earlier scenario has created is still being deleted.",
+    summary="Objects created by an earlier scenario are still being deleted.",
     remediation="Look for namespaces, Services and volumes that are Terminating, and for the controller of their "
     "finalizers.",
 )
 UNEXPECTED_ANSWER = Rule(
     "UnexpectedAnswer",
     summary="A host does not answer a request, or not as the scenario expects.",
-    remediation="Repeat the request with `curl -v` from the same place, and read the log of what answers: the proxy"
-    " or the application.",
+    remediation="Repeat the request with `curl -v` from the same machine, and read the log of the proxy or application that responds.",
 )
 UNEXPECTED_CERTIFICATE = Rule(
     "UnexpectedCertificate",
-    summary="A host presents no certificate, or one that is not trusted, ends too soon, or is not the expected "
+    summary="A host presents no certificate, or one that is not trusted, expires too soon, or is not the expected "
     "one.",
-    remediation="Look at the chain with `openssl s_client` from the same place, and compare it with the Secret that"
+    remediation="Look at the chain with `openssl s_client` from the same machine, and compare it with the Secret that"
     " its route names.",
 )
 UNEXPECTED_DNS_ANSWER = Rule(
     "UnexpectedDnsAnswer",
     summary="A name server or resolver does not answer a query, or not as the scenario expects.",
-    remediation="Repeat the query with `dig` from the same place, and compare the answer with that of the zone's "
+    remediation="Repeat the query with `dig` from the same machine, and compare the answer with that of the zone's "
     "primary name server.",
 )
 RECORD_NOT_WRITTEN = Rule(
@@ -69,7 +68,7 @@ RECORD_NOT_WRITTEN = Rule(
 )
 ZONE_NOT_TRANSFERRED = Rule(
     "ZoneNotTransferred",
-    summary="The name server on the VPS does not get the present zone of the primary in time.",
+    summary="The name server on the VPS does not get the primary's current zone in time.",
     remediation="Compare the SOA serials of both name servers, and read what their logs say about zone transfers.",
 )
 ADDRESS_NOT_ANNOUNCED = Rule(
@@ -92,18 +91,18 @@ IMAGE_NOT_PULLED = Rule(
 )
 VAULT_SERVERS_DIFFER = Rule(
     "VaultServersDiffer",
-    summary="Vault has another number of servers than the inventory says.",
+    summary="The number of Vault servers differs from the inventory.",
     remediation="Compare the pods of Vault with vault.servers in the inventory, and correct the one that is wrong.",
 )
 VAULT_NOT_UNSEALED = Rule(
     "VaultNotUnsealed",
     summary="A Vault server does not report in time that it is unsealed.",
-    remediation="Run `vault status` in its pod. Read its log, and that of what unseals it.",
+    remediation="Run `vault status` in the pod. Read the logs of the server and of the component that unseals it.",
 )
 PERSISTENT_LAYER_CHANGED = Rule(
     "PersistentLayerChanged",
     summary="The sealing key pair, or a Terraform state that is to survive a rebuild, has changed.",
-    remediation="Restore it from a backup, and find out which step of the bootstrap or the destroy has written it.",
+    remediation="Restore the key pair or state from a backup, and find the bootstrap or destroy step that overwrote it.",
 )
 LOGIN_NOT_STARTED = Rule(
     "LoginNotStarted",
@@ -124,11 +123,10 @@ INVALID_LOGIN_NOT_REJECTED = Rule(
     "InvalidLoginNotRejected",
     summary="A login or a token request that must fail succeeds, or fails for another reason than the scenario "
     "expects.",
-    remediation="Read the answer in the report. If it was accepted, check the access rules and the OpenID Connect "
-    "settings of what gave it; if not, read its log.",
+    remediation="If the request was accepted, check the access rules and OIDC settings of the application or provider that accepted it. Otherwise read that server's log.",
 )
 PROVIDER_ENDPOINT_FAILS = Rule(
     "ProviderEndpointFails",
     summary="An endpoint of the identity provider does not answer, or not with what OpenID Connect requires.",
-    remediation="Request it with `curl -v` from the same place, and read the logs of the provider and of its proxy.",
+    remediation="Request the endpoint with `curl -v` from the same machine, and read the logs of the provider and its proxy.",
 )

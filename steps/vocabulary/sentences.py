@@ -1,4 +1,4 @@
-"""The parts that the sentences for any application share: texts, vantage points, time limits, trusted roots."""
+"""Argument parsing for the generic steps: texts, vantage points, time limits and trusted CAs."""
 
 from __future__ import annotations
 
@@ -26,10 +26,10 @@ PLACES = {
     "the public internet": "internet",
     "the VPS": "vps",
 }
-"""The names of vantage points in the inventory, by their words."""
+"""Maps the wording in a step to the name of a vantage point in the inventory."""
 WITHIN = r"(?: within (?P<within>\d+ (?:second|minute)s?))?"
 FROM = rf"(?: from (?P<place>{'|'.join(PLACES)}))?{WITHIN}"
-"""The optional ends of sentences."""
+"""Patterns for the optional "from …" and "within …" suffixes of a step."""
 _KEY = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
 _MINUTE = 60
 
@@ -41,7 +41,7 @@ def quoted(name: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Sentence:
-    """Gives the words of a sentence their meaning on this cluster."""
+    """Resolves a step's arguments against this cluster's inventory."""
 
     inventory: Planned
     target: Target
@@ -78,10 +78,10 @@ class Sentence:
         raise LookupError(f"the inventory has no key {key}{f'; did you mean {near[0]}?' if near else ''}")
 
     def url(self, written: str) -> str:
-        """Return a URL, as `text`. Raises ValueError if it is none."""
+        """Expand a URL like `text`. Raise ValueError if it is not an HTTP or HTTPS URL."""
         url = self.text(written)
         if urlsplit(url).scheme not in {"http", "https"} or not urlsplit(url).hostname:
-            raise ValueError(f"{url} is no URL: it must begin with http:// or https:// and a host")
+            raise ValueError(f"{url} is not a URL: it must begin with http:// or https:// and a host")
         return url.replace(urlsplit(url).netloc, _in_lower_case(urlsplit(url).netloc), 1)
 
     def address(self, written: str, port: int) -> tuple[str, int]:
@@ -103,7 +103,7 @@ class Sentence:
         return self.target.vantages[name]
 
     def timeouts(self, within: str | None, usual: str) -> Timeouts | str:
-        """Return the time limit that a sentence states, or else the name of one in the inventory."""
+        """Return the time limit that a step states, or else the name of one in the inventory."""
         if within is None:
             return usual
         number, unit = within.split()
@@ -111,14 +111,14 @@ class Sentence:
 
 
 def _in_lower_case(authority: str) -> str:
-    """Return "USER@HOST:PORT" with the host as the DNS and the objects have it."""
+    """Lowercase the host in "USER@HOST:PORT", to match DNS and Kubernetes objects."""
     user, at, host = authority.rpartition("@")
     return f"{user}{at}{host.lower()}"
 
 
 @pytest.fixture
 def sentence(inventory: Planned, target: Target) -> Sentence:
-    """Gives the words of a sentence their meaning on this cluster."""
+    """Return the resolver for step arguments."""
     return Sentence(inventory, target)
 
 

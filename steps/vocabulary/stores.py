@@ -41,7 +41,7 @@ def vault_store(api: Api, scratch_kv: ScratchKv) -> Store:
     found = [
         store for store in external_secrets.stores(api) if (store.kind, store.provider, store.mount) == wanted
     ]
-    advice = "Create one for this engine, or correct the engine's name in the inventory."
+    advice = "Create a ClusterSecretStore for this engine, or correct the engine's name in the inventory."
     with blaming(NONE_EXISTS, Ref("ClusterSecretStore", "", ""), advice):
         assert found, f"no ClusterSecretStore reads Vault's engine {scratch_kv.mount}/"
     return found[0]

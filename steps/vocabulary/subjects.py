@@ -1,4 +1,4 @@
-"""The object that a step blames when it asks about many: the first that is wrong. The failure's text has them all."""
+"""Choose the object of a finding when a step checks many: the first that failed. The message lists all."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from clusterspec.findings.rule import Rule
 from clusterspec.probes.waiting import NeverHappened
 
 CLUSTER = Ref("KubernetesCluster", "", "")
-"""For what is wrong with no single object of it."""
+"""The object of a finding that concerns the cluster as a whole."""
 
 
 class Namespaced(Protocol):
-    """What a probe has read of an object."""
+    """A probe result that identifies a namespaced object."""
 
     @property
     def namespace(self) -> str: ...
@@ -30,7 +30,7 @@ def host(name: object) -> Ref:
 
 
 def first(kind: str, wrong: Iterable[Namespaced]) -> Ref:
-    """Return the first of these objects; one that has a kind of its own keeps it. Without any, only the kind."""
+    """Return a reference to the first object, or a nameless one if there is none. `kind` is the default kind."""
     objects = (Ref(getattr(item, "kind", kind), item.namespace, item.name) for item in wrong)
     return next(objects, Ref(kind, "", ""))
 
@@ -42,14 +42,14 @@ def first_named(kind: str, wrong: Iterable[str]) -> Ref:
 
 
 def first_differing(kind: str, found: Mapping[str, object], expected: Mapping[str, object]) -> Ref:
-    """Like `first_named`, of the keys that only one of them has, or that have different values."""
+    """Return a reference to the first key that is missing from one mapping or has different values."""
     equal = {key for key in found.keys() & expected.keys() if found[key] == expected[key]}
     return first_named(kind, (key for key in (*found, *expected) if key not in equal))
 
 
 @contextmanager
 def blaming_last(rule: Rule, subject_of: Callable[[Any], Ref]) -> Generator[None]:
-    """`blaming` for a wait of which only the last observation tells the object; `subject_of` takes that."""
+    """Like `blaming`, but `subject_of` derives the object from the last observation of a failed wait."""
     try:
         yield
     except NeverHappened as failure:

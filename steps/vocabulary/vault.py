@@ -16,6 +16,7 @@ from clusterspec.probes.outcomes import NetworkFailure, TimedOut
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import Member, Peer, State, VaultClient
 from clusterspec.probes.together import at_once
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.rules import VAULT_NOT_UNSEALED, VAULT_SERVERS_DIFFER
 from clusterspec.steps.vocabulary.subjects import blaming_last
 from clusterspec.steps.wiring import Wait
@@ -27,7 +28,7 @@ Members = Mapping[str, "Member | NetworkFailure"]
 
 
 class VaultServers(Protocol):
-    """The servers of Vault. names: of their pods and Services."""
+    """Vault's servers. `names` holds the names of their pods and Services."""
 
     namespace: str
     names: tuple[str, ...]
@@ -117,9 +118,9 @@ class Cluster:
 
 
 def again_if_late(ask: Callable[[], T]) -> T:
-    """Return the answer to a reading outside a wait; one that times out is repeated once.
+    """Send a request outside a wait, and retry it once if it times out.
 
-    Its time includes the start of the program that leads to the node, which a busy workstation delays.
+    The timeout includes starting the program that connects to the node, which is slow on a busy workstation.
     """
     answer = ask()
     return ask() if isinstance(answer, TimedOut) else answer
@@ -167,7 +168,7 @@ def not_unsealed(found: Members) -> dict[str, str]:
 @then("all Vault servers are running and unsealed")
 def all_are_unsealed(vault_servers: VaultServers, inventory: Planned, eventually: Wait) -> None:
     with blaming(VAULT_SERVERS_DIFFER, VAULT):
-        assert len(vault_servers.names) == inventory.vault.servers, vault_servers.names
+        assert (len(vault_servers.names) == inventory.vault.servers), (f"Vault has {len(vault_servers.names)} servers ({format_value(vault_servers.names)}); the inventory expects {inventory.vault.servers}")
     with blaming_last(
         VAULT_NOT_UNSEALED,
         lambda found: Ref("Pod", vault_servers.namespace, next(iter(not_unsealed(found)), "")),

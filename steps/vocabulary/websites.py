@@ -35,11 +35,11 @@ from clusterspec.websites import routes
 CLIENT_ERRORS, UNAUTHORIZED, SERVER_ERRORS = 400, 401, 500
 UP = "up"
 _WITHOUT_PAGES = frozenset({"matrix"})
-"""Relying parties that are only an API. The others are broken for a person without "/"."""
+"""Relying parties that are only an API. All others must serve a page at "/"."""
 
 
 class AskHosts(Protocol):
-    """Asks the published hosts for one of `websites.asking.PROMISES`. may_write: it may send an upload."""
+    """Checks one of `websites.asking.PROMISES` on the published hosts. `may_write` allows it to send an upload."""
 
     def __call__(self, promise: str, *, may_write: bool = False) -> Sequence[Finding]: ...
 
@@ -51,10 +51,10 @@ def askable(name: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Websites:
-    """The websites that the inventory plans, and those of its Ingresses and routes, without those of scenarios.
+    """The websites in the inventory and in the cluster's Ingresses and routes, excluding test websites.
 
-    planned: the hosts in the inventory. texts: what the answers of some of them must contain, by host.
-    pages: where some of them must answer, by host.
+    `planned` holds the hosts in the inventory. By host, `texts` holds the text that the response must contain, and
+    `pages` the path to request.
     """
 
     ingresses: tuple[Ingress, ...]
@@ -64,7 +64,7 @@ class Websites:
 
     @classmethod
     def of(cls, ingresses: tuple[Ingress, ...], inventory: Planned) -> Websites:
-        """Return those of an inventory and of these Ingresses."""
+        """Collect the websites of an inventory and of these Ingresses."""
         services = [service for service in inventory.services.values() if service.host]
         texts = {str(service.host): service.answer for service in services if service.answer}
         browsed = {"test-app", "identity", *inventory.relying_parties} - _WITHOUT_PAGES
@@ -79,13 +79,13 @@ class Websites:
         return cls(ingresses, frozenset(str(service.host) for service in services), texts, pages)
 
     def path(self, host: str) -> str:
-        """Return where a host is requested: at "/", unless it need not have that, and no Ingress has."""
+        """Return the path to request for a host: its configured page, "/" if that is routed, or a routed prefix."""
         own = self._ingresses_of(host)
         rules = {host, f"*.{host.partition('.')[2]}"}
         if host in self.pages or any(rules.isdisjoint(ingress.rootless) for ingress in own):
             return self.pages.get(host, "/")
         paths = [path.partition("/") for ingress in own for path in ingress.paths]
-        # Of a regular expression, the text before it.
+        # If the path is a regular expression, use its literal prefix.
         return next((f"/{re.split(r'[(*?+$^|[]', rest)[0]}" for name, _, rest in paths if name in rules), "/")
 
     @property
@@ -114,9 +114,10 @@ class Websites:
 
 @dataclass(frozen=True, slots=True)
 class OwnAnswers:
-    """Tells the answer of a website from that of a proxy. unknown: the ingress VIP's answer for an unknown host.
+    """Distinguishes a website's own response from a proxy's default response.
 
-    prefixes: the hosts that are requested at a prefix of their Ingress, at which a website need not have a page.
+    `unknown` is the ingress VIP's response for an unknown host. `prefixes` holds the hosts that are requested at an
+    Ingress path prefix, where the website need not have a page.
     """
 
     texts: Mapping[str, str]
@@ -126,7 +127,7 @@ class OwnAnswers:
 
     @classmethod
     def of(cls, websites: Websites, unknown: Response | NetworkFailure) -> OwnAnswers:
-        """Return those of these websites."""
+        """Build the classifier for these websites."""
         paths = {host: websites.path(host) for host in websites.hosts}
         prefixes = frozenset(
             host for host, path in paths.items() if path != "/" and host not in websites.pages
@@ -140,7 +141,7 @@ class OwnAnswers:
         if host in self.texts:
             return self.texts[host] in f"{answer.headers.get('location', '')}\n{answer.text}"
         served = answer.status < CLIENT_ERRORS or answer.status == UNAUTHORIZED
-        # Without the controller's own answer, a 404 may be that one.
+        # A 404 can be attributed to the website only if the controller's default response is known.
         routed = host in self.prefixes and isinstance(self.unknown, Response)
         return (served or routed) and not alike(answer, self.unknown)
 
@@ -181,7 +182,7 @@ class MakeWebsites:
         return f"{label}-{self._scratch.host_label}.{self._inventory.cluster.domain}"
 
     def __call__(self, label: str, *, host: str = "", secret: str = "", asks: bool = False) -> Website:
-        """Create one. secret: of its certificate; asks: whether cert-manager issues the certificate."""
+        """Create a website. `secret` names its TLS Secret, and `asks` requests the certificate from cert-manager."""
         if not self._greeters:
             self._greeters.append(self._start([self._inventory.workers[0].name]))
         site = Website(label, self._scratch.namespace, host or self.name(label), secret, self._greeters[0])
@@ -266,14 +267,14 @@ def unknown_host(inventory: Planned) -> str:
 def own_answers(
     workstation: Vantage, inventory: Planned, websites: Websites, unknown_host: str, record: Recorder
 ) -> OwnAnswers:
-    """Tells the answers of the scenario's `websites` from that of the ingress controller."""
+    """Return a classifier that separates the websites' responses from the ingress controller's default."""
     vip = Pinned(workstation, str(inventory.vips.ingress))
     unknown = http.get(vip, f"https://{unknown_host}/", verify=False)
     return OwnAnswers.of(websites, record("the answer for an unknown host", unknown, workstation))
 
 
 def greeted(answer: Response | NetworkFailure) -> Greeting | NetworkFailure:
-    """Return which echo pod answered; a failure as it is."""
+    """Return which echo pod responded, or the network failure unchanged."""
     return parse_greeting(answer.status, answer.body) if isinstance(answer, Response) else answer
 
 
