@@ -17,12 +17,14 @@ BOOTSTRAP = Ref("Bootstrap", "", "")
 @given("the platform was bootstrapped from scratch", target_fixture="bootstrap")
 def bootstrapped_from_scratch(target: Target, bootstrap_runs: Sequence[Bootstrap]) -> Bootstrap:
     """Return the latest bootstrap from scratch of this run."""
-    found = [run for run in bootstrap_runs if run.from_nothing]
-    if not found:
+    fresh_runs = [run for run in bootstrap_runs if run.from_nothing]
+    if not fresh_runs:
         raise CannotObserve(
-            "a bootstrap from scratch", "this run", f"{target.name} already existed before this run; destroy it first"
+            "a bootstrap from scratch",
+            "this run",
+            f"{target.name} already existed before this run; destroy it first",
         )
-    return found[-1]
+    return fresh_runs[-1]
 
 
 def troubled_unit(bootstrap: Bootstrap) -> Ref:
@@ -33,15 +35,15 @@ def troubled_unit(bootstrap: Bootstrap) -> Ref:
 
 def troubles(bootstrap: Bootstrap) -> list[str]:
     """Return the units that failed, ran twice, never ran or were not planned. Two layers may have units of one name."""
-    ran = Counter((phase.layer, phase.unit) for phase in bootstrap.phases)
-    names, planned = {unit for _, unit in ran}, set(bootstrap.planned)
+    run_counts = Counter((phase.layer, phase.unit) for phase in bootstrap.phases)
+    names, planned = {unit for _, unit in run_counts}, set(bootstrap.planned)
     return [
         *(
             f"{phase.unit} {phase.outcome}: {phase.detail}"
             for phase in bootstrap.phases
             if str(phase.outcome) != "ready"
         ),
-        *(f"{unit} ran {times} times" for (_, unit), times in ran.items() if times > 1),
+        *(f"{unit} ran {times} times" for (_, unit), times in run_counts.items() if times > 1),
         *(f"{unit} never ran" for unit in sorted(planned - names)),
         *(f"{unit} was not planned" for unit in sorted(names - planned)),
     ]

@@ -40,6 +40,6 @@ def shown_at(vantage: Vantage, address: str, hosts: Iterable[str], roots: Path |
     return {host: tls.handshake(vantage, address, PORT, host, roots) for host in hosts}
 
 
-def verified(shown: Handshake | NetworkFailure) -> bool:
+def verified(handshake: Handshake | NetworkFailure) -> bool:
     """Tell whether the server presented a chain that verifies and names the host."""
-    return isinstance(shown, Handshake) and shown.verified
+    return isinstance(handshake, Handshake) and handshake.verified

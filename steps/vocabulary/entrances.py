@@ -68,25 +68,25 @@ class Logins:
     @property
     def clients(self) -> list[Website]:
         """One website for each OIDC client and each login portal of the providers that may be tested."""
-        found: dict[tuple[str, ...], Website] = {}
+        by_client: dict[tuple[str, ...], Website] = {}
         for website in self.websites:
             entrance, request = website.entrance, website.entrance.request
             if entrance.login and website.stranger.may_ask(entrance.provider):
                 client = (request.client_id, request.redirect_uri) if request else ()
-                found.setdefault((entrance.provider, *client), website)
-        return list(found.values())
+                by_client.setdefault((entrance.provider, *client), website)
+        return list(by_client.values())
 
     @property
     def is_reached(self) -> bool:
         """Whether any website answers. If none does, the visitor may be in another network, or they have no TLS."""
         return not all(isinstance(website.entrance.answer, NetworkFailure) for website in self.websites)
 
-    def none(self, why: str) -> NoReturn:
+    def none(self, reason: str) -> NoReturn:
         """End a scenario that has no login to check: as unknown if a login is broken, otherwise as unsupported."""
         for website in self.websites:
             if website.is_broken:
                 raise CannotObserve("a login", website.stranger.vantage.name, str(website.entrance))
-        self.unsupported(why if self.is_reached else "no published host responds over HTTPS")
+        self.unsupported(reason if self.is_reached else "no published host responds over HTTPS")
 
 
 FollowLogins = Callable[[], Logins]
@@ -99,42 +99,45 @@ def follow_logins(
     """Return a function that follows the logins of all published hosts and of the URLs in the inventory."""
 
     def follow() -> Logins:
-        written = as_written(inventory)
+        declared = as_written(inventory)
         hosts = published.of_objects(routes.listed(api))
-        promised = written.sign_in.websites if written.sign_in else ()
-        starts = [party.login_start for party in written.relying_parties.values()]
-        urls = list(dict.fromkeys((*promised, *addresses(hosts), *starts)))
-        named = (signin.provider_of(written.sign_in, written.identity), *map(host_of, urls))
-        outside, inside = _strangers(website_visitor, (*hosts, *named))
+        required_urls = declared.sign_in.websites if declared.sign_in else ()
+        starts = [party.login_start for party in declared.relying_parties.values()]
+        urls = list(dict.fromkeys((*required_urls, *addresses(hosts), *starts)))
+        inventory_hosts = (signin.provider_of(declared.sign_in, declared.identity), *map(host_of, urls))
+        outside, inside = _create_anonymous_clients(website_visitor, (*hosts, *inventory_hosts))
 
         def visit(url: str) -> Website:
             host = published.host_named(hosts, host_of(url))
             path = host.path_for(urlsplit(url).path or "/") if host else None
-            stranger = inside if host and host.internal else outside
-            entrance = stranger.entrance(url)
+            client = inside if host and host.internal else outside
+            entrance = client.entrance(url)
             # A website need not be public.
-            if isinstance(entrance.answer, NetworkFailure) and not entrance.login and stranger != inside:
-                stranger, entrance = inside, inside.entrance(url)
+            if isinstance(entrance.answer, NetworkFailure) and not entrance.login and client != inside:
+                client, entrance = inside, inside.entrance(url)
             return Website(
-                entrance, stranger, path.route if path else Ref("Website", "", host_of(url)), url in promised
+                entrance,
+                client,
+                path.route if path else Ref("Website", "", host_of(url)),
+                url in required_urls,
             )
 
         websites = list(at_once(visit, urls, most=AT_ONCE).values())
-        for stranger in dict.fromkeys(website.stranger.vantage.name for website in websites):
-            found = [
-                str(website.entrance) for website in websites if website.stranger.vantage.name == stranger
+        for vantage_name in dict.fromkeys(website.stranger.vantage.name for website in websites):
+            descriptions = [
+                str(website.entrance) for website in websites if website.stranger.vantage.name == vantage_name
             ]
-            stands_in = " instead of the public internet" if website_visitor.internet is None else ""
-            record("where each login leads", found, f"{stranger}{stands_in}")
-        return Logins(websites, outside, written, unsupported)
+            substitute_note = " instead of the public internet" if website_visitor.internet is None else ""
+            record("where each login leads", descriptions, f"{vantage_name}{substitute_note}")
+        return Logins(websites, outside, declared, unsupported)
 
     return follow
 
 
-def _strangers(visitor: Visitor, hosts: Iterable[str]) -> tuple[Stranger, Stranger]:
+def _create_anonymous_clients(visitor: Visitor, hosts: Iterable[str]) -> tuple[Stranger, Stranger]:
     """Return anonymous clients for the internet and the workstation. The first falls back to the workstation."""
-    own = frozenset(filter(None, hosts))
+    allowed_hosts = frozenset(filter(None, hosts))
     return (
-        Stranger(visitor.internet or visitor.workstation, visitor.roots, own),
-        Stranger(visitor.workstation, visitor.roots, own),
+        Stranger(visitor.internet or visitor.workstation, visitor.roots, allowed_hosts),
+        Stranger(visitor.workstation, visitor.roots, allowed_hosts),
     )

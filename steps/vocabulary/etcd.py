@@ -34,10 +34,10 @@ def etcd_certificates(inventory: Planned, credential: CredentialFile, talosconfi
 def states(workstation: Vantage, inventory: Planned, access: Access) -> States:
     """Query the status of all etcd members concurrently."""
     address = {node.name: str(node.address) for node in inventory.controlplanes}
-    return at_once(lambda name: _status(workstation, address[name], access), address)
+    return at_once(lambda name: _read_status(workstation, address[name], access), address)
 
 
-def _status(workstation: Vantage, address: str, access: Access) -> Status | NetworkFailure:
+def _read_status(workstation: Vantage, address: str, access: Access) -> Status | NetworkFailure:
     if isinstance(access, Certificates):
         return etcd.status(workstation, etcd.endpoint(address), access)
     return talos.etcd_status(workstation, address, access)
@@ -56,14 +56,16 @@ def address(member: Member) -> str:
     return next((urlsplit(url).hostname or "" for url in member.peer_urls), "")
 
 
-def healthy(found: States) -> bool:
+def healthy(statuses: States) -> bool:
     """Tell whether all are voting members without errors, and name one of them as the leader."""
     members = [
         status
-        for status in found.values()
+        for status in statuses.values()
         if isinstance(status, Status) and not status.learner and not status.errors
     ]
     leaders = {member.leader for member in members}
     return (
-        len(members) == len(found) and len(leaders) == 1 and leaders <= {member.member for member in members}
+        len(members) == len(statuses)
+        and len(leaders) == 1
+        and leaders <= {member.member for member in members}
     )

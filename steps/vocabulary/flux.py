@@ -35,7 +35,7 @@ KINDS: Mapping[str, Callable[[Api], tuple[Reconciled, ...]]] = {
 }
 INTERVAL = timedelta(seconds=10)
 """The reconcile interval of a scenario's own sources and Kustomizations."""
-_WORK = timedelta(seconds=60)
+_RECONCILE_TIME = timedelta(seconds=60)
 """The time allowed for one reconciliation on a busy machine."""
 LOGIN, UNKNOWN_LOGIN = "login", "unknown-login"
 
@@ -52,7 +52,7 @@ def pod_manifest(name: str, image: str, probe: Mapping[str, object]) -> str:
 
 def within(interval: timedelta) -> Timeouts:
     """Return timeouts that cover one reconcile interval and the reconciliation itself."""
-    return Timeouts(within=(interval + _WORK).total_seconds(), every=0.5)
+    return Timeouts(within=(interval + _RECONCILE_TIME).total_seconds(), every=0.5)
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,10 +80,10 @@ class Flux:
 
     def source(self) -> Source:
         """Return the GitRepository with the platform's manifests."""
-        space, name = self.planned.namespace, self.planned.source
-        found = [source for source in flux.sources(self.api) if source.kind == "GitRepository"]
-        source = Ref("GitRepository", space, name)
-        return existing(str(source), called(found, space, name), source)[0]
+        namespace, name = self.planned.namespace, self.planned.source
+        repositories = [source for source in flux.sources(self.api) if source.kind == "GitRepository"]
+        source = Ref("GitRepository", namespace, name)
+        return existing(str(source), called(repositories, namespace, name), source)[0]
 
     def kustomizations(self) -> tuple[Kustomization, ...]:
         """Return all Kustomizations."""
@@ -91,16 +91,19 @@ class Flux:
 
     def downloads(self, sources: Iterable[Source]) -> list[Download]:
         """Download each artifact; where only Flux can reach them, return its own downloads."""
-        found: list[Download] = []
+        downloads: list[Download] = []
         for source in sources:
-            found.append(flux.download(self.api, source))
-            if found[-1].blocked:
+            downloads.append(flux.download(self.api, source))
+            if downloads[-1].blocked:
                 releases = flux.helm_releases(self.api) if self.planned.helm else ()
                 return [
-                    Download(f"{item.kind} {item.key}", item.said if item.trouble == NO_ARTIFACT else "")
-                    for item in (*self.kustomizations(), *releases)
+                    Download(
+                        f"{resource.kind} {resource.key}",
+                        resource.said if resource.trouble == NO_ARTIFACT else "",
+                    )
+                    for resource in (*self.kustomizations(), *releases)
                 ]
-        return found
+        return downloads
 
     def beside_git(self) -> Holdings:
         """Return the differences between the cluster and Git, except those that the inventory allows."""
@@ -124,24 +127,28 @@ class OwnFlux:
 
     def source(self, name: str, branch: str = "", url: str = "", login: str = LOGIN) -> None:
         """Create a GitRepository, by default of the platform's branch. One with another url has no login."""
-        planned, known = self.platform.planned, self.platform.source()
-        about = {
-            "url": url or known.url,
+        planned, platform_source = self.platform.planned, self.platform.source()
+        template_values = {
+            "url": url or platform_source.url,
             "branch": branch or self.platform.branch,
-            "interval": _written(INTERVAL),
+            "interval": _format_duration(INTERVAL),
         }
         if url:
-            self.scratch.apply("flux_source.yaml", name=name, **about)
+            self.scratch.apply("flux_source.yaml", name=name, **template_values)
         elif login != LOGIN:
-            self.scratch.apply("flux_login.yaml", name=login, data=self._unknown_login(known))
-            self.scratch.apply("flux_source.yaml", name=name, login=login, **about)
+            self.scratch.apply("flux_login.yaml", name=login, data=self._unknown_login(platform_source))
+            self.scratch.apply("flux_source.yaml", name=name, login=login, **template_values)
         elif flux_settings.isolates_namespaces(self.platform.api, planned.namespace):
             raise LeftOut("Flux that lets a Kustomization use the source of another namespace")
         else:
             self.beside[name] = f"{self.scratch.namespace}-{name}"
-            access = flux_settings.access(self.platform.api, known)
+            access = flux_settings.access(self.platform.api, platform_source)
             self.scratch.apply_in(
-                planned.namespace, "flux_source.yaml", name=self.beside[name], access=access, **about
+                planned.namespace,
+                "flux_source.yaml",
+                name=self.beside[name],
+                access=access,
+                **template_values,
             )
 
     def kustomization(
@@ -150,17 +157,29 @@ class OwnFlux:
         source: str,
         path: str = "./",
         needs: str = "",
-        timeout: timedelta = _WORK,
+        timeout: timedelta = _RECONCILE_TIME,
         retry: timedelta = INTERVAL,
         *,
         domain: str = "",
     ) -> None:
         """Create a Kustomization. retry: the pause after a failure. domain: the value of `${domain}`."""
-        space, source = self.place(source)
-        about = {"name": name, "source": source, "source_namespace": space, "path": path, "needs": needs}
-        about["domain"] = domain
-        lasts = {"interval": _written(INTERVAL), "timeout": _written(timeout), "retry": _written(retry)}
-        self.scratch.apply("flux_kustomization.yaml", namespace=self.scratch.namespace, **about, **lasts)
+        namespace, source = self.place(source)
+        template_values = {
+            "name": name,
+            "source": source,
+            "source_namespace": namespace,
+            "path": path,
+            "needs": needs,
+        }
+        template_values["domain"] = domain
+        durations = {
+            "interval": _format_duration(INTERVAL),
+            "timeout": _format_duration(timeout),
+            "retry": _format_duration(retry),
+        }
+        self.scratch.apply(
+            "flux_kustomization.yaml", namespace=self.scratch.namespace, **template_values, **durations
+        )
 
     def place(self, source: str) -> tuple[str, str]:
         """Return the namespace and the name of one of its sources."""
@@ -175,10 +194,10 @@ class OwnFlux:
     def troubles(self, kind: str, name: str) -> tuple[str, ...]:
         """Return why the scenario's object is not Ready (`probes.gitops.flux_troubles`); nothing while it is."""
         if kind == "Kustomization":
-            found = called(flux.kustomizations(self.platform.api, OURS), self.scratch.namespace, name)
+            resources = called(flux.kustomizations(self.platform.api, OURS), self.scratch.namespace, name)
         else:
-            found = called(flux.sources(self.platform.api, OURS), *self.place(name))
-        return tuple(item.trouble for item in found if not item.ready)
+            resources = called(flux.sources(self.platform.api, OURS), *self.place(name))
+        return tuple(resource.trouble for resource in resources if not resource.ready)
 
     def _unknown_login(self, source: Source) -> Mapping[str, str]:
         if source.url.startswith("http"):
@@ -202,18 +221,20 @@ def _flux(api: Api, inventory: Planned) -> Flux:
 @pytest.fixture
 def own_flux(flux: Flux, git_remote: Remote, scratch: Scratch) -> Iterator[OwnFlux]:
     """Sources and Kustomizations of the scenario."""
-    own = OwnFlux(flux, scratch, git_remote)
-    yield own
+    scenario_flux = OwnFlux(flux, scratch, git_remote)
+    yield scenario_flux
     # Deleting the namespace takes a while, and meanwhile a source without its branch would trigger the user's Alerts.
-    for name in own.beside.values():
+    for name in scenario_flux.beside.values():
         with contextlib.suppress(CannotObserve, LookupError):
             scratch.delete("GitRepository", name)
 
 
-def called(found: Iterable[R], namespace: str, name: str) -> tuple[R, ...]:
+def called(resources: Iterable[R], namespace: str, name: str) -> tuple[R, ...]:
     """Return the Flux objects with this namespace and name."""
-    return tuple(item for item in found if (item.namespace, item.name) == (namespace, name))
+    return tuple(
+        resource for resource in resources if (resource.namespace, resource.name) == (namespace, name)
+    )
 
 
-def _written(interval: timedelta) -> str:
+def _format_duration(interval: timedelta) -> str:
     return f"{interval.total_seconds():.0f}s"

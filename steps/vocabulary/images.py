@@ -64,25 +64,29 @@ class Cache:
 
     def ref(self, upstream: str) -> Ref:
         """Return a reference to the cache's host for an upstream registry."""
-        own = (url for mirror in self.mirrors if mirror.registry == upstream for url in mirror.endpoints)
-        return Ref("Host", "", host_of(next(own, "")) or upstream)
+        endpoints = (
+            url for mirror in self.mirrors if mirror.registry == upstream for url in mirror.endpoints
+        )
+        return Ref("Host", "", host_of(next(endpoints, "")) or upstream)
 
     def first_without(self, images: list[Image]) -> Image:
         """Return the first uncached image. Raise CannotObserve if all are cached or the cache does not respond."""
         for image in images:
-            found = self.images(image.registry)
-            if isinstance(found, NetworkFailure):
-                raise CannotObserve("the cache", self.workstation.name, str(found))
-            if image.name not in found:
+            cached = self.images(image.registry)
+            if isinstance(cached, NetworkFailure):
+                raise CannotObserve("the cache", self.workstation.name, str(cached))
+            if image.name not in cached:
                 return image
-        raise CannotObserve("a pull", self.workstation.name, "every image in registry.unseen has already been pulled")
+        raise CannotObserve(
+            "a pull", self.workstation.name, "every image in registry.unseen has already been pulled"
+        )
 
 
 @pytest.fixture
 def cache(workstation: Vantage, inventory: Planned, at_node: At, acme: Acme) -> Cache:
     """The registry cache that the first worker is configured with."""
-    found = mirrors.mirrors(at_node(inventory.workers[0].name))
-    return Cache(workstation, found, acme.chosen.roots)
+    node_mirrors = mirrors.mirrors(at_node(inventory.workers[0].name))
+    return Cache(workstation, node_mirrors, acme.chosen.roots)
 
 
 @given("an image that neither the cache nor a node has", target_fixture="image")
@@ -113,20 +117,20 @@ def image_is_pulled(eventually: Wait, api: Api, scratch: Scratch, image: Image) 
             lambda pods: any(pod.ready for pod in pods),
             expected=f"a pod runs {image}",
             timeouts="image_pulled",
-            abort_if=_invalid,
+            abort_if=_find_invalid_image,
         )
         # The kubelet may send the event after the pod is ready.
         eventually(
-            lambda: _pulls(kubernetes.events(api, scratch.namespace)),
+            lambda: _list_pull_messages(kubernetes.events(api, scratch.namespace)),
             lambda messages: any(ALREADY_PRESENT not in message for message in messages),
             expected=f"an event of the kubelet that it has pulled {image}",
             timeouts="service_answers",
         )
 
 
-def _invalid(pods: tuple[Pod, ...]) -> str | None:
+def _find_invalid_image(pods: tuple[Pod, ...]) -> str | None:
     return next((str(pod) for pod in pods if "InvalidImageName" in pod.reason), None)
 
 
-def _pulls(events: tuple[Event, ...]) -> tuple[str, ...]:
+def _list_pull_messages(events: tuple[Event, ...]) -> tuple[str, ...]:
     return tuple(event.message for event in events if event.reason == PULLED)

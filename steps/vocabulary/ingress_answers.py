@@ -11,11 +11,11 @@ from clusterspec.probes.web.http import Response
 REDIRECTS = {301, 302, 307, 308}
 
 
-def named(shown: Handshake | NetworkFailure, hosts: tuple[str, ...]) -> tuple[str, ...] | None:
+def named(handshake: Handshake | NetworkFailure, hosts: tuple[str, ...]) -> tuple[str, ...] | None:
     """Return the hosts that a certificate covers: none for a rejected handshake, and None if connecting failed."""
-    if isinstance(shown, Handshake):
-        return tuple(host for host in hosts if shown.covers(host))
-    return () if isinstance(shown, TlsFailed | Reset | Truncated) else None
+    if isinstance(handshake, Handshake):
+        return tuple(host for host in hosts if handshake.covers(host))
+    return () if isinstance(handshake, TlsFailed | Reset | Truncated) else None
 
 
 def redirected(host: str, answer: Response | NetworkFailure) -> bool:

@@ -59,29 +59,29 @@ class Balanced:
         return f"{answered} answered" + (f"; then: {self.failure}" if self.failure else "")
 
 
-def balanced(done: Completed) -> Balanced:
+def balanced(process: Completed) -> Balanced:
     """Parse the responses that the request loop script printed, one per line."""
-    found = [greeting.parse(HTTPStatus.OK, line.encode()) for line in done.stdout.splitlines() if line]
-    failures: list[NetworkFailure] = [answer for answer in found if isinstance(answer, NetworkFailure)]
-    if done.returncode:
-        late = done.returncode == _TERMINATED
-        failures.append(TimedOut(_SECONDS) if late else Unreachable(done.stderr.strip()))
+    responses = [greeting.parse(HTTPStatus.OK, line.encode()) for line in process.stdout.splitlines() if line]
+    failures: list[NetworkFailure] = [answer for answer in responses if isinstance(answer, NetworkFailure)]
+    if process.returncode:
+        timed_out = process.returncode == _TERMINATED
+        failures.append(TimedOut(_SECONDS) if timed_out else Unreachable(process.stderr.strip()))
     return Balanced(
-        frozenset(answer for answer in found if isinstance(answer, Greeting)), next(iter(failures), None)
+        frozenset(answer for answer in responses if isinstance(answer, Greeting)), next(iter(failures), None)
     )
 
 
 def call_from_pod(client: Vantage, host: str, count: int, pods: Mapping[str, Pod]) -> Balanced:
     """Call a Service `count` times, stopping at a failure. `pods` holds the expected backends by node."""
-    found = _repeated(client, host, count)
+    outcome = _call_repeatedly(client, host, count)
     # If a filter drops a SYN, the next one may go to another pod: no call fails, and one pod never answers.
     for node, pod in pods.items():
-        if found.failure is None and Greeting(pod.namespace, pod.name, node) not in found.pods:
-            found = Balanced(found.pods, _repeated(client, f"{pod.ip}:{greeting.PORT}", 1).failure)
-    return found
+        if outcome.failure is None and Greeting(pod.namespace, pod.name, node) not in outcome.pods:
+            outcome = Balanced(outcome.pods, _call_repeatedly(client, f"{pod.ip}:{greeting.PORT}", 1).failure)
+    return outcome
 
 
-def _repeated(client: Vantage, address: str, count: int) -> Balanced:
+def _call_repeatedly(client: Vantage, address: str, count: int) -> Balanced:
     seconds = round(deadlines.scale_timeout(_SECONDS))
     program = ["sh", "-c", f"limit={seconds}; {REPEATED}", "calls", f"http://{address}/", str(count)]
     return balanced(client.run(program, timeout=60.0))
@@ -124,19 +124,19 @@ class LoadBalancers:
 
     def create(self, name: str, *, pods: str, pool: str | None = None) -> None:
         """Create a Service for the pods with the label `pods`, which requests a pool or none."""
-        requested = self._planned(pool).name if pool else None
+        requested = self._get_pool(pool).name if pool else None
         self.scratch.apply("load_balancer.yaml", name=name, pods=pods, pool=requested)
 
     def address(self, name: str) -> str:
         """Wait until a Service has exactly one address, and return it."""
         with blaming(NO_ADDRESS, Ref("Service", self.scratch.namespace, name)):
-            found = self.eventually(
+            assigned = self.eventually(
                 lambda: self.addresses(name),
                 lambda addresses: len(addresses) == 1,
                 expected=f"the Service {name} has one address",
                 timeouts="address_assigned",
             )
-        return found[0]
+        return assigned[0]
 
     def addresses(self, name: str) -> tuple[str, ...]:
         """Return the present addresses of a Service."""
@@ -159,7 +159,7 @@ class LoadBalancers:
         with blaming(SERVICE_NOT_ANSWERING, Ref("Host", "", address)):
             return self.eventually(
                 lambda: call(vantage, address, greeters),
-                lambda found: found == Balanced(greeters.greetings()),
+                lambda outcome: outcome == Balanced(greeters.greetings()),
                 expected=f"every echo pod answers at {address}, and no call fails",
                 timeouts="service_answers",
                 vantage=vantage.name,
@@ -181,18 +181,21 @@ class LoadBalancers:
 
     def holders(self, pool: str) -> Mapping[str, Holder]:
         """Return the Service of any namespace that has each assigned address of a pool."""
-        found = address_requests.holders(self.api)
+        all_holders = address_requests.holders(self.api)
         return {
-            address: holder for holder in found for address in holder.assigned if self.contains(pool, address)
+            address: holder
+            for holder in all_holders
+            for address in holder.assigned
+            if self.contains(pool, address)
         }
 
     def contains(self, pool: str, address: str) -> bool:
         """Return whether a planned pool contains an address."""
-        return any(IPv4Address(address) in span for span in self._planned(pool).addresses)
+        return any(IPv4Address(address) in span for span in self._get_pool(pool).addresses)
 
     def exhaust(self, pool: str) -> tuple[str, ...]:
         """Create Services until a pool has no free address; return their names."""
-        size = sum(int(span.last) - int(span.first) + 1 for span in self._planned(pool).addresses)
+        size = sum(int(span.last) - int(span.first) + 1 for span in self._get_pool(pool).addresses)
         # The Services of an earlier scenario may still be terminating, and would free their addresses later.
         with blaming(TEST_OBJECTS_REMAIN, CLUSTER):
             self.eventually(
@@ -204,16 +207,16 @@ class LoadBalancers:
         names = tuple(f"one-of-many-{number}" for number in range(size - len(self.holders(pool))))
         for name in names:
             self.create(name, pods="none")
-        with blaming(NO_ADDRESS, Ref("IPAddressPool", "", self._planned(pool).name), _POOL_DIFFERS):
+        with blaming(NO_ADDRESS, Ref("IPAddressPool", "", self._get_pool(pool).name), _POOL_DIFFERS):
             self.eventually(
                 lambda: len(self.holders(pool)),
-                lambda held: held == size,
+                lambda assigned_count: assigned_count == size,
                 expected=f"all {size} addresses of {pool} are assigned",
                 timeouts="address_assigned",
             )
         return names
 
-    def _planned(self, role: str) -> Pool:
+    def _get_pool(self, role: str) -> Pool:
         return self.inventory.auto_assigned if role == AUTO_ASSIGNED else self.inventory.ingress_pool
 
 
@@ -224,15 +227,15 @@ def announcer(
 
     Waiting is needed even without a failure, because MetalLB may report no node during a handover.
     """
-    wanted = {node.name: node for node in inventory.nodes if node not in other_than}
+    candidates = {node.name: node for node in inventory.nodes if node not in other_than}
     with blaming(ADDRESS_NOT_ANNOUNCED, Ref("Service", service.namespace, service.name)):
         name = eventually(
             lambda: kubernetes.l2_announcer(api, service),
-            lambda name: name in wanted,
-            expected=f"{service.namespace}/{service.name} is announced by one of {', '.join(wanted)}",
+            lambda name: name in candidates,
+            expected=f"{service.namespace}/{service.name} is announced by one of {', '.join(candidates)}",
             timeouts="announcement_moves",
         )
-    return wanted[str(name)]
+    return candidates[str(name)]
 
 
 @pytest.fixture

@@ -22,23 +22,26 @@ _PATTERN = re.compile(r"[^\w./~%@:-]")
 
 def visits_of(vantage: Vantage, planned: Mapping[str, Paths], ingresses: tuple[Ingress, ...]) -> Visits:
     """Request the paths of these websites at once, without a cookie. planned: by host."""
-    places = [(host, path) for host, paths in planned.items() for path in requested(host, paths, ingresses)]
-    found = at_once(lambda place: exposure.visit(vantage, *place), places)
-    return {host: {path: answer for (at, path), answer in found.items() if at == host} for host in planned}
+    targets = [(host, path) for host, paths in planned.items() for path in requested(host, paths, ingresses)]
+    responses = at_once(lambda target: exposure.visit(vantage, *target), targets)
+    return {
+        host: {path: answer for (visited_host, path), answer in responses.items() if visited_host == host}
+        for host in planned
+    }
 
 
 def answers_of(visits: Visits) -> list[str]:
     """Return each answer as text."""
     return [
         str(answer) if isinstance(answer, Visit) else f"{host}{path}: {answer}"
-        for host, found in visits.items()
-        for path, answer in found.items()
+        for host, responses in visits.items()
+        for path, answer in responses.items()
     ]
 
 
-def is_answer(found: Visit | NetworkFailure) -> bool:
+def is_answer(visit: Visit | NetworkFailure) -> bool:
     """Return whether a visit got a real response from the website, not a server or network error."""
-    return isinstance(found, Visit) and (bool(found.asks or found.doubt) or found.served)
+    return isinstance(visit, Visit) and (bool(visit.asks or visit.doubt) or visit.served)
 
 
 def requested(host: str, planned: Paths, ingresses: Iterable[Ingress]) -> tuple[str, ...]:
@@ -53,8 +56,11 @@ def requested(host: str, planned: Paths, ingresses: Iterable[Ingress]) -> tuple[
         for path in ingress.paths
         if path.startswith(f"{host}/")
     }
-    near = {_unknown(path if login else path.rpartition("/")[0]) for path, login in planned.planned.items()}
-    return tuple(sorted({*planned.planned, *near, *(_PATTERN.split(path)[0] for path in routed)}))
+    nonexistent = {
+        _build_unknown_path(path if login else path.rpartition("/")[0])
+        for path, login in planned.planned.items()
+    }
+    return tuple(sorted({*planned.planned, *nonexistent, *(_PATTERN.split(path)[0] for path in routed)}))
 
 
 def unprotected(planned: Mapping[str, Paths], visits: Visits) -> list[Visit]:
@@ -62,7 +68,9 @@ def unprotected(planned: Mapping[str, Paths], visits: Visits) -> list[Visit]:
 
     Raises CannotObserve if there are none, but a response at such a path is not clearly a login.
     """
-    unproven = [visit for host, paths in planned.items() for visit in _unprotected(paths, visits[host])]
+    unproven = [
+        visit for host, paths in planned.items() for visit in _find_open_responses(paths, visits[host])
+    ]
     served = [visit for visit in unproven if visit.served]
     if unproven and not served:
         raise CannotObserve(
@@ -71,7 +79,7 @@ def unprotected(planned: Mapping[str, Paths], visits: Visits) -> list[Visit]:
     return served
 
 
-def _unprotected(planned: Paths, visits: Mapping[str, Visit | NetworkFailure]) -> Iterator[Visit]:
+def _find_open_responses(planned: Paths, visits: Mapping[str, Visit | NetworkFailure]) -> Iterator[Visit]:
     """Yield the responses of one website that are open or unclear.
 
     An application that answers an unknown path by itself has its own login, and only its planned paths are compared.
@@ -81,10 +89,10 @@ def _unprotected(planned: Paths, visits: Mapping[str, Visit | NetworkFailure]) -
     for path, answer in responses.items():
         if not (answer.served or answer.doubt):
             continue
-        by_itself = _unknown(planned.above(path)) in served
-        if planned.need_login(path) and (path in planned.planned or not by_itself):
+        has_own_login = _build_unknown_path(planned.above(path)) in served
+        if planned.need_login(path) and (path in planned.planned or not has_own_login):
             yield answer
 
 
-def _unknown(path: str) -> str:
+def _build_unknown_path(path: str) -> str:
     return f"{path.rstrip('/')}/{UNKNOWN}"

@@ -38,37 +38,41 @@ class Monitoring:
     @property
     def metrics(self) -> Backend:
         """Prometheus."""
-        table = self.inventory.metrics
-        return Backend(self.api, table.service, table.port, table.path)
+        settings = self.inventory.metrics
+        return Backend(self.api, settings.service, settings.port, settings.path)
 
     @property
     def alerts(self) -> Backend:
         """Alertmanager."""
-        table = self.inventory.alerts
-        return Backend(self.api, table.service, table.port, table.path)
+        settings = self.inventory.alerts
+        return Backend(self.api, settings.service, settings.port, settings.path)
 
     @property
     def logs(self) -> Backend:
         """The log store."""
-        table = self.inventory.logs
-        return Backend(self.api, table.service, table.port, headers=logs.headers(table.kind, table.tenant))
+        settings = self.inventory.logs
+        return Backend(
+            self.api, settings.service, settings.port, headers=logs.headers(settings.kind, settings.tenant)
+        )
 
     @property
     def traces(self) -> Backend:
         """The trace store."""
-        table = self.inventory.traces
-        return Backend(self.api, table.service, table.port, headers=logs.headers(table.kind, table.tenant))
+        settings = self.inventory.traces
+        return Backend(
+            self.api, settings.service, settings.port, headers=logs.headers(settings.kind, settings.tenant)
+        )
 
     @property
     def dashboards(self) -> Backend:
         """Grafana, as its administrator."""
-        table = self.inventory.dashboards
-        user, _ = table.administrator, self.inventory.credentials["grafana-admin"]
+        settings = self.inventory.dashboards
+        user, _ = settings.administrator, self.inventory.credentials["grafana-admin"]
         login = f"{user}:{self.credential('grafana-admin').read_text(encoding='utf-8').strip()}"
         headers = {"Authorization": f"Basic {base64.b64encode(login.encode()).decode()}"}
         party = self.inventory.relying_parties.get("grafana")
         public_host = host_of(party.login_start) if party else ""
-        return Backend(self.api, table.service, table.port, headers=headers, public_host=public_host)
+        return Backend(self.api, settings.service, settings.port, headers=headers, public_host=public_host)
 
     @property
     def nodes(self) -> dict[str, str]:

@@ -27,6 +27,7 @@ CLUSTER_DNS_FAILS = Rule(
 CERTIFICATE_NOT_ISSUED = Rule(
     "CertificateNotIssued",
     summary="cert-manager does not issue or renew a Certificate in time, or not for the requested names.",
-    remediation="Check that the Certificate's issuer exists and is Ready, and read the events of its CertificateRequest, Order "
+    remediation="Check that the Certificate's issuer exists and is Ready, and read the events of its "
+    "CertificateRequest, Order "
     "and Challenge, and the log of cert-manager.",
 )

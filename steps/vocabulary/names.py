@@ -66,10 +66,10 @@ class Names:
     def soa(self, query: Callable[[str, str], Answer | NetworkFailure]) -> Soa:
         """Return the domain's SOA, using `at_primary` or `at_vps` as the query function."""
         answer = query(self.domain, "SOA")
-        found = serials.soa(answer)
+        soa = serials.soa(answer)
         with blaming(UNEXPECTED_DNS_ANSWER, self.zone):
-            assert found is not None, f"no SOA of {self.domain}: {answer}"
-        return found
+            assert soa is not None, f"no SOA of {self.domain}: {answer}"
+        return soa
 
 
 @pytest.fixture
@@ -81,17 +81,17 @@ def names(workstation: Vantage, internet: Vantage, inventory: Planned, address_o
 
 @given("no wildcard answers for unknown names of the domain")
 def no_wildcard(workstation: Vantage, inventory: Planned, unsupported: SayUnsupported) -> None:
-    no_findings(found := _wildcard(workstation, str(inventory.vips.dns), inventory.cluster.domain))
-    if found:
+    no_findings(findings := _find_wildcard(workstation, str(inventory.vips.dns), inventory.cluster.domain))
+    if findings:
         unsupported(f"the accepted wildcard *.{inventory.cluster.domain} answers every name")
 
 
-def _wildcard(client: Vantage, server: str, domain: str) -> tuple[Finding, ...]:
+def _find_wildcard(client: Vantage, server: str, domain: str) -> tuple[Finding, ...]:
     """Return a finding if the zone has a wildcard record. The next step reports an unresponsive server."""
-    ask = partial(dns.query, client, server, search_list.made_up(domain), recurse=False)
-    first = ask("A")
+    query = partial(dns.query, client, server, search_list.made_up(domain), recurse=False)
+    first = query("A")
     exists = isinstance(first, Answer) and not is_nxdomain(first)
-    return tuple(search_list.wildcard_of(domain, (first, ask("AAAA")))) if exists else ()
+    return tuple(search_list.wildcard_of(domain, (first, query("AAAA")))) if exists else ()
 
 
 @pytest.fixture
@@ -99,10 +99,10 @@ def vantage_of(
     workstation: Vantage, vps: Vantage, internet: Vantage, inventory: Planned, pod_on: At
 ) -> VantageOf:
     """``vantage_of("a pod on the first worker")``: the vantage point of a client that a step names."""
-    known = {"the operator's workstation": workstation, "the VPS": vps, "the public internet": internet}
+    vantages = {"the operator's workstation": workstation, "the VPS": vps, "the public internet": internet}
 
     def vantage(client: str) -> Vantage:
-        return known.get(client) or pod_on(places.node(inventory, client.removeprefix("a pod on ")).name)
+        return vantages.get(client) or pod_on(places.node(inventory, client.removeprefix("a pod on ")).name)
 
     return vantage
 
@@ -151,8 +151,8 @@ def within_refresh(inventory: Planned, timeouts: Table) -> Timeouts:
 @pytest.fixture
 def within_issuance(within_refresh: Timeouts, timeouts: Table) -> Timeouts:
     """The timeout for the certificate of a new name: the VPS answers its DNS-01 challenge after a refresh."""
-    issued = timeouts["certificate_issued"]
-    return replace(issued, within=max(issued.within, within_refresh.within))
+    issuance_timeouts = timeouts["certificate_issued"]
+    return replace(issuance_timeouts, within=max(issuance_timeouts.within, within_refresh.within))
 
 
 @dataclass(frozen=True, slots=True)
@@ -167,8 +167,8 @@ class PublishedIngress:
     def ownership_records(self, records: Collection[Record], host: str) -> tuple[OwnershipRecord, ...]:
         """Return the ownership TXT records that name this Ingress as the owner of one of its hosts."""
         owned = Host(host, self.namespace, self.name)
-        found = published.ownership_records(records)
-        return tuple(record for record in found if owned.owned_by(record) and record.owner == self.owner)
+        ownerships = published.ownership_records(records)
+        return tuple(record for record in ownerships if owned.owned_by(record) and record.owner == self.owner)
 
 
 class PublishIngress:
@@ -209,8 +209,8 @@ def await_at_primary(
     with blaming(RECORD_NOT_WRITTEN, names.zone):
         return eventually(
             lambda: lacking(names.workstation, names.primary, hosts, names.vps),
-            lambda found: not found,
-            expected=f"the primary has the VPS' address for {_some(hosts)}",
+            lambda unresolved: not unresolved,
+            expected=f"the primary has the VPS' address for {_describe_hosts(hosts)}",
             timeouts=timeouts,
             vantage=names.workstation.name,
         )
@@ -220,19 +220,19 @@ def await_at_vps(
     eventually: Wait, names: Names, hosts: Collection[str], timeouts: Timeouts
 ) -> Mapping[str, str]:
     """Wait until the VPS resolves every host to itself only. Return the (empty) last set of failures."""
-    ask = partial(lacking, names.internet, names.vps, address=names.vps)
+    query = partial(lacking, names.internet, names.vps, address=names.vps)
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         return eventually(
             # A zone transfer delivers all records at once, so poll a single host until it arrives.
-            lambda: ask([*hosts][-1:]) or ask(hosts),
-            lambda found: not found,
-            expected=f"the VPS serves its own address for {_some(hosts)}",
+            lambda: query([*hosts][-1:]) or query(hosts),
+            lambda unresolved: not unresolved,
+            expected=f"the VPS serves its own address for {_describe_hosts(hosts)}",
             timeouts=timeouts,
             vantage=names.internet.name,
         )
 
 
-def _some(hosts: Collection[str]) -> str:
+def _describe_hosts(hosts: Collection[str]) -> str:
     return next(iter(hosts)) if len(hosts) == 1 else f"{len(hosts)} host names"
 
 
@@ -254,36 +254,36 @@ def is_nxdomain(answer: Answer | NetworkFailure) -> bool:
 
 def await_in_step(eventually: Wait, names: Names, inventory: Planned, timeouts: Timeouts) -> object:
     """Wait until the VPS has at least the primary's current serial, and return its replication state."""
-    wanted, first_seen = names.soa(names.at_primary).serial, SYSTEM.now()
+    target_serial, first_seen = names.soa(names.at_primary).serial, SYSTEM.now()
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         return eventually(
-            lambda: _standing(names, inventory, wanted, first_seen),
-            lambda found: isinstance(found, serials.InStep),
-            expected=f"the VPS has the serial {wanted}",
+            lambda: _measure_replication_lag(names, inventory, target_serial, first_seen),
+            lambda state: isinstance(state, serials.InStep),
+            expected=f"the VPS has the serial {target_serial}",
             timeouts=timeouts,
             # `Late` is not abort_if: `timeouts` includes the time of a transfer.
-            abort_if=lambda found: str(found) if isinstance(found, serials.Ahead) else None,
+            abort_if=lambda state: str(state) if isinstance(state, serials.Ahead) else None,
             vantage=names.internet.name,
         )
 
 
-def _standing(
-    names: Names, inventory: Planned, wanted: int, first_seen: float
+def _measure_replication_lag(
+    names: Names, inventory: Planned, target_serial: int, first_seen: float
 ) -> Standing | Answer | NetworkFailure:
     """Return how far the VPS is behind this serial; its answer, if that has no SOA."""
     answer = names.at_vps(names.domain, "SOA")
     # The primary comes second: the VPS cannot have a later serial than this one.
-    found, latest = serials.soa(answer), serials.soa(names.at_primary(names.domain, "SOA"))
-    if found is None:
+    vps_soa, latest = serials.soa(answer), serials.soa(names.at_primary(names.domain, "SOA"))
+    if vps_soa is None:
         return answer
     return serials.lag(
-        wanted,
-        found.serial,
+        target_serial,
+        vps_soa.serial,
         refresh=inventory.dns.refresh,
         retry=inventory.dns.retry,
         first_seen=first_seen,
         now=SYSTEM.now(),
-        latest=latest.serial if latest else found.serial,
+        latest=latest.serial if latest else vps_soa.serial,
     )
 
 

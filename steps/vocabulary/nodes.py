@@ -13,6 +13,8 @@ from clusterspec.probes.kubernetes import Api
 def present_nodes(api: Api, inventory: Planned) -> tuple[Node, ...]:
     """Return the cluster's nodes, without the optional ones that the scenario's inventory leaves out."""
     selectors, planned = inventory.cluster.optional_nodes, {node.name for node in inventory.nodes}
-    every = api.list("the nodes", "/api/v1/nodes") if selectors else []
-    left_out = {name_of(node) for node in every if is_optional(selectors, name_of(node), node)} - planned
+    node_objects = api.list("the nodes", "/api/v1/nodes") if selectors else []
+    left_out = {
+        name_of(node) for node in node_objects if is_optional(selectors, name_of(node), node)
+    } - planned
     return tuple(node for node in kubernetes.nodes(api) if node.name not in left_out)

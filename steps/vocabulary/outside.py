@@ -28,26 +28,32 @@ class Clients:
 
     def resolving(self, host: str) -> tuple[Finding, ...]:
         """Return findings for the pods that cannot resolve a host correctly."""
-        lookups = self._lookups(host)
-        return self._misled(host, lookups) or tuple(traffic.unresolved(lookups, host))
+        lookups = self._resolve_from_pods(host)
+        return self._find_wildcard_answers(host, lookups) or tuple(traffic.unresolved(lookups, host))
 
     def connecting(self, host: str, port: int) -> tuple[Finding, ...]:
         """Return findings for pods that cannot reach a server. DNS comes first: a wrong address may also accept."""
-        lookups = self._lookups(host)
-        return self._misled(host, lookups) or tuple(traffic.shut_in(self.pods, host, port, lookups))
+        lookups = self._resolve_from_pods(host)
+        return self._find_wildcard_answers(host, lookups) or tuple(
+            traffic.shut_in(self.pods, host, port, lookups)
+        )
 
-    def _lookups(self, host: str) -> Mapping[str, Lookup | NetworkFailure]:
+    def _resolve_from_pods(self, host: str) -> Mapping[str, Lookup | NetworkFailure]:
         return at_once(lambda node: search_list.look_up(self.pods[node], host), self.pods)
 
-    def _misled(self, host: str, lookups: Mapping[str, Lookup | NetworkFailure]) -> tuple[Finding, ...]:
-        found = {node: lookup for node, lookup in lookups.items() if isinstance(lookup, Lookup)}
-        nodes = {node: self.at_node(node) for node, lookup in found.items() if lookup.by_wildcard}
+    def _find_wildcard_answers(
+        self, host: str, lookups: Mapping[str, Lookup | NetworkFailure]
+    ) -> tuple[Finding, ...]:
+        completed = {node: lookup for node, lookup in lookups.items() if isinstance(lookup, Lookup)}
+        nodes = {node: self.at_node(node) for node, lookup in completed.items() if lookup.by_wildcard}
         return tuple(
-            search_list.misleading(found, at_once(lambda node: _addresses(nodes[node], host), nodes))
+            search_list.misleading(
+                completed, at_once(lambda node: _resolve_on_node(nodes[node], host), nodes)
+            )
         )
 
 
-def _addresses(node: Vantage, host: str) -> tuple[str, ...]:
+def _resolve_on_node(node: Vantage, host: str) -> tuple[str, ...]:
     answers = (resolver.answer for resolver in resolvers.resolvers(node, host))
     return tuple(
         sorted({address for answer in answers if isinstance(answer, Answer) for address in answer.data("A")})

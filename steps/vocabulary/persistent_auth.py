@@ -19,7 +19,7 @@ from clusterspec.steps.vocabulary.rules import NONE_EXISTS, PERSISTENT_LAYER_CHA
 from clusterspec.steps.wiring import CredentialFile, Provider
 
 LAYER_00 = Ref("Layer", "", "00")
-_NAME_IT = "Name the credentials sealing_certificate and sealing_key in the inventory."
+_MISSING_CREDENTIALS_ADVICE = "Name the credentials sealing_certificate and sealing_key in the inventory."
 
 
 def has_layer_00(inventory: Planned) -> bool:
@@ -51,19 +51,22 @@ class Layer00:
     states: Mapping[str, str]
 
     def __str__(self) -> str:
-        states = (f"the state of {name}: {found}" for name, found in self.states.items())
-        return "; ".join([*([str(self.pair)] if self.pair else []), *states]) or "no sealing key pair and no persistent state"
+        states = (f"the state of {name}: {fingerprint}" for name, fingerprint in self.states.items())
+        return (
+            "; ".join([*([str(self.pair)] if self.pair else []), *states])
+            or "no sealing key pair and no persistent state"
+        )
 
 
-def _layer_00(inventory: Planned, credential: CredentialFile, provider: Provider) -> Layer00:
-    named = {"sealing_certificate", "sealing_key"} <= set(inventory.credentials)
-    return Layer00(sealing_pair(credential) if named else None, provider.persistent())
+def _read_layer_00(inventory: Planned, credential: CredentialFile, provider: Provider) -> Layer00:
+    has_pair = {"sealing_certificate", "sealing_key"} <= set(inventory.credentials)
+    return Layer00(sealing_pair(credential) if has_pair else None, provider.persistent())
 
 
 @pytest.fixture
 def layer_00_before(inventory: Planned, credential: CredentialFile, provider: Provider) -> Layer00:
     """Layer 00 at the start of the scenario."""
-    return _layer_00(inventory, credential, provider)
+    return _read_layer_00(inventory, credential, provider)
 
 
 @then("layer 00 is unchanged")
@@ -74,8 +77,12 @@ def layer_00_is_unchanged(
     layer_00_before: Layer00,
     record: Recorder,
 ) -> None:
-    with blaming(NONE_EXISTS, LAYER_00, _NAME_IT):
-        assert (layer_00_before.pair or layer_00_before.states or not has_layer_00(inventory)), (f"layer 00 has {layer_00_before}")
+    with blaming(NONE_EXISTS, LAYER_00, _MISSING_CREDENTIALS_ADVICE):
+        assert layer_00_before.pair or layer_00_before.states or not has_layer_00(inventory), (
+            f"layer 00 has {layer_00_before}"
+        )
     with blaming(PERSISTENT_LAYER_CHANGED, LAYER_00):
-        current = (record("layer 00", _layer_00(inventory, credential, provider)))
-        assert (current == layer_00_before), (f"layer 00 changed; it now has {current}; before, it had {layer_00_before}")
+        current = record("layer 00", _read_layer_00(inventory, credential, provider))
+        assert current == layer_00_before, (
+            f"layer 00 changed; it now has {current}; before, it had {layer_00_before}"
+        )

@@ -12,7 +12,7 @@ from clusterspec.steps.wiring import SayUnsupported
 
 AddressOf = Callable[[VantageName], str]
 Having = Callable[[Vantage, str], Vantage]
-_HAS = 'command -v "$1" >/dev/null || exit 1'
+_FIND_PROGRAM = 'command -v "$1" >/dev/null || exit 1'
 
 
 @pytest.fixture
@@ -25,12 +25,12 @@ def address_of(inventory: Planned) -> AddressOf:
 def having(unsupported: SayUnsupported) -> Having:
     """``having(vantage, "testssl")``: this vantage point; *unsupported* where it lacks the program."""
 
-    def with_the_program(vantage: Vantage, program: str) -> Vantage:
-        if vantage.run(("sh", "-c", _HAS, "sh", program)).returncode:
+    def require_program(vantage: Vantage, program: str) -> Vantage:
+        if vantage.run(("sh", "-c", _FIND_PROGRAM, "sh", program)).returncode:
             unsupported(f"{vantage.name} has no program {program}")
         return vantage
 
-    return with_the_program
+    return require_program
 
 
 def node(inventory: Planned, words: str) -> Node:

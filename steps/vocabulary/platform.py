@@ -34,11 +34,11 @@ def every_node_is_ready_again(eventually: Wait, api: Api, inventory: Planned, po
     planned = {node.name: True for node in inventory.nodes}
     with blaming_last(
         NODE_STATE_DIFFERS,
-        lambda now: CLUSTER if now[0] == planned else first_differing("Node", now[0], planned),
+        lambda state: CLUSTER if state[0] == planned else first_differing("Node", state[0], planned),
     ):
         eventually(
             lambda: ({node.name: node.ready for node in present_nodes(api, inventory)}, power.outdated()),
-            lambda now: now == (planned, ()),
+            lambda state: state == (planned, ()),
             expected=f"the nodes are exactly {', '.join(planned)}, and all have reported Ready since the outage",
             timeouts="node_ready",
         )

@@ -52,13 +52,13 @@ class StartGreeters:
         """Start a test pod on each of these nodes, and a Service of the same name in front of them."""
         self._scratch.apply("greeters.yaml", name=name, nodes=sorted(nodes), image=self._image, sysctls={})
         with blaming(TEST_POD_NOT_READY, Ref("Namespace", "", self._scratch.namespace)):
-            found = self._eventually(
+            ready_pods = self._eventually(
                 lambda: kubernetes.pods(self._api, self._scratch.namespace, f"app={name}"),
                 lambda pods: {pod.node for pod in pods if pod.ready} == set(nodes),
                 expected=f"a ready pod on {', '.join(sorted(nodes))}",
                 timeouts="pod_ready",
             )
-        return Greeters(self._scratch.namespace, name, {pod.node: pod for pod in found})
+        return Greeters(self._scratch.namespace, name, {pod.node: pod for pod in ready_pods})
 
 
 @pytest.fixture

@@ -45,5 +45,5 @@ def switch(power: Power, nodes: tuple[Node, ...], way: str) -> tuple[Node, ...]:
     is_on = {node.name: power.is_on(node.name) for node in nodes}
     expected = dict.fromkeys(is_on, way == "on")
     with blaming(POWER_NOT_SWITCHED, first_differing("Node", is_on, expected)):
-        assert (is_on == expected), (describe_mismatch("whether each machine is powered on", is_on, expected))
+        assert is_on == expected, describe_mismatch("whether each machine is powered on", is_on, expected)
     return nodes

@@ -21,16 +21,18 @@ _PRODUCT = rf"(?P<product>{'|'.join(products.IMAGES)})"
 @given(parsers.re(rf"the ready pods of {_PRODUCT}"), target_fixture="running")
 @then(parsers.re(rf"{_PRODUCT} has a ready pod"))
 def ready_pods(api: Api, record: Recorder, product: str) -> tuple[Running, ...]:
-    found = record(f"the ready pods of {product}", products.ready_pods(api, product))
+    pods = record(f"the ready pods of {product}", products.ready_pods(api, product))
     with blaming(
-        NONE_EXISTS, Ref("Application", "", product), "Install the application, or find out why its pods are not ready."
+        NONE_EXISTS,
+        Ref("Application", "", product),
+        "Install the application, or find out why its pods are not ready.",
     ):
-        assert found, f"there is no ready pod of {product}"
-    return found
+        assert pods, f"there is no ready pod of {product}"
+    return pods
 
 
 def host_of(inventory: Planned, service: str) -> str:
     """Return the host of a service in the inventory; by default, its name in the cluster's domain."""
     name = re.sub(r"[^a-z]+", "-", service.lower())
-    found = inventory.services.get(name)
-    return (found.host if found else None) or f"{name}.{inventory.cluster.domain}"
+    settings = inventory.services.get(name)
+    return (settings.host if settings else None) or f"{name}.{inventory.cluster.domain}"

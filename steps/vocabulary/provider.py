@@ -76,11 +76,11 @@ class AsClient:
             verifier=verifier,
         )
         visitor = Walker(self.internet, self.roots)
-        ended = codes.sign_in(visitor, self.kind, request.url, person.username, person.password)
-        self.seen("the provider's answer", ended, self.internet)
+        outcome = codes.sign_in(visitor, self.kind, request.url, person.username, person.password)
+        self.seen("the provider's answer", outcome, self.internet)
         with blaming(CODE_NOT_ISSUED, self.ref):
-            assert isinstance(ended, Callback), f"the provider does not redirect back: {ended}"
-        return Given(request, ended, SYSTEM.now())
+            assert isinstance(outcome, Callback), f"the provider does not redirect back: {outcome}"
+        return Given(request, outcome, SYSTEM.now())
 
     def exchange(self, callback: Callback, verifier: Verifier | None = None) -> Exchanged:
         """Exchange a code at the token endpoint."""
@@ -105,30 +105,30 @@ class GetClient:
 
     def __call__(self, name: str) -> AsClient:
         """Return the client for a relying party such as "Gitea". Without its secret, the scenario is unsupported."""
-        if why := lacking(name, self._inventory, client=True):
-            self._unsupported(why)
-        return self._as(name.lower(), Kept(self._credential(f"{name.lower()}-client")))
+        if reason := lacking(name, self._inventory, client=True):
+            self._unsupported(reason)
+        return self._build_client(name.lower(), Kept(self._credential(f"{name.lower()}-client")))
 
     def with_wrong_secret(self, name: str) -> AsClient:
         """Return a client with this relying party's ID and a wrong secret."""
-        return self._as(name.lower(), Wrong())
+        return self._build_client(name.lower(), Wrong())
 
-    def _as(self, slug: str, secret: Revealed) -> AsClient:
+    def _build_client(self, slug: str, secret: Revealed) -> AsClient:
         planned = self._inventory.relying_parties[slug]
         client = Client(planned.client_id, secret, planned.redirect_uri)
-        described = self.describe(planned)
+        document = self.describe(planned)
         with blaming(
             PROVIDER_ENDPOINT_FAILS, provider_ref(self._inventory.identity.issuer_of(planned.client_id))
         ):
-            assert isinstance(described, Discovery), f"there is no discovery document: {described}"
+            assert isinstance(document, Discovery), f"there is no discovery document: {document}"
         kind = self._inventory.identity.kind
-        return AsClient(kind, planned, client, described, self._internet, self._roots, self._record)
+        return AsClient(kind, planned, client, document, self._internet, self._roots, self._record)
 
     def describe(self, planned: RelyingParty) -> Discovery | Response | NetworkFailure:
         """Request the discovery document of a relying party's issuer."""
         issuer = self._inventory.identity.issuer_of(planned.client_id)
-        found = discovery.discover(self._internet, issuer, self._roots)
-        return self._record(f"the discovery document for {planned.client_id}", found, self._internet)
+        document = discovery.discover(self._internet, issuer, self._roots)
+        return self._record(f"the discovery document for {planned.client_id}", document, self._internet)
 
 
 @pytest.fixture

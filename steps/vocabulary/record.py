@@ -22,20 +22,20 @@ COUNTING = ContextVar[Callable[[Iterable[Finding]], Iterable[Finding]]]("countin
 """The running scenario's filter. It returns the findings that fail the scenario, and records the others."""
 
 
-def existing(kind: str, found: T, missing: Ref | None = None) -> T:
+def existing(kind: str, objects: T, missing: Ref | None = None) -> T:
     """Return the objects, and fail if there are none, because any condition would then hold trivially.
 
     `missing` is the object to report, if a specific one is expected.
     """
     with blaming(NONE_EXISTS, missing or Ref(kind, "", "")):
-        assert found, f"there is no {kind}"
-    return found
+        assert objects, f"there is no {kind}"
+    return objects
 
 
 def no_findings(findings: Iterable[Finding]) -> None:
     """Fail if there is a finding that is neither accepted nor a warning; the report names each one as a cause."""
-    if found := tuple(COUNTING.get()(findings)):
-        raise Found(found)
+    if failures := tuple(COUNTING.get()(findings)):
+        raise Found(failures)
 
 
 def nothing_found(findings: Collection[Finding]) -> bool:
@@ -55,12 +55,12 @@ class Some(Protocol):
 def some(inventory: Planned, unsupported: SayUnsupported) -> Some:
     """Return the positive control for scenarios that run on any cluster: ``some("Ingress", ingresses)``."""
 
-    def witness(kind: str, found: T) -> T:
+    def require_some(kind: str, found: T) -> T:
         if not found and not inventory.conventions:
             unsupported(f"there is no {kind}")
         return existing(kind, found)
 
-    return witness
+    return require_some
 
 
 class Recorder(Protocol):
@@ -75,11 +75,11 @@ class Recorder(Protocol):
 def record(observed: Observed) -> Recorder:
     """Record an observation and return it, so that a step asserts on what is recorded."""
 
-    def call(what: str, value: T, vantage: str | Vantage = WORKSTATION) -> T:
+    def record_value(what: str, value: T, vantage: str | Vantage = WORKSTATION) -> T:
         observed(what, value, vantage)
         return value
 
-    return call
+    return record_value
 
 
 @pytest.fixture

@@ -170,11 +170,11 @@ class GetParty:
 
     def __call__(self, name: str) -> Party:
         """Return a relying party. If the inventory does not list it, the scenario is unsupported."""
-        if why := lacking(name, self._inventory):
-            self._unsupported(why)
+        if reason := lacking(name, self._inventory):
+            self._unsupported(reason)
         planned, application = self._inventory.relying_parties[name.lower()], APPLICATIONS[name.lower()]
         roots, eventually = self._acme.chosen.roots, self._eventually
-        access = partial(self._access, planned, application)
+        access = partial(self._get_admin_access, planned, application)
         return Party(planned, application, self._internet, roots, access, eventually)
 
     def another(self, name: str) -> Party:
@@ -182,7 +182,7 @@ class GetParty:
         others = [slug for slug in self._inventory.relying_parties if slug != name.lower()]
         return self(others[0]) if others else self._unsupported("the inventory has only one relying party")
 
-    def _access(self, planned: RelyingParty, application: Application) -> Access | None:
+    def _get_admin_access(self, planned: RelyingParty, application: Application) -> Access | None:
         if not application.credential:
             return None
         username = planned.administrator or application.administrator
@@ -219,10 +219,10 @@ class SignIn:
         password = Wrong() if wrongly else person.password
         scopes = " ".join((*start.scopes, besides))
         url = codes.altered(start.location, scope=scopes) if besides else start.location
-        ended = codes.sign_in(visitor, self._identity.kind, url, person.username, password)
-        self._record("the provider's answer", ended, party.internet)
+        outcome = codes.sign_in(visitor, self._identity.kind, url, person.username, password)
+        self._record("the provider's answer", outcome, party.internet)
         again = partial(self, party, person, wrongly=wrongly, besides=besides)
-        return Attempt(party, visitor, ended, SYSTEM.now(), again=again)
+        return Attempt(party, visitor, outcome, SYSTEM.now(), again=again)
 
 
 @pytest.fixture
@@ -272,5 +272,6 @@ def no_session_and_no_account(attempt: Attempt, person: Person) -> None:
     with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.ref):
         account = attempt.party.account(person)
         assert (session, account) == ("", None), (
-            f"after a rejected login, {attempt.party.name} has the session {format_value(session)} and the account {format_value(account)}; expected neither"
+            f"after a rejected login, {attempt.party.name} has the session {format_value(session)} and "
+            f"the account {format_value(account)}; expected neither"
         )

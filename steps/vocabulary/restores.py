@@ -45,8 +45,8 @@ def backup_is_restored(
 
     Given the newest backup of "wiki/data-postgres-0" by "nightly-dump" is restored from "wiki-*.sql.gz".
     """
-    copy = drill.restore(sentence.text(data), sentence.text(plan or ""), sentence.text(path or ""))
-    record("what was restored", str(copy))
+    restored = drill.restore(sentence.text(data), sentence.text(plan or ""), sentence.text(path or ""))
+    record("what was restored", str(restored))
 
 
 @given(_BY_COMMAND)
@@ -67,8 +67,8 @@ def backup_is_restored_by_command(
     Given the newest backup of "wiki/data" is restored in the image "kopia" with the Secret "s3" by this command:.
     """
     words = [sentence.text(word or "") for word in (data, plan, path, image, secrets)]
-    copy = drill.restore_by(docstring, *words[:4], secrets=words[4].replace(",", " ").split())
-    record("what was restored", str(copy))
+    restored = drill.restore_by(docstring, *words[:4], secrets=words[4].replace(",", " ").split())
+    record("what was restored", str(restored))
 
 
 @given(_STARTED)
@@ -133,12 +133,12 @@ def backup_is_young(drill: Drill, number: str, unit: str) -> None:
     no_findings(questions.age(drill, timedelta(**{f"{unit}s": int(number)})))
 
 
-def _scope(sentence: Sentence, excepted: str | None, strict: str | None = None) -> Scope:
+def _build_scope(sentence: Sentence, excepted: str | None, strict: str | None = None) -> Scope:
     patterns = (pattern.strip() for pattern in sentence.text(excepted or "").split(","))
     return Scope(tuple(filter(None, patterns)), is_strict=bool(strict))
 
 
-def _recorded(drill: Drill, record: Recorder, comparison: Comparison) -> Sequence[Finding]:
+def _record_comparison(drill: Drill, record: Recorder, comparison: Comparison) -> Sequence[Finding]:
     record(f"the {comparison.noun} of the copy", str(comparison))
     findings = comparison.findings(drill)
     # A new Git server has no repository yet; its files and rows show whether it was restored.
@@ -149,7 +149,7 @@ def _recorded(drill: Drill, record: Recorder, comparison: Comparison) -> Sequenc
     return findings
 
 
-def _authorization(
+def _build_auth_header(
     sentence: Sentence,
     credential: Callable[[str], Path],
     scheme: str | None,
@@ -170,8 +170,8 @@ def _authorization(
         party in sentence.inventory.relying_parties
         and sentence.inventory.relying_parties[party].administrator
     )
-    both = f"{sentence.text(user or '') or administrator or secret}:{value}"
-    return {"Authorization": f"Basic {b64encode(both.encode()).decode()}"}
+    user_and_password = f"{sentence.text(user or '') or administrator or secret}:{value}"
+    return {"Authorization": f"Basic {b64encode(user_and_password.encode()).decode()}"}
 
 
 @then(parsers.re(rf"the copy has the files of the original{_SCOPE}"))
@@ -182,7 +182,9 @@ def has_files(
 
     Then the copy has the files of the original, also those that its backup excludes, except "/data/thumbnails, *.log".
     """
-    no_findings(_recorded(drill, record, comparisons.files(drill, _scope(sentence, excepted, strict))))
+    no_findings(
+        _record_comparison(drill, record, comparisons.files(drill, _build_scope(sentence, excepted, strict)))
+    )
 
 
 @then(
@@ -205,9 +207,9 @@ def has_rows(
     Then the copy has the rows of the original in the database "wiki", except "search_*, jobs".
     Then the copy has the rows of the original in the SQLite file "/data/wiki.db".
     """
-    scope = _scope(sentence, excepted, strict)
+    scope = _build_scope(sentence, excepted, strict)
     no_findings(
-        _recorded(
+        _record_comparison(
             drill,
             record,
             comparisons.rows(drill, scope, sentence.text(database or ""), sentence.text(file or "")),
@@ -232,9 +234,11 @@ def serves_repositories(
 
     Then the copy serves every repository of the original with its last commit, with the password "git" of "root".
     """
-    headers = _authorization(sentence, credential, scheme, secret, user)
+    headers = _build_auth_header(sentence, credential, scheme, secret, user)
     no_findings(
-        _recorded(drill, record, comparisons.repositories(drill, _scope(sentence, excepted), headers))
+        _record_comparison(
+            drill, record, comparisons.repositories(drill, _build_scope(sentence, excepted), headers)
+        )
     )
 
 
@@ -260,5 +264,7 @@ def page_lists(
 
     Then the page "/api/notes" of the copy lists every "id" of the original, dated by "added", with the token "notes".
     """
-    headers = _authorization(sentence, credential, scheme, secret, user)
-    no_findings(_recorded(drill, record, comparisons.items(drill, sentence.text(path), name, date, headers)))
+    headers = _build_auth_header(sentence, credential, scheme, secret, user)
+    no_findings(
+        _record_comparison(drill, record, comparisons.items(drill, sentence.text(path), name, date, headers))
+    )

@@ -46,7 +46,8 @@ TEST_OBJECTS_REMAIN = Rule(
 UNEXPECTED_ANSWER = Rule(
     "UnexpectedAnswer",
     summary="A host does not answer a request, or not as the scenario expects.",
-    remediation="Repeat the request with `curl -v` from the same machine, and read the log of the proxy or application that responds.",
+    remediation="Repeat the request with `curl -v` from the same machine, and read the log of the proxy or "
+    "application that responds.",
 )
 UNEXPECTED_CERTIFICATE = Rule(
     "UnexpectedCertificate",
@@ -102,7 +103,8 @@ VAULT_NOT_UNSEALED = Rule(
 PERSISTENT_LAYER_CHANGED = Rule(
     "PersistentLayerChanged",
     summary="The sealing key pair, or a Terraform state that is to survive a rebuild, has changed.",
-    remediation="Restore the key pair or state from a backup, and find the bootstrap or destroy step that overwrote it.",
+    remediation="Restore the key pair or state from a backup, and find the bootstrap or destroy step that "
+    "overwrote it.",
 )
 LOGIN_NOT_STARTED = Rule(
     "LoginNotStarted",
@@ -123,10 +125,12 @@ INVALID_LOGIN_NOT_REJECTED = Rule(
     "InvalidLoginNotRejected",
     summary="A login or a token request that must fail succeeds, or fails for another reason than the scenario "
     "expects.",
-    remediation="If the request was accepted, check the access rules and OIDC settings of the application or provider that accepted it. Otherwise read that server's log.",
+    remediation="If the request was accepted, check the access rules and OIDC settings of the application or "
+    "provider that accepted it. Otherwise read that server's log.",
 )
 PROVIDER_ENDPOINT_FAILS = Rule(
     "ProviderEndpointFails",
     summary="An endpoint of the identity provider does not answer, or not with what OpenID Connect requires.",
-    remediation="Request the endpoint with `curl -v` from the same machine, and read the logs of the provider and its proxy.",
+    remediation="Request the endpoint with `curl -v` from the same machine, and read the logs of the provider and "
+    "its proxy.",
 )

@@ -54,7 +54,7 @@ class Sentence:
             LookupError: a table of `[extra]` does not have the key, which is then taken for misspelt.
 
         """
-        return _KEY.sub(lambda found: self._value(found[1]), written)
+        return _KEY.sub(lambda match: self._get_value(match[1]), written)
 
     def expand_nonempty(self, written: str | None) -> str:
         """Return an argument as `text`; "" if the step omits it.
@@ -66,23 +66,25 @@ class Sentence:
             raise ValueError(f'the argument "{written}" is empty; the step needs a value')
         return text
 
-    def _value(self, key: str) -> str:
+    def _get_value(self, key: str) -> str:
         values, table = flattened(as_written(self.inventory)), key.rpartition(".")[0]
         if key in values:
             return values[key]
-        if not key.startswith("extra.") and (lacks := needs.lacking(as_written(self.inventory), [key])):
-            raise LeftOut(lacks.removeprefix("the inventory has no "))
-        if not (others := [other for other in values if other.startswith(f"{table}.")]):
+        if not key.startswith("extra.") and (missing := needs.lacking(as_written(self.inventory), [key])):
+            raise LeftOut(missing.removeprefix("the inventory has no "))
+        if not (table_keys := [other for other in values if other.startswith(f"{table}.")]):
             raise LeftOut(f"[{table}]")
-        near = difflib.get_close_matches(key, others, n=1)
-        raise LookupError(f"the inventory has no key {key}{f'; did you mean {near[0]}?' if near else ''}")
+        suggestions = difflib.get_close_matches(key, table_keys, n=1)
+        raise LookupError(
+            f"the inventory has no key {key}{f'; did you mean {suggestions[0]}?' if suggestions else ''}"
+        )
 
     def url(self, written: str) -> str:
         """Expand a URL like `text`. Raise ValueError if it is not an HTTP or HTTPS URL."""
         url = self.text(written)
         if urlsplit(url).scheme not in {"http", "https"} or not urlsplit(url).hostname:
             raise ValueError(f"{url} is not a URL: it must begin with http:// or https:// and a host")
-        return url.replace(urlsplit(url).netloc, _in_lower_case(urlsplit(url).netloc), 1)
+        return url.replace(urlsplit(url).netloc, _lowercase_host(urlsplit(url).netloc), 1)
 
     def address(self, written: str, port: int) -> tuple[str, int]:
         """Return host and port of "HOST", "HOST:PORT" or a URL, as `text`. port: the default."""
@@ -110,7 +112,7 @@ class Sentence:
         return Timeouts(within=int(number) * (_MINUTE if unit.startswith("minute") else 1), every=0.5)
 
 
-def _in_lower_case(authority: str) -> str:
+def _lowercase_host(authority: str) -> str:
     """Lowercase the host in "USER@HOST:PORT", to match DNS and Kubernetes objects."""
     user, at, host = authority.rpartition("@")
     return f"{user}{at}{host.lower()}"

@@ -24,7 +24,9 @@ def namespaces_of(inventory: Planned, unsupported: SayUnsupported) -> Namespaces
     """Find the namespaces of services; if the inventory has none of them, the scenario is *unsupported*."""
 
     def namespaces(*services: str) -> Mapping[str, str]:
-        found = {name: inventory.services[name].namespace for name in services if name in inventory.services}
-        return found or unsupported(f"the inventory has no [services] of these: {', '.join(services)}")
+        by_service = {
+            name: inventory.services[name].namespace for name in services if name in inventory.services
+        }
+        return by_service or unsupported(f"the inventory has no [services] of these: {', '.join(services)}")
 
     return namespaces

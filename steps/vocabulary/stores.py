@@ -30,21 +30,23 @@ class FromVault:
 
     def create(self, name: str) -> None:
         """Create an ExternalSecret that copies the secret of the same name."""
-        about = {"name": name, "version": self.version, "store": self.store, "refresh": REFRESH}
-        self.scratch.apply("external_secret.yaml", path=self.scratch_kv.path(name), **about)
+        template_values = {"name": name, "version": self.version, "store": self.store, "refresh": REFRESH}
+        self.scratch.apply("external_secret.yaml", path=self.scratch_kv.path(name), **template_values)
 
 
 @pytest.fixture
 def vault_store(api: Api, scratch_kv: ScratchKv) -> Store:
     """The ClusterSecretStore for the engine in which scenarios write."""
-    wanted = ("ClusterSecretStore", "vault", scratch_kv.mount)
-    found = [
-        store for store in external_secrets.stores(api) if (store.kind, store.provider, store.mount) == wanted
+    expected = ("ClusterSecretStore", "vault", scratch_kv.mount)
+    stores = [
+        store
+        for store in external_secrets.stores(api)
+        if (store.kind, store.provider, store.mount) == expected
     ]
     advice = "Create a ClusterSecretStore for this engine, or correct the engine's name in the inventory."
     with blaming(NONE_EXISTS, Ref("ClusterSecretStore", "", ""), advice):
-        assert found, f"no ClusterSecretStore reads Vault's engine {scratch_kv.mount}/"
-    return found[0]
+        assert stores, f"no ClusterSecretStore reads Vault's engine {scratch_kv.mount}/"
+    return stores[0]
 
 
 @pytest.fixture

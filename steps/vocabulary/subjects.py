@@ -29,22 +29,24 @@ def host(name: object) -> Ref:
     return Ref("Host", "", str(name))
 
 
-def first(kind: str, wrong: Iterable[Namespaced]) -> Ref:
+def first(kind: str, failing: Iterable[Namespaced]) -> Ref:
     """Return a reference to the first object, or a nameless one if there is none. `kind` is the default kind."""
-    objects = (Ref(getattr(item, "kind", kind), item.namespace, item.name) for item in wrong)
+    objects = (
+        Ref(getattr(resource, "kind", kind), resource.namespace, resource.name) for resource in failing
+    )
     return next(objects, Ref(kind, "", ""))
 
 
-def first_named(kind: str, wrong: Iterable[str]) -> Ref:
+def first_named(kind: str, failing: Iterable[str]) -> Ref:
     """Like `first`, for "NAME" or "NAMESPACE/NAME"."""
-    namespace, _, name = next(iter(wrong), "").rpartition("/")
+    namespace, _, name = next(iter(failing), "").rpartition("/")
     return Ref(kind, namespace, name)
 
 
-def first_differing(kind: str, found: Mapping[str, object], expected: Mapping[str, object]) -> Ref:
+def first_differing(kind: str, actual: Mapping[str, object], expected: Mapping[str, object]) -> Ref:
     """Return a reference to the first key that is missing from one mapping or has different values."""
-    equal = {key for key in found.keys() & expected.keys() if found[key] == expected[key]}
-    return first_named(kind, (key for key in (*found, *expected) if key not in equal))
+    equal = {key for key in actual.keys() & expected.keys() if actual[key] == expected[key]}
+    return first_named(kind, (key for key in (*actual, *expected) if key not in equal))
 
 
 @contextmanager

@@ -117,20 +117,20 @@ class Cluster:
         return f"{', '.join(members)}; voters: {peers}"
 
 
-def again_if_late(ask: Callable[[], T]) -> T:
+def again_if_late(send_request: Callable[[], T]) -> T:
     """Send a request outside a wait, and retry it once if it times out.
 
     The timeout includes starting the program that connects to the node, which is slow on a busy workstation.
     """
-    answer = ask()
-    return ask() if isinstance(answer, TimedOut) else answer
+    answer = send_request()
+    return send_request() if isinstance(answer, TimedOut) else answer
 
 
 def active_servers(servers: VaultServers) -> tuple[Member, ...]:
     """Return the servers that report to be active, without a wait."""
     clients = {name: servers.client(name, anonymous=True) for name in servers.names}
-    found = at_once(lambda name: again_if_late(partial(vault.member, clients[name], name)), clients)
-    return Cluster(found, ()).active
+    states = at_once(lambda name: again_if_late(partial(vault.member, clients[name], name)), clients)
+    return Cluster(states, ()).active
 
 
 def members(servers: VaultServers) -> Members:
@@ -141,13 +141,13 @@ def members(servers: VaultServers) -> Members:
 
 def cluster(servers: VaultServers) -> Cluster:
     """Return the state of all servers, with the peers from the active one (from any, if none is active)."""
-    found = members(servers)
+    states = members(servers)
     active = [
         member.name
-        for member in found.values()
+        for member in states.values()
         if isinstance(member, Member) and member.state is State.ACTIVE
     ]
-    return Cluster(found, vault.peers(servers.client(*active[:1])))
+    return Cluster(states, vault.peers(servers.client(*active[:1])))
 
 
 def _is_at(name: str, address: str) -> bool:
@@ -155,11 +155,11 @@ def _is_at(name: str, address: str) -> bool:
     return address.partition(":")[0].partition(".")[0] == name
 
 
-def not_unsealed(found: Members) -> dict[str, str]:
+def not_unsealed(states: Members) -> dict[str, str]:
     """Return the servers that do not report to be unsealed, with their state or failure."""
     return {
         name: member.state.value if isinstance(member, Member) else str(member)
-        for name, member in found.items()
+        for name, member in states.items()
         if not isinstance(member, Member) or not member.unsealed
     }
 
@@ -168,14 +168,17 @@ def not_unsealed(found: Members) -> dict[str, str]:
 @then("all Vault servers are running and unsealed")
 def all_are_unsealed(vault_servers: VaultServers, inventory: Planned, eventually: Wait) -> None:
     with blaming(VAULT_SERVERS_DIFFER, VAULT):
-        assert (len(vault_servers.names) == inventory.vault.servers), (f"Vault has {len(vault_servers.names)} servers ({format_value(vault_servers.names)}); the inventory expects {inventory.vault.servers}")
+        assert len(vault_servers.names) == inventory.vault.servers, (
+            f"Vault has {len(vault_servers.names)} servers ({format_value(vault_servers.names)}); the "
+            f"inventory expects {inventory.vault.servers}"
+        )
     with blaming_last(
         VAULT_NOT_UNSEALED,
-        lambda found: Ref("Pod", vault_servers.namespace, next(iter(not_unsealed(found)), "")),
+        lambda states: Ref("Pod", vault_servers.namespace, next(iter(not_unsealed(states)), "")),
     ):
         eventually(
             lambda: members(vault_servers),
-            lambda found: not_unsealed(found) == {},
+            lambda states: not_unsealed(states) == {},
             expected=f"{', '.join(vault_servers.names)} are unsealed",
             timeouts="vault",
         )

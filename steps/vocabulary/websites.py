@@ -80,11 +80,11 @@ class Websites:
 
     def path(self, host: str) -> str:
         """Return the path to request for a host: its configured page, "/" if that is routed, or a routed prefix."""
-        own = self._ingresses_of(host)
+        ingresses = self._ingresses_of(host)
         rules = {host, f"*.{host.partition('.')[2]}"}
-        if host in self.pages or any(rules.isdisjoint(ingress.rootless) for ingress in own):
+        if host in self.pages or any(rules.isdisjoint(ingress.rootless) for ingress in ingresses):
             return self.pages.get(host, "/")
-        paths = [path.partition("/") for ingress in own for path in ingress.paths]
+        paths = [path.partition("/") for ingress in ingresses for path in ingress.paths]
         # If the path is a regular expression, use its literal prefix.
         return next((f"/{re.split(r'[(*?+$^|[]', rest)[0]}" for name, _, rest in paths if name in rules), "/")
 
@@ -96,13 +96,13 @@ class Websites:
 
     def unpublished(self) -> Mapping[str, str]:
         """Return what each host lacks: an Ingress, or TLS in one of its Ingresses."""
-        found: dict[str, str] = {}
+        problems: dict[str, str] = {}
         for host in self.hosts:
-            if not (own := self._ingresses_of(host)):
-                found[host] = "no Ingress"
-            elif bare := [str(ingress) for ingress in own if not ingress.covers(host)]:
-                found[host] = f"no TLS in {', '.join(bare)}"
-        return found
+            if not (ingresses := self._ingresses_of(host)):
+                problems[host] = "no Ingress"
+            elif without_tls := [str(ingress) for ingress in ingresses if not ingress.covers(host)]:
+                problems[host] = f"no TLS in {', '.join(without_tls)}"
+        return problems
 
     def _ingresses_of(self, host: str) -> list[Ingress]:
         """Return the Ingresses with this host; else those with a wildcard for its first label."""
@@ -146,11 +146,11 @@ class OwnAnswers:
         return (served or routed) and not alike(answer, self.unknown)
 
 
-def alike(one: Response | NetworkFailure, other: Response | NetworkFailure) -> bool:
+def alike(response: Response | NetworkFailure, other: Response | NetworkFailure) -> bool:
     """Return whether two responses have the same status and body."""
-    if not isinstance(one, Response) or not isinstance(other, Response):
+    if not isinstance(response, Response) or not isinstance(other, Response):
         return False
-    return (one.status, one.body) == (other.status, other.body)
+    return (response.status, response.body) == (other.status, other.body)
 
 
 @dataclass(frozen=True, slots=True)
@@ -223,10 +223,10 @@ class Monitor:
 
     def check(self) -> Mapping[str, str]:
         """Request all hosts at once; return UP or the failure, by host."""
-        found = at_once(self._check, self.hosts)
-        if not all_up(found):
+        states = at_once(self._check, self.hosts)
+        if not all_up(states):
             self._last_failure = SYSTEM.now()
-        return found
+        return states
 
     @property
     def downtime(self) -> str:
@@ -240,9 +240,9 @@ class Monitor:
         return UP if self.answers.own(host, answer) else str(answer)
 
 
-def all_up(found: Mapping[str, str]) -> bool:
+def all_up(states: Mapping[str, str]) -> bool:
     """Return whether a check found every host up."""
-    return set(found.values()) == {UP}
+    return set(states.values()) == {UP}
 
 
 def request_https(
@@ -290,5 +290,5 @@ def resolves_to(answer: Answer | NetworkFailure, address: str) -> bool:
 
 @given("the websites of the cluster", target_fixture="websites")
 def websites_of_the_cluster(api: Api, inventory: Planned, record: Recorder, some: Some) -> Websites:
-    found = record("the Ingresses of the cluster", routes.every(api))
-    return Websites.of(some("Ingress or route", found), inventory)
+    all_routes = record("the Ingresses of the cluster", routes.every(api))
+    return Websites.of(some("Ingress or route", all_routes), inventory)
