@@ -1,4 +1,4 @@
-{# A copy of the cluster DNS. The resolver of its pod has an address for documentation, and never answers. #}
+{# A copy of the cluster DNS. Its upstream resolver is a reserved documentation address that never responds. #}
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: {{ name }}}

@@ -5,7 +5,7 @@ metadata:
   name: {{ name }}
   labels: {clusterspec/fails: on-purpose}
 spec:
-  # So that its alert ends although the run was killed.
+  # Ensures that the alert resolves even if the run is killed.
   activeDeadlineSeconds: {{ seconds | default(3600) }}
   automountServiceAccountToken: false
   terminationGracePeriodSeconds: 0

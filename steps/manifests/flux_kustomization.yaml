@@ -3,7 +3,7 @@ apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 metadata: {name: {{ name }}}
 spec:
-  # What it applies belongs to the scenario too.
+  # The applied objects belong to the scenario too.
   commonMetadata: {labels: {app.kubernetes.io/managed-by: clusterspec}}
   sourceRef: {kind: GitRepository, name: {{ source }}, namespace: {{ source_namespace | default(namespace) }}}
   path: {{ path }}

@@ -1,6 +1,6 @@
-{# One pod on each node, that says its own name over HTTP on port 8080, and a service in front of all of them. #}
-{# name: of the service, and the beginning of the pods' names. sysctls: kernel settings that the pods ask for. #}
-{# The request of CPU is also a weight: with 1m, a busy neighbour delays an answer by seconds. #}
+{# One pod on each node that returns its own name over HTTP on port 8080, and a service in front of all of them. #}
+{# name: the Service name and the pod name prefix. sysctls: the kernel settings that the pods request. #}
+{# The CPU request is also a weight: with 1m, a busy neighbour delays an answer by seconds. #}
 {% for node in nodes %}
 apiVersion: v1
 kind: Pod
@@ -10,7 +10,7 @@ metadata:
 spec:
   automountServiceAccountToken: false
   terminationGracePeriodSeconds: 0
-  # By the scheduler, as everybody's pods: a node that is only named would be used without being asked.
+  # Go through the scheduler like any other pod: nodeName would bypass its checks.
   nodeSelector: {kubernetes.io/hostname: {{ node }}}
   tolerations: [{operator: Exists}]
 {% if sysctls %}

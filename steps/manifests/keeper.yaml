@@ -1,4 +1,4 @@
-{# A pod that mounts a claim's volume at /kept. avoids: optional, a node on which it must not run. #}
+{# A pod that mounts a PVC at /kept. avoids: optional, a node on which it must not run. #}
 apiVersion: v1
 kind: Pod
 metadata:

@@ -1,4 +1,4 @@
-{# A deployment whose pod says the value of a secret, and that asks Reloader to restart it when that changes. #}
+{# A Deployment that reads a Secret, annotated so that Reloader restarts it when the Secret changes. #}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
