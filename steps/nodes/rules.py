@@ -68,7 +68,7 @@ NODE_ADDRESS_DIFFERS = Rule(
 NODE_ROLE_DIFFERS = Rule(
     "NodeRoleDiffers",
     summary="A node's role, taints or labels do not match its role in the inventory.",
-    remediation="Run `kubectl describe node`, and compare the labels and taints with the inventory.",
+    remediation="Compare the node's labels and taints with the inventory: `kubectl describe`",
 )
 KUBERNETES_VERSION_DIFFERS = Rule(
     "KubernetesVersionDiffers",

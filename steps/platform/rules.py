@@ -8,7 +8,7 @@ SNAPSHOT_JOB_OVERDUE = Rule(
     "SnapshotJobOverdue",
     summary="The CronJob that takes snapshots is suspended, has not succeeded within the last day, or will not "
     "run within the next.",
-    remediation="Check the CronJob's schedule and latest Jobs with `kubectl describe`, and read the Jobs' logs.",
+    remediation="Check the CronJob's schedule and latest Jobs, and read their logs: `kubectl describe`",
 )
 SNAPSHOT_OUTDATED = Rule(
     "SnapshotOutdated",
