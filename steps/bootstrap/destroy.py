@@ -75,7 +75,7 @@ def operator_creates_config_map(
 ) -> OldCluster:
     process = workstation.run(_build_create_command(target, f"note-{nonce}"))
     with blaming(TEST_OBJECT_NOT_CREATED, Ref("ConfigMap", NAMESPACE, f"note-{nonce}")):
-        assert (process.returncode == 0), (f"kubectl could not create the ConfigMap: {process}")
+        assert process.returncode == 0, f"kubectl could not create the ConfigMap: {process}"
     return record(
         "the cluster",
         OldCluster(
@@ -112,7 +112,7 @@ def destroy(provider: Provider, built_again: None) -> None:  # noqa: ARG001 - fo
 def nothing_is_left(leftovers: Callable[[], Leftovers], record: Recorder) -> None:
     remaining = record("what is left", leftovers(), "this machine")
     with blaming(DESTROY_INCOMPLETE, CLUSTER):
-        assert (remaining.nothing), (f"resources remain after the destroy: {remaining}")
+        assert remaining.nothing, f"resources remain after the destroy: {remaining}"
 
 
 @when("the platform is bootstrapped from scratch", target_fixture="rebuilt")

@@ -100,7 +100,9 @@ def new_user_signs_in(
     party, person = _wait_for_login_page(relying_party(name), eventually), people.make()
     outcome = record(f"the login to {name}", sign_in(party, person).returns(), party.internet)
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
-        assert (outcome == SignedIn(party.username_of(person))), (f"the new user's login to {name} failed: {outcome}")
+        assert outcome == SignedIn(party.username_of(person)), (
+            f"the new user's login to {name} failed: {outcome}"
+        )
 
 
 def _wait_for_login_page(party: Party, eventually: Wait) -> Party:

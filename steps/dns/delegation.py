@@ -51,7 +51,7 @@ def parent_delegates(
 ) -> None:
     answer = record("the referral", dns.query(internet, parent, website, "A", recurse=False), internet)
     with blaming(DELEGATION_DIFFERS, names.zone):
-        assert (isinstance(answer, Answer)), (f"the query to the parent zone's name server failed: {answer}")
+        assert isinstance(answer, Answer), f"the query to the parent zone's name server failed: {answer}"
         assert (delegation := _parse_delegation(answer, names.domain, inventory)) == (
             tuple(sorted(inventory.dns.nameservers)),
             dict.fromkeys(inventory.dns.nameservers, (names.vps,)),
@@ -184,7 +184,7 @@ def ns_answer_fits(
 ) -> None:
     answer = record("the NS records", _query_ns_records(speaking(internet, "UDP"), names, size), internet)
     with blaming(ZONE_NOT_SERVED, subjects.host(names.vps)):
-        assert (isinstance(answer, Answer)), (f"the NS query to the VPS failed: {answer}")
+        assert isinstance(answer, Answer), f"the NS query to the VPS failed: {answer}"
         assert (_extract_name_servers(answer, names), answer.size <= size) == (
             tuple(sorted(inventory.dns.nameservers)),
             True,
@@ -218,7 +218,9 @@ def public_resolver_finds_website(
     resolver = inventory.resolver
     answer = record(f"{website} at a resolver", dns.query(internet, resolver, website, "A"), internet)
     with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(website)):
-        assert (given_only(answer, names.vps)), (f"the public resolver's response is {answer}; expected only {names.vps}")
+        assert given_only(answer, names.vps), (
+            f"the public resolver's response is {answer}; expected only {names.vps}"
+        )
 
 
 @then("Zonemaster's findings of level WARNING or above are exactly:")

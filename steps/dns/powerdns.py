@@ -64,7 +64,7 @@ def _list_names_and_types(records: tuple[str, ...]) -> list[str]:
 def unknown_name_is_nxdomain(names: Names, record: Recorder) -> None:
     answer = record("an unknown name", names.at_primary(f"unknown-name.{names.domain}"))
     with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
-        assert (isinstance(answer, Answer)), (f"the query to the DNS VIP failed: {answer}")
+        assert isinstance(answer, Answer), f"the query to the DNS VIP failed: {answer}"
         assert (answer.rcode, answer.authoritative, _list_names_and_types(answer.authority)) == (
             NXDOMAIN,
             True,
@@ -76,7 +76,7 @@ def unknown_name_is_nxdomain(names: Names, record: Recorder) -> None:
 def other_zone_is_refused(names: Names, inventory: Planned, record: Recorder) -> None:
     answer = record("the parent zone", names.at_primary(inventory.dns.parent, "SOA"))
     with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
-        assert (isinstance(answer, Answer)), (f"the query to the DNS VIP failed: {answer}")
+        assert isinstance(answer, Answer), f"the query to the DNS VIP failed: {answer}"
         assert (answer.rcode, answer.records) == ("REFUSED", ()), (
             f"the DNS VIP's response for the parent zone is {answer}; expected REFUSED without records"
         )
@@ -162,7 +162,7 @@ def _extract_addresses(answer: Answer | NetworkFailure) -> tuple[str, ...] | str
 def _query_primary(names: Names, host: str, record: Recorder) -> tuple[str, ...]:
     answer = record("its addresses at the primary", names.at_primary(host))
     with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
-        assert (isinstance(answer, Answer)), (f"the query to the DNS VIP failed: {answer}")
+        assert isinstance(answer, Answer), f"the query to the DNS VIP failed: {answer}"
     return answer.data("A")
 
 

@@ -63,7 +63,7 @@ def axfr_from_primary(vantage_of: VantageOf, names: Names, record: Recorder, cli
 @then("it receives exactly the records in PowerDNS")
 def axfr_is_the_zone(eventually: Wait, axfr: Axfr, in_powerdns: Callable[[], Vantage], names: Names) -> None:
     with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
-        assert (isinstance(axfr.outcome, Transferred)), (f"the AXFR from the DNS VIP failed: {axfr.outcome}")
+        assert isinstance(axfr.outcome, Transferred), f"the AXFR from the DNS VIP failed: {axfr.outcome}"
         # Others may change the zone between the AXFR and the query of the database: both are repeated then.
         eventually(
             lambda: _compare_with_database(request_axfr(axfr.vantage, axfr.server, axfr.zone), in_powerdns()),
@@ -143,7 +143,7 @@ def vps_refuses_axfr(vantage_of: VantageOf, names: Names, record: Recorder, clie
     axfr = request_axfr(vantage_of(client), names.vps, names.domain)
     outcome = record(f"an AXFR of {names.domain} from the VPS", axfr.outcome, axfr.vantage)
     with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.vps)):
-        assert (isinstance(outcome, RefusedTransfer)), (f"the VPS did not refuse the AXFR: {outcome}")
+        assert isinstance(outcome, RefusedTransfer), f"the VPS did not refuse the AXFR: {outcome}"
 
 
 @then("the public internet reaches the VPS, but not the DNS VIP")
@@ -202,7 +202,9 @@ def axfr_has_test_records(
 ) -> None:
     outcome = request_axfr(vps, names.primary, scratch_zone.name).outcome
     with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
-        assert (isinstance(record(f"an AXFR of {scratch_zone.name}", outcome, vps), Transferred)), (f"the AXFR of the test zone failed: {outcome}")
+        assert isinstance(record(f"an AXFR of {scratch_zone.name}", outcome, vps), Transferred), (
+            f"the AXFR of the test zone failed: {outcome}"
+        )
         assert (difference := str(zone.compare(test_records, _drop_apex_records(outcome)))) == str(
             Difference()
         ), f"the AXFR differs from the test zone: {difference}"

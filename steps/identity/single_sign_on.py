@@ -137,14 +137,18 @@ def new_user(relying_party: GetParty, people: People, name: str) -> Member:
 def was_administrator(browse: Browse, member: Member) -> None:
     session = browse.sign_in(member)
     with blaming(ROLE_DIFFERS, member.party.ref):
-        assert (session.is_of(administrator=True)), (f"the user is not signed in as an administrator: {session.outcome}")
+        assert session.is_of(administrator=True), (
+            f"the user is not signed in as an administrator: {session.outcome}"
+        )
 
 
 @given("the user has signed in without admin rights", target_fixture="session")
 def was_no_administrator(browse: Browse, member: Member) -> Session:
     session = browse.sign_in(member)
     with blaming(ROLE_DIFFERS, member.party.ref):
-        assert (session.is_of(administrator=False)), (f"the user is not signed in as a regular user: {session.outcome}")
+        assert session.is_of(administrator=False), (
+            f"the user is not signed in as a regular user: {session.outcome}"
+        )
     return session
 
 
@@ -175,13 +179,17 @@ def signs_out(browse: Browse, session: Session) -> SignedOut | Stuck | NetworkFa
 @then(parsers.parse("the user is an administrator of {name:w}"))
 def is_administrator(session: Session) -> None:
     with blaming(ROLE_DIFFERS, session.member.party.ref):
-        assert (session.is_of(administrator=True)), (f"the user is not signed in as an administrator: {session.outcome}")
+        assert session.is_of(administrator=True), (
+            f"the user is not signed in as an administrator: {session.outcome}"
+        )
 
 
 @then(parsers.parse("the user is not an administrator of {name:w}"))
 def is_no_administrator(session: Session) -> None:
     with blaming(ROLE_DIFFERS, session.member.party.ref):
-        assert (session.is_of(administrator=False)), (f"the user is not signed in as a regular user: {session.outcome}")
+        assert session.is_of(administrator=False), (
+            f"the user is not signed in as a regular user: {session.outcome}"
+        )
 
 
 @then(parsers.parse("the account record of {name:w} matches the user"))

@@ -187,7 +187,7 @@ def unknown_service(resolver: Resolver, greeters: Greeters, record: Recorder, rc
         "the answer for an unknown Service", resolver.resolve("absent", greeters.namespace), resolver.vantage
     )
     with blaming(CLUSTER_DNS_FAILS, subjects.host(resolver.server)):
-        assert (isinstance(answer, Answer)), (f"the query to cluster DNS failed: {answer}")
+        assert isinstance(answer, Answer), f"the query to cluster DNS failed: {answer}"
         assert (answer.rcode, answer.records) == (rcode, ()), (
             f"the DNS response for an unknown Service is {answer}; expected {rcode} without records"
         )

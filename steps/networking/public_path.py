@@ -242,7 +242,7 @@ def _require_response(vantage: Vantage, server: str, host: str, kind: str) -> An
     """Query a server and require a response, because two equal failures would count as unchanged records."""
     answer = dns.query(vantage, server, host, kind, recurse=False)
     with blaming(ZONE_NOT_SERVED, subjects.host(server)):
-        assert (isinstance(answer, Answer)), (f"the DNS query to {server} failed: {answer}")
+        assert isinstance(answer, Answer), f"the DNS query to {server} failed: {answer}"
     return answer
 
 

@@ -70,7 +70,7 @@ def vip_routes_use_tailnet(vps: Vantage, inventory: Planned, record: Recorder) -
 def internet_route_is_direct(vps: Vantage, address_of: AddressOf, record: Recorder) -> None:
     route = record("the route to the public internet", routes.path_to(vps, address_of("internet")), vps)
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
-        assert (isinstance(route, NetworkPath)), (f"the VPS has no route to the internet: {route}")
+        assert isinstance(route, NetworkPath), f"the VPS has no route to the internet: {route}"
         assert route.source == (expected := address_of("vps")), (
             f"the VPS's route to the internet has source address {format_value(route.source)}; expected "
             f"{format_value(expected)}"
@@ -81,7 +81,7 @@ def internet_route_is_direct(vps: Vantage, address_of: AddressOf, record: Record
 def vps_reaches_vip(vps: Vantage, inventory: Planned, record: Recorder) -> None:
     outcome = record("a connection to the API VIP", tcp.connect(vps, str(inventory.vips.api), API_PORT), vps)
     with blaming(VIP_NOT_REACHED, subjects.host(inventory.vips.api)):
-        assert (isinstance(outcome, Connected)), (f"the connection from the VPS to the API VIP failed: {outcome}")
+        assert isinstance(outcome, Connected), f"the connection from the VPS to the API VIP failed: {outcome}"
 
 
 @then("the public internet reaches the VPS")
@@ -89,7 +89,9 @@ def internet_reaches_vps(internet: Vantage, address_of: AddressOf, record: Recor
     outcome = record("a connection to the VPS", tcp.connect(internet, address_of("vps"), SSH_PORT), internet)
     # A refused connection proves the same: only the VPS can have sent the RST.
     with blaming(VPS_NOT_REACHED, subjects.host(address_of("vps"))):
-        assert (isinstance(outcome, Connected | Refused)), (f"the connection from the internet to the VPS failed: {outcome}")
+        assert isinstance(outcome, Connected | Refused), (
+            f"the connection from the internet to the VPS failed: {outcome}"
+        )
 
 
 @then("it does not reach the API VIP")
@@ -107,7 +109,7 @@ def internet_does_not_reach_vip(internet: Vantage, inventory: Planned, record: R
 def route_has_mtu(vps: Vantage, inventory: Planned, record: Recorder, size: int) -> None:
     route = record("the route to the API VIP", routes.path_to(vps, str(inventory.vips.api)), vps)
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
-        assert (isinstance(route, NetworkPath)), (f"the VPS has no route to the API VIP: {route}")
+        assert isinstance(route, NetworkPath), f"the VPS has no route to the API VIP: {route}"
         assert route.mtu == size, (
             f"the route to the API VIP has an MTU of {route.mtu} bytes, not {size} bytes"
         )

@@ -138,7 +138,7 @@ def not_forwarded(handshakes: Handshakes) -> None:
     with blaming(VPS_DOES_NOT_ANSWER_ITSELF, Ref("VPS", "", "")):
         assert isinstance(handshakes.vps, Handshake | TlsFailed | Reset | Truncated), str(handshakes)
         assert isinstance(handshakes.ingress, Handshake), str(handshakes)
-        assert (not handshakes.forwarded), (f"the VPS forwarded the connection to the cluster; {handshakes}")
+        assert not handshakes.forwarded, f"the VPS forwarded the connection to the cluster; {handshakes}"
 
 
 @then("only the VPS presents certificates for its websites")
@@ -205,7 +205,7 @@ def connection_is_idle(
 ) -> Iterator[Session]:
     with sessions.session(internet, inventory.host_of("test-app"), acme.chosen.roots) as connection:
         with blaming(UNEXPECTED_ANSWER, subjects.host(inventory.host_of("test-app"))):
-            assert (isinstance(connection, Session)), (f"the connection to the test website failed: {connection}")
+            assert isinstance(connection, Session), f"the connection to the test website failed: {connection}"
         with blaming(IDLE_CONNECTION_LOST, subjects.host(inventory.host_of("test-app"))):
             holds(
                 connection.idle,
@@ -221,7 +221,7 @@ def connection_is_idle(
 def website_answers_again(session: Session, internet: Vantage, record: Recorder) -> None:
     status = record("the status of the answer", session.status(), internet)
     with blaming(IDLE_CONNECTION_LOST, subjects.host(session.host)):
-        assert (isinstance(status, int)), (f"the request on the idle connection failed: {status}")
+        assert isinstance(status, int), f"the request on the idle connection failed: {status}"
 
 
 @given("a new website answers plain HTTP at the ingress VIP", target_fixture="website")
@@ -259,7 +259,7 @@ def vps_answers_itself(
     record: Recorder,
 ) -> None:
     with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_get_vps_address(inventory))):
-        assert (isinstance(answer, Response)), (f"the HTTP request to the VPS failed: {answer}")
+        assert isinstance(answer, Response), f"the HTTP request to the VPS failed: {answer}"
         # A proxy may replace the Host header: the ingress controller then answers as for an unknown host.
         cluster = record(
             "the ingress VIP's answers",

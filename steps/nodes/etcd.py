@@ -29,7 +29,7 @@ def members_are_planned(
         "the members of etcd", etcd.members(workstation, inventory, etcd_certificates), workstation
     )
     with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
-        assert (isinstance(members, tuple)), (f"the etcd member list could not be read: {members}")
+        assert isinstance(members, tuple), f"the etcd member list could not be read: {members}"
         assert (addresses := sorted(map(_get_started_address, members))) == (
             expected := sorted(str(node.address) for node in inventory.controlplanes)
         ), (

@@ -62,8 +62,9 @@ def website_answers(internet: Vantage, inventory: Planned, acme: Acme, record: R
     host, at_vps = inventory.host_of("test-app"), Pinned(internet, inventory.address_of("vps"))
     answer = record(f"https://{host}", request_https(at_vps, host, acme.chosen.roots), internet)
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
-        assert (isinstance(answer, Response) and answer.status == HTTPStatus.OK), (  # noqa: PT018 - one claim
-f"the request for the test website ended with {answer}; expected HTTP 200")
+        assert isinstance(answer, Response) and answer.status == HTTPStatus.OK, (  # noqa: PT018 - one claim
+            f"the request for the test website ended with {answer}; expected HTTP 200"
+        )
 
 
 @then("no other port of the VPS offers TLS to the public internet")

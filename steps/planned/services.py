@@ -52,7 +52,9 @@ def login_leads_to_provider(
         internet, f"https://{host_of(inventory, service)}{path}", acme.chosen.roots, abroad=True
     )
     with blaming(LOGIN_NOT_STARTED, Ref("Host", "", host_of(inventory, service))):
-        assert (_is_login_at(record(f"a login to {service}", page, internet), inventory.host_of("identity"))), (f"the login to {service} does not lead to the identity provider: {page}")
+        assert _is_login_at(record(f"a login to {service}", page, internet), inventory.host_of("identity")), (
+            f"the login to {service} does not lead to the identity provider: {page}"
+        )
 
 
 def _is_login_at(page: object, host: str) -> bool:
