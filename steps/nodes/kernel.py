@@ -189,8 +189,8 @@ def services_run(inventory: Planned, services_on: ServicesOn, record: Recorder) 
     ):
         assert (
             stopped := {
-                name: _without(pods_by_node, inventory.node.services)
-                for name, pods_by_node in services.items()
+                name: _without(node_services, inventory.node.services)
+                for name, node_services in services.items()
             }
         ) == dict.fromkeys(services, frozenset()), describe_mismatch(
             "essential services that are not running, by node", stopped, dict.fromkeys(services, frozenset())

@@ -62,4 +62,4 @@ def pool_levels(
     lvm_levels = at_once(lambda node: pools.of_lvm(vantages[node], node), vantages, most=4)
     longhorn_levels = map(pools.of_longhorn, judged_objects().of("Node.longhorn.io").values())
     usage = [*chain(*lvm_levels.values()), *chain(*longhorn_levels)]
-    return usage or unsupported("no node has an LVM thin pool or a Longhorn disk")
+    return usage or unsupported("no node has a thin pool of LVM or a disk of Longhorn")

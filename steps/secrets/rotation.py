@@ -63,7 +63,7 @@ class Deployments:
             )
 
     def ready(self, name: str = NAME) -> tuple[Pod, ...]:
-        """Return its ready pods, without terminating ones."""
+        """Return a Deployment's ready pods, without terminating ones."""
         pods = kubernetes.pods(self.api, self.scratch.namespace, f"app={name}")
         return tuple(pod for pod in pods if pod.ready and not pod.terminating)
 
