@@ -49,7 +49,7 @@ SENTENCES = {
     '"{extra.wiki.ulr}/" answers': "unknown: did you mean extra.wiki.url?",
     '"https://wiki.{cluster.domain}/" answers': "unsupported: cluster.domain",
     '"https://wiki.{cluster.domaine}/" answers': "unknown: cluster.domain?",
-    '"localhost" answers': "unknown: is no URL",
+    '"localhost" answers': "unknown: is not a URL",
     f'"{URL}/missing" answers with the status 404': "pass",
     f'"{URL}/" answers with the status 200': "fail: HTTP 302",
     f'"{URL}/" redirects to "{URL}/home"': "pass",

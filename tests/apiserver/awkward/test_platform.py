@@ -65,7 +65,7 @@ def test_a_store_with_a_token_needs_no_login_by_kubernetes(api, space):
 
     store(space)
     require_use(api, "oidc", unsupported)
-    with pytest.raises(Unsupported, match="otherwise than at auth/kubernetes"):
+    with pytest.raises(Unsupported, match="do not use auth/kubernetes"):
         require_use(api, "kubernetes", unsupported)
 
 

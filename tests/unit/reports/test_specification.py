@@ -38,7 +38,7 @@ WITHOUT_A_VALUE = {"every PrometheusRule is loaded, and every rule is evaluated 
 """Each rule has an interval of its own."""
 READ_ELSEWHERE = {
     "acme.environment": ("inventory/services.py", "self.environment"),
-    "logs.retention": ("steps/observability/logs.py", "table.retention"),
+    "logs.retention": ("steps/observability/logs.py", "settings.retention"),
     "patience.bootstrap.within": ("steps/bootstrap/turnkey.py", 'timeouts["bootstrap"]'),
     "patience.cold_start.within": ("steps/platform/cold_start.py", 'timeouts["cold_start"]'),
     "identity.code_lifetime": ("steps/vocabulary/relying_parties.py", "identity.code_lifetime"),

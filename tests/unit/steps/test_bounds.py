@@ -100,5 +100,5 @@ def test_the_resolvers_behind_a_node_s_cache_count(monkeypatch, behind, inside):
     assert only_in(own, "node", resolvers.resolvers(machine(etc=stub), "a", upstream)) is inside
     resolved = machine(etc=stub, systemd=f"nameserver {behind}\n")
     assert only_in(own, "node", resolvers.resolvers(resolved, "a")) is inside
-    with pytest.raises(CannotObserve, match=r"behind 127\.0\.0\.53"):
+    with pytest.raises(CannotObserve, match=r"upstream servers of 127\.0\.0\.53"):
         only_in(own, "node", resolvers.resolvers(machine(etc=stub), "a"))
