@@ -26,6 +26,7 @@ from clusterspec.steps.bootstrap.rules import (
     UNIT_OUT_OF_ORDER,
 )
 from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP, troubled_unit, troubles
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.people import People
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
@@ -43,15 +44,18 @@ scenarios("bootstrap/turnkey.feature")
 
 @then(parsers.parse("the layers {layers} completed in this order"))
 def layers_completed(bootstrap: Bootstrap, record: Recorder, layers: str) -> None:
-    completed = record("seconds until each layer was complete", _completed(bootstrap))
+    completed = record("seconds until each layer was complete", _measure_layer_times(bootstrap))
     with blaming(UNIT_OUT_OF_ORDER, BOOTSTRAP):
-        assert sorted(completed, key=lambda layer: completed[layer]) == layers.split(", ")
+        order = sorted(completed, key=lambda layer: completed[layer])
+        assert order == layers.split(", "), (
+            f"the layers completed in the order {format_value(order)}; expected {layers}"
+        )
 
 
-def _completed(bootstrap: Bootstrap) -> Mapping[str, float]:
+def _measure_layer_times(bootstrap: Bootstrap) -> Mapping[str, float]:
     """Return the seconds from the first unit's start to the end of each layer, in this order."""
-    begun = min(phase.started for phase in bootstrap.phases)
-    ends = [(phase.started + phase.seconds - begun, phase.layer) for phase in bootstrap.phases]
+    start_time = min(phase.started for phase in bootstrap.phases)
+    ends = [(phase.started + phase.seconds - start_time, phase.layer) for phase in bootstrap.phases]
     return {layer: round(end, 1) for end, layer in sorted(ends)}
 
 
@@ -60,7 +64,7 @@ def every_unit_was_ready(bootstrap: Bootstrap, record: Recorder) -> None:
     record("the units", sorted((phase.unit, str(phase.outcome)) for phase in bootstrap.phases))
     with blaming(UNIT_NOT_READY, troubled_unit(bootstrap)):
         assert bootstrap.phases, "no unit has run"
-        assert not (found := troubles(bootstrap)), "\n".join(found)
+        assert not (problems := troubles(bootstrap)), "\n".join(problems)
 
 
 @then("everything that the bootstrap deploys is Ready")
@@ -83,7 +87,7 @@ def flux_has_finished(api: Api, inventory: Planned, eventually: Wait) -> None:
     with blaming(FLUX_NOT_SETTLED, Ref("Kustomization", gitops.namespace, gitops.kustomization)):
         eventually(
             lambda: settling.observe(api, f"{gitops.namespace}/{gitops.kustomization}", helm=gitops.helm),
-            lambda found: not found.pending,
+            lambda progress: not progress.pending,
             expected="all that Flux applies is Ready, and every workload has its pods",
             timeouts="workload",
         )
@@ -93,14 +97,16 @@ def flux_has_finished(api: Api, inventory: Planned, eventually: Wait) -> None:
 def new_user_signs_in(
     relying_party: GetParty, people: People, sign_in: SignIn, eventually: Wait, record: Recorder, name: str
 ) -> None:
-    party, person = _reachable(relying_party(name), eventually), people.make()
+    party, person = _wait_for_login_page(relying_party(name), eventually), people.make()
     outcome = record(f"the login to {name}", sign_in(party, person).returns(), party.internet)
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
-        assert outcome == SignedIn(party.username_of(person)), str(outcome)
+        assert outcome == SignedIn(party.username_of(person)), (
+            f"the new user's login to {name} failed: {outcome}"
+        )
 
 
-def _reachable(party: Party, eventually: Wait) -> Party:
-    """A new cluster gets its names and certificates after Flux has finished."""
+def _wait_for_login_page(party: Party, eventually: Wait) -> Party:
+    """Wait until a login can start. A new cluster gets DNS records and certificates after Flux has finished."""
     with blaming(LOGIN_NOT_STARTED, party.ref):
         eventually(
             lambda: party.begin(party.visitor()),
@@ -116,11 +122,13 @@ def _reachable(party: Party, eventually: Wait) -> Party:
 def no_service_died(inventory: Planned, services_on: ServicesOn, record: Recorder) -> None:
     services = record("the nodes' services", {node.name: services_on(node.name) for node in inventory.nodes})
     died = {
-        name: [service for service in found if service.restarts or not service.well]
-        for name, found in services.items()
+        name: [service for service in node_services if service.restarts or not service.well]
+        for name, node_services in services.items()
     }
     with blaming(START_NOT_CLEAN, first_named("Node", (name for name in died if died[name]))):
-        assert died == {name: [] for name in services}
+        assert died == (expected := {name: [] for name in services}), describe_mismatch(
+            "node services restarted or are unhealthy", died, expected
+        )
 
 
 @then("no container has restarted")
@@ -129,17 +137,19 @@ def no_container_restarted(api: Api, record: Recorder) -> None:
     with blaming(NONE_EXISTS, Ref("Pod", "", "")):
         assert pods, "there is no pod"
     with blaming(START_NOT_CLEAN, first("Pod", (pod for pod in pods if pod.restarts))):
-        assert [str(pod) for pod in pods if pod.restarts] == []
+        assert (restarted := [str(pod) for pod in pods if pod.restarts]) == [], (
+            f"pods have restarted containers: {format_value(restarted)}"
+        )
 
 
 @pytest.fixture
 def minutes(inventory: Planned) -> float:
-    """How long a bootstrap may take."""
+    """The bootstrap time limit, in minutes."""
     return inventory.timeouts["bootstrap"].within / 60
 
 
 def _has_explicit_limit(inventory: Planned, minutes: float) -> bool:
-    """By identity: a user who writes the default's value into the inventory has set a limit too."""
+    """Return whether the user set a limit. Comparing by identity also detects one that equals the default."""
     default = DEFAULTS["bootstrap"]
     return inventory.timeouts["bootstrap"] is not default or minutes != default.within / 60
 
@@ -173,4 +183,4 @@ def bootstrap_in_time(bootstrap: Bootstrap, record: Recorder, minutes: float) ->
 
 
 def _record_duration(bootstrap: Bootstrap, record: Recorder) -> float:
-    return record("seconds until the last gate held", max(_completed(bootstrap).values()))
+    return record("seconds until the last gate held", max(_measure_layer_times(bootstrap).values()))

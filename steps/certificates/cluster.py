@@ -18,6 +18,7 @@ from clusterspec.probes.pki import expiry
 from clusterspec.probes.pki.expiry import Validity
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.certificates.rules import CLUSTER_CERTIFICATE_NOT_VALID
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, Some
 from clusterspec.steps.wiring import SayUnsupported
 
@@ -30,29 +31,37 @@ CertificatesOf = Callable[[str], "tuple[Validity | NetworkFailure, ...]"]
 def certificates_of(
     api: Api, workstation: Vantage, inventory: Planned, unsupported: SayUnsupported
 ) -> CertificatesOf:
-    """``certificates_of("etcd")``: until when the certificates of an owner are valid."""
-    leading = {node.name: str(node.address) for node in inventory.controlplanes}
+    """Return a function that reads a component's certificate expiry dates: ``certificates_of("etcd")``."""
+    control_planes = {node.name: str(node.address) for node in inventory.controlplanes}
     nodes = {node.name: str(node.address) for node in inventory.nodes}
-    known: dict[str, Callable[[], tuple[Validity | NetworkFailure, ...]]] = {
-        "the API servers": lambda: expiry.of_servers(workstation, leading, API_PORT),
+    readers: dict[str, Callable[[], tuple[Validity | NetworkFailure, ...]]] = {
+        "the API servers": lambda: expiry.of_servers(workstation, control_planes, API_PORT),
         "the kubelets": lambda: expiry.of_servers(workstation, nodes, KUBELET_PORT),
-        "etcd": lambda: expiry.of_servers(workstation, leading, ETCD_PORT),
+        "etcd": lambda: expiry.of_servers(workstation, control_planes, ETCD_PORT),
         "the operator's kubeconfig": lambda: (
             expiry.of_the_operator(api) or unsupported("the kubeconfig has no client certificate")
         ),
         "the client and front-proxy authorities": lambda: expiry.of_authorities(api),
         "the webhooks' authorities": lambda: expiry.of_webhooks(api),
     }
-    return lambda owner: known[owner]()
+    return lambda owner: readers[owner]()
 
 
 @then(parsers.parse("the certificates of {owner} are valid for the planned days"))
 def certificates_are_valid(
     certificates_of: CertificatesOf, inventory: Planned, record: Recorder, some: Some, owner: str
 ) -> None:
-    found = some(f"certificate of {owner}", record(f"the certificates of {owner}", certificates_of(owner)))
-    least = inventory.cluster.days_left
+    validities = some(
+        f"certificate of {owner}", record(f"the certificates of {owner}", certificates_of(owner))
+    )
+    min_days = inventory.cluster.days_left
     with blaming(CLUSTER_CERTIFICATE_NOT_VALID, Ref("Certificates", "", f"of {owner}")):
-        assert [
-            str(validity) for validity in found if not isinstance(validity, Validity) or validity.days < least
-        ] == []
+        assert (
+            invalid := [
+                str(validity)
+                for validity in validities
+                if not isinstance(validity, Validity) or validity.days < min_days
+            ]
+        ) == [], (
+            f"certificates of {owner} are unreadable or expire within {min_days} days: {format_value(invalid)}"
+        )

@@ -16,6 +16,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.dns.rules import NOTIFY_NOT_OFF
 from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.names import (
     Names,
     PublishedIngress,
@@ -34,26 +35,32 @@ UDP, TCP, NOTIFICATIONS = "udp_queries", "tcp_queries", "incoming_notifications"
 OFF = {"primary": "no", "master": "no", "also-notify": ""}
 """The settings by which PowerDNS sends NOTIFY, each with the value that turns it off."""
 SENT, LONGEST = 3.0, 300.0
-"""Seconds that PowerDNS needs to send NOTIFY after its interval, and after which a capture ends by itself."""
+"""In seconds: the extra time PowerDNS needs to send NOTIFY, and the maximum duration of a packet capture."""
 _RECORD_LOST = "Read the logs of PowerDNS and of external-dns from the time when the record was lost."
 
 
 @then(parsers.parse('PowerDNS has no NOTIFY settings, and the zone\'s kind is "{kind}"'))
 def notify_is_off(in_powerdns: Callable[[], Vantage], names: Names, record: Recorder, kind: str) -> None:
-    inside = in_powerdns()
-    settings, found = record(
+    pod = in_powerdns()
+    settings, zone_kind = record(
         "PowerDNS' settings and the zone's kind",
-        (powerdns.settings(inside), powerdns.zone_kind(inside, names.domain)),
+        (powerdns.settings(pod), powerdns.zone_kind(pod, names.domain)),
     )
     with blaming(NOTIFY_NOT_OFF, names.zone):
-        assert ({name: settings.get(name, off) for name, off in OFF.items()}, found) == (OFF, kind)
+        assert (actual := ({name: settings.get(name, off) for name, off in OFF.items()}, zone_kind)) == (
+            OFF,
+            kind,
+        ), (
+            f"PowerDNS has the settings {format_value(actual[0])} and zone kind {zone_kind}; expected "
+            f"{format_value(OFF)} and kind {kind}"
+        )
 
 
 @given("a capture of the VPS' DNS packets", target_fixture="capture")
 def capture_packets(vps: Vantage, eventually: Wait) -> Capture:
     capture = notify.capture(vps, LONGEST)
     eventually(
-        lambda: _must_have_started(capture, vps),
+        lambda: _require_capture_started(capture, vps),
         lambda _: True,
         expected="tcpdump listens on the VPS",
         timeouts="service_answers",
@@ -61,13 +68,13 @@ def capture_packets(vps: Vantage, eventually: Wait) -> Capture:
     return capture
 
 
-def _must_have_started(capture: Capture, vps: Vantage) -> str:
+def _require_capture_started(capture: Capture, vps: Vantage) -> str:
     """Raise CannotObserve while tcpdump starts. A later step reports a capture that has ended."""
     if capture.is_over:
         return "the capture has ended"
     if not capture.listens:
         raise CannotObserve("DNS packets", vps.name, "tcpdump does not listen yet")
-    return "it listens"
+    return "tcpdump is listening"
 
 
 @when("PowerDNS' interval for NOTIFY has passed")
@@ -78,7 +85,7 @@ def notify_interval_passes(
     with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(names.primary), _RECORD_LOST):
         eventually(
             lambda: lacking(names.workstation, names.primary, ingress.hosts, names.vps),
-            lambda found: not found,
+            lambda missing: not missing,
             expected="the primary keeps the A record",
             timeouts=Timeouts(within=seconds, every=1.0, hold=seconds),
         )
@@ -86,15 +93,15 @@ def notify_interval_passes(
 
 @then("the capture has DNS packets but no NOTIFY")
 def no_notify_captured(capture: Capture, names: Names, vps: Vantage, record: Recorder) -> None:
-    _must_still_run(capture, vps)
-    answered, traffic = names.at_vps(names.domain, "SOA"), record("DNS packets", capture.traffic(), vps)
+    _require_capture_running(capture, vps)
+    response, traffic = names.at_vps(names.domain, "SOA"), record("DNS packets", capture.traffic(), vps)
     with blaming(NOTIFY_NOT_OFF, names.zone):
         assert (traffic.notifications, traffic.others > 0) == ((), True), (
-            f"the VPS saw {traffic}" if traffic.notifications else f"the VPS saw no DNS packet; {answered}"
+            f"the VPS saw {traffic}" if traffic.notifications else f"the VPS saw no DNS packet; {response}"
         )
 
 
-def _must_still_run(capture: Capture, vps: Vantage) -> None:
+def _require_capture_running(capture: Capture, vps: Vantage) -> None:
     """Raise CannotObserve if the capture ended before the zone had changed."""
     if capture.is_over:
         raise CannotObserve("packets during the change", vps.name, "the capture ended before the change")
@@ -117,9 +124,10 @@ def new_ingress_at_vps(
 
 @then("the VPS has counted queries but no NOTIFY")
 def no_notify_counted(vps: Vantage, inventory: Planned, before: Mapping[str, int], record: Recorder) -> None:
-    now = powerdns.counters(vps, inventory.vps.metrics_port or 0)
-    since = {name: now.get(name, 0) - before.get(name, 0) for name in (UDP, TCP, NOTIFICATIONS)}
+    counters = powerdns.counters(vps, inventory.vps.metrics_port or 0)
+    increase = {name: counters.get(name, 0) - before.get(name, 0) for name in (UDP, TCP, NOTIFICATIONS)}
     with blaming(NOTIFY_NOT_OFF, Ref("Zone", "", inventory.cluster.domain)):
         assert (  # noqa: PT018
-            record("counted since", since, vps) == {**since, NOTIFICATIONS: 0} and since[UDP] + since[TCP] > 0
-        ), f"the VPS has counted {since[UDP] + since[TCP]} queries and {since[NOTIFICATIONS]} NOTIFY"
+            record("counted since", increase, vps) == {**increase, NOTIFICATIONS: 0}
+            and increase[UDP] + increase[TCP] > 0
+        ), f"the VPS has counted {increase[UDP] + increase[TCP]} queries and {increase[NOTIFICATIONS]} NOTIFY"

@@ -29,6 +29,7 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, SOA_DIFFERS, TRANSFER_INCOMPLETE
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.change import Breaking
+from clusterspec.steps.vocabulary.messages import describe_mismatch
 from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
 from clusterspec.steps.vocabulary.names import (
     Axfr,
@@ -62,22 +63,22 @@ def axfr_from_primary(vantage_of: VantageOf, names: Names, record: Recorder, cli
 @then("it receives exactly the records in PowerDNS")
 def axfr_is_the_zone(eventually: Wait, axfr: Axfr, in_powerdns: Callable[[], Vantage], names: Names) -> None:
     with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
-        assert isinstance(axfr.outcome, Transferred), str(axfr.outcome)
+        assert isinstance(axfr.outcome, Transferred), f"the AXFR from the DNS VIP failed: {axfr.outcome}"
         # Others may change the zone between the AXFR and the query of the database: both are repeated then.
         eventually(
-            lambda: _difference(request_axfr(axfr.vantage, axfr.server, axfr.zone), in_powerdns()),
-            lambda found: isinstance(found, Difference) and not found,
+            lambda: _compare_with_database(request_axfr(axfr.vantage, axfr.server, axfr.zone), in_powerdns()),
+            lambda difference: isinstance(difference, Difference) and not difference,
             expected=f"an AXFR of {names.domain} returns the records in PowerDNS",
             timeouts="record_written",
             vantage=axfr.vantage.name,
         )
 
 
-def _difference(axfr: Axfr, inside: Vantage) -> Difference | str:
+def _compare_with_database(axfr: Axfr, pod: Vantage) -> Difference | str:
     """Compare an AXFR with the database; return its outcome if it is not complete."""
     if not isinstance(axfr.outcome, Transferred):
         return str(axfr.outcome)
-    return zone.compare(powerdns.records(inside, axfr.zone), axfr.outcome.records)
+    return zone.compare(powerdns.records(pod, axfr.zone), axfr.outcome.records)
 
 
 @then("within the refresh interval the VPS has the primary's serial")
@@ -94,28 +95,28 @@ def vps_serves_every_record(
     # Others may change the zone meanwhile: the VPS gets the time to catch up.
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         eventually(
-            lambda: _difference_at_vps(zone_records(), names),
-            lambda found: not found,
+            lambda: _compare_with_vps(zone_records(), names),
+            lambda difference: not difference,
             expected="the VPS serves every record in PowerDNS",
             timeouts=Timeouts(within=within_refresh.within + timeouts["record_written"].within),
             vantage=names.internet.name,
         )
 
 
-def _difference_at_vps(records: frozenset[Record], names: Names) -> Difference:
+def _compare_with_vps(records: frozenset[Record], names: Names) -> Difference:
     """Query the VPS for each name and type of these records, and compare."""
     answers = dns.queries(
         names.internet, names.vps, sorted({(dns_record.name, dns_record.rdtype) for dns_record in records})
     )
-    found = (
+    served_records = (
         dns_record
         for (name, rdtype), answer in answers.items()
-        for dns_record in _records(name, rdtype, answer)
+        for dns_record in _extract_records(name, rdtype, answer)
     )
-    return zone.compare(records, found)
+    return zone.compare(records, served_records)
 
 
-def _records(name: str, rdtype: str, answer: object) -> Iterable[Record]:
+def _extract_records(name: str, rdtype: str, answer: object) -> Iterable[Record]:
     data = answer.data(rdtype) if isinstance(answer, Answer) else ()
     ttl = answer.ttl if isinstance(answer, Answer) and answer.ttl is not None else -1
     return (Record(name, rdtype, ttl, value) for value in data)
@@ -124,9 +125,13 @@ def _records(name: str, rdtype: str, answer: object) -> Iterable[Record]:
 @then("the primary and the VPS have the planned refresh and retry")
 def soa_is_planned(names: Names, inventory: Planned, record: Recorder) -> None:
     soas = {"the primary": names.soa(names.at_primary), "the VPS": names.soa(names.at_vps)}
-    found = {name: _describe_timers(soa.refresh, soa.retry) for name, soa in record("the SOAs", soas).items()}
+    timers = {
+        name: _describe_timers(soa.refresh, soa.retry) for name, soa in record("the SOAs", soas).items()
+    }
     with blaming(SOA_DIFFERS, names.zone):
-        assert found == dict.fromkeys(soas, _describe_timers(inventory.dns.refresh, inventory.dns.retry))
+        assert timers == (
+            expected := dict.fromkeys(soas, _describe_timers(inventory.dns.refresh, inventory.dns.retry))
+        ), describe_mismatch("the SOA timers differ from the inventory", timers, expected)
 
 
 def _describe_timers(refresh: float, retry: float) -> str:
@@ -138,17 +143,17 @@ def vps_refuses_axfr(vantage_of: VantageOf, names: Names, record: Recorder, clie
     axfr = request_axfr(vantage_of(client), names.vps, names.domain)
     outcome = record(f"an AXFR of {names.domain} from the VPS", axfr.outcome, axfr.vantage)
     with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.vps)):
-        assert isinstance(outcome, RefusedTransfer), str(outcome)
+        assert isinstance(outcome, RefusedTransfer), f"the VPS did not refuse the AXFR: {outcome}"
 
 
 @then("the public internet reaches the VPS, but not the DNS VIP")
 def primary_is_unreachable(internet: Vantage, names: Names, record: Recorder) -> None:
-    found = {
+    outcomes = {
         "a connection to the VPS": tcp.connect(internet, names.vps, DNS_PORT),
         "an AXFR from the DNS VIP": request_axfr(internet, names.primary, names.domain).outcome,
     }
     # A refused connection proves the same: only the VPS can have sent the RST.
-    vps, primary = record("the name servers", found, internet).values()
+    vps, primary = record("the name servers", outcomes, internet).values()
     with blaming(
         NAME_SERVER_ACCESS_DIFFERS,
         subjects.host(names.primary) if isinstance(vps, Connected | Refused) else subjects.host(names.vps),
@@ -182,7 +187,7 @@ def vps_serves_hosts(
     target_fixture="test_records",
 )
 def zone_with_records(scratch_zone: ScratchZone, count: str) -> frozenset[Record]:
-    """Return its records without the SOA and NS."""
+    """Fill the test zone and return its records, except SOA and NS."""
     records = scratch_zone.fill(int(count.replace(",", "")))
     with blaming(
         ZONE_NOT_SERVED, Ref("Zone", "", scratch_zone.name), "Read PowerDNS' log of the requests to its API."
@@ -197,23 +202,27 @@ def axfr_has_test_records(
 ) -> None:
     outcome = request_axfr(vps, names.primary, scratch_zone.name).outcome
     with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
-        assert isinstance(record(f"an AXFR of {scratch_zone.name}", outcome, vps), Transferred), str(outcome)
-        assert str(zone.compare(test_records, _without_apex(outcome))) == str(Difference())
+        assert isinstance(record(f"an AXFR of {scratch_zone.name}", outcome, vps), Transferred), (
+            f"the AXFR of the test zone failed: {outcome}"
+        )
+        assert (difference := str(zone.compare(test_records, _drop_apex_records(outcome)))) == str(
+            Difference()
+        ), f"the AXFR differs from the test zone: {difference}"
 
 
-def _without_apex(outcome: object) -> Iterable[Record]:
+def _drop_apex_records(outcome: object) -> Iterable[Record]:
     records = outcome.records if isinstance(outcome, Transferred) else frozenset[Record]()
     return (dns_record for dns_record in records if dns_record.rdtype not in {"SOA", "NS"})
 
 
 @then("the SOA's expire and minimum are within the planned limits")
 def soa_is_within_limits(names: Names, inventory: Planned, record: Recorder) -> None:
-    found = record("the SOA at the primary", names.soa(names.at_primary))
+    soa = record("the SOA at the primary", names.soa(names.at_primary))
     limits = inventory.dns.expire, inventory.dns.minimum
     with blaming(SOA_DIFFERS, names.zone):
-        assert found.expire >= limits[0] and found.minimum <= limits[1], (  # noqa: PT018
-            f"expire is {found.expire} s (planned: at least {limits[0]} s), "
-            f"minimum {found.minimum} s (planned: at most {limits[1]} s)"
+        assert soa.expire >= limits[0] and soa.minimum <= limits[1], (  # noqa: PT018
+            f"expire is {soa.expire} s (planned: at least {limits[0]} s), "
+            f"minimum {soa.minimum} s (planned: at most {limits[1]} s)"
         )
 
 

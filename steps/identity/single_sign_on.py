@@ -22,6 +22,7 @@ from clusterspec.probes.oidc.relying_party import Account
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.identity.rules import ACCOUNT_DIFFERS, ROLE_DIFFERS, SESSION_NOT_ENDED
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.people import People, Person, Windows
 from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder
@@ -60,32 +61,34 @@ class Browse:
     """Signs users in and out in a real browser."""
 
     def __init__(self, identity: Identity, internet: Vantage, windows: Windows, record: Recorder) -> None:
-        self._identity, self._internet, self._windows, self._seen = identity, internet, windows, record
+        self._identity, self._internet, self._windows, self._record = identity, internet, windows, record
         self._provider = PROVIDERS[identity.kind]
 
     def sign_in(self, member: Member) -> Session:
         """Sign in, in a new window without cookies; a rate limit is waited out."""
-        once = partial(self._sign_in, member)
-        return admitted(once(), once, member.party.eventually, lambda session: session.outcome)
+        try_login = partial(self._sign_in, member)
+        return admitted(try_login(), try_login, member.party.eventually, lambda session: session.outcome)
 
     def _sign_in(self, member: Member) -> Session:
         party, person = member.party, member.person
         visitor, pages = self._windows.open(self._internet), party.application.pages
         password = person.password.reveal()
-        outcome = login.sign_in(visitor, pages, self._provider, _site(party), person.username, password)
+        outcome = login.sign_in(visitor, pages, self._provider, _build_site(party), person.username, password)
         self._windows.learn()
-        return Session(member, visitor, self._seen(f"the login to {party.name}", outcome, self._internet))
+        return Session(member, visitor, self._record(f"the login to {party.name}", outcome, self._internet))
 
     def sign_out(self, session: Session) -> SignedOut | Stuck | NetworkFailure:
         """Sign out of the application and of the identity provider in the same window, then start a login again."""
         party = session.member.party
         pages, client = party.application.pages, party.planned.client_id
         issuer = self._identity.issuer_of(client)
-        left = login.sign_out(session.visitor, pages, self._provider, _site(party), issuer, client)
-        return self._seen(f"{party.name} after {party.application.ends_session_by}", left, self._internet)
+        outcome = login.sign_out(session.visitor, pages, self._provider, _build_site(party), issuer, client)
+        return self._record(
+            f"{party.name} after {party.application.ends_session_by}", outcome, self._internet
+        )
 
 
-def _site(party: Party) -> Site:
+def _build_site(party: Party) -> Site:
     return Site(party.planned.login_start, party.planned.role or "")
 
 
@@ -101,18 +104,18 @@ class AdminGroup:
         self._inventory, self._unsupported = inventory, unsupported
 
     def __call__(self, name: str) -> str:
-        if why := lacking(name, self._inventory, admin_group=True):
-            self._unsupported(why)
+        if reason := lacking(name, self._inventory, admin_group=True):
+            self._unsupported(reason)
         return self._inventory.relying_parties[name.lower()].admin_group or ""
 
 
 @pytest.fixture
 def admin_group(inventory: Planned, unsupported: SayUnsupported) -> AdminGroup:
-    """``admin_group("Gitea")``: the group whose members administer it. A scenario that needs one asks for this."""
+    """Return a function that looks up an application's admin group: ``admin_group("Gitea")``."""
     return AdminGroup(inventory, unsupported)
 
 
-def _new(party: Party, person: Person) -> Member:
+def _require_new_member(party: Party, person: Person) -> Member:
     account = party.account(person)
     with blaming(ACCOUNT_DIFFERS, party.ref):
         assert account is None, f"{party.name} has an account before the first login: {account}"
@@ -122,26 +125,30 @@ def _new(party: Party, person: Person) -> Member:
 @given(parsers.parse("a new user in the admin group of {name:w}"), target_fixture="member")
 def new_administrator(relying_party: GetParty, admin_group: AdminGroup, people: People, name: str) -> Member:
     group = admin_group(name)
-    return _new(relying_party(name), people.make(group))
+    return _require_new_member(relying_party(name), people.make(group))
 
 
 @given(parsers.parse("a new user of {name:w}"), target_fixture="member")
 def new_user(relying_party: GetParty, people: People, name: str) -> Member:
-    return _new(relying_party(name), people.make())
+    return _require_new_member(relying_party(name), people.make())
 
 
 @given("the user has signed in as an administrator")
 def was_administrator(browse: Browse, member: Member) -> None:
     session = browse.sign_in(member)
     with blaming(ROLE_DIFFERS, member.party.ref):
-        assert session.is_of(administrator=True), str(session.outcome)
+        assert session.is_of(administrator=True), (
+            f"the user is not signed in as an administrator: {session.outcome}"
+        )
 
 
 @given("the user has signed in without admin rights", target_fixture="session")
 def was_no_administrator(browse: Browse, member: Member) -> Session:
     session = browse.sign_in(member)
     with blaming(ROLE_DIFFERS, member.party.ref):
-        assert session.is_of(administrator=False), str(session.outcome)
+        assert session.is_of(administrator=False), (
+            f"the user is not signed in as a regular user: {session.outcome}"
+        )
     return session
 
 
@@ -172,35 +179,42 @@ def signs_out(browse: Browse, session: Session) -> SignedOut | Stuck | NetworkFa
 @then(parsers.parse("the user is an administrator of {name:w}"))
 def is_administrator(session: Session) -> None:
     with blaming(ROLE_DIFFERS, session.member.party.ref):
-        assert session.is_of(administrator=True), str(session.outcome)
+        assert session.is_of(administrator=True), (
+            f"the user is not signed in as an administrator: {session.outcome}"
+        )
 
 
 @then(parsers.parse("the user is not an administrator of {name:w}"))
 def is_no_administrator(session: Session) -> None:
     with blaming(ROLE_DIFFERS, session.member.party.ref):
-        assert session.is_of(administrator=False), str(session.outcome)
+        assert session.is_of(administrator=False), (
+            f"the user is not signed in as a regular user: {session.outcome}"
+        )
 
 
 @then(parsers.parse("the account record of {name:w} matches the user"))
 def account_matches(session: Session) -> None:
     party, person = session.member.party, session.member.person
     with blaming(ACCOUNT_DIFFERS, party.ref):
-        assert _recorded(party.account(person), party) == _expected(session)
+        account = _get_account_fields(party.account(person), party)
+        assert account == _build_expected_fields(session), describe_mismatch(
+            f"the user's account in {party.name} differs", account, _build_expected_fields(session)
+        )
 
 
-def _recorded(account: Account | None, party: Party) -> dict[str, object]:
-    """Return what the application records of a user."""
+def _get_account_fields(account: Account | None, party: Party) -> dict[str, object]:
+    """Return the account fields that the application stores."""
     with blaming(ACCOUNT_DIFFERS, party.ref):
         assert account is not None, f"{party.name} has no account for the user"
-    found = {EMAIL: account.email, ROLE: account.administrator, SOURCE: bool(account.source)}
-    return {"username": account.username, **{key: found[key] for key in party.application.records}}
+    fields = {EMAIL: account.email, ROLE: account.administrator, SOURCE: bool(account.source)}
+    return {"username": account.username, **{key: fields[key] for key in party.application.records}}
 
 
-def _expected(session: Session) -> dict[str, object]:
-    """Return what it has to record: the provider's name and address, the shown role, and any login source."""
+def _build_expected_fields(session: Session) -> dict[str, object]:
+    """Return the expected account fields: the provider's username and email, the role shown, a login source."""
     party, person = session.member.party, session.member.person
-    shown = isinstance(session.outcome, Landed) and session.outcome.administrator
-    expected = {EMAIL: person.email, ROLE: shown, SOURCE: True}
+    is_admin = isinstance(session.outcome, Landed) and session.outcome.administrator
+    expected = {EMAIL: person.email, ROLE: is_admin, SOURCE: True}
     return {
         "username": party.username_of(person),
         **{key: expected[key] for key in party.application.records},
@@ -212,4 +226,7 @@ def _expected(session: Session) -> dict[str, object]:
 )
 def session_has_ended(signed_out: SignedOut | Stuck | NetworkFailure, member: Member) -> None:
     with blaming(SESSION_NOT_ENDED, member.party.ref):
-        assert signed_out == SignedOut(known=False, good=False, asked=True)
+        expected = SignedOut(known=False, good=False, asked=True)
+        assert signed_out == expected, (
+            f"after signing out: {format_value(signed_out)}; expected: {format_value(expected)}"
+        )

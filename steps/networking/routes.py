@@ -24,6 +24,7 @@ from clusterspec.steps.networking.rules import (
     VPS_ROUTE_DIFFERS,
 )
 from clusterspec.steps.vocabulary import subjects
+from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.places import AddressOf
 from clusterspec.steps.vocabulary.record import Recorder
 
@@ -36,27 +37,32 @@ _VPS = Ref("VPS", "", "")
 @then("the VPS's routes to all MetalLB pools use the tailnet")
 def pool_routes_use_tailnet(api: Api, vps: Vantage, inventory: Planned, record: Recorder) -> None:
     pools = record("MetalLB's pools", kubernetes.address_pools(api))
-    sources = _sources(
+    sources = _read_source_addresses(
         vps, sorted({str(end) for pool in pools for ends in pool.ranges for end in ends}), record
     )
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
-        assert {*sources.values()} == {inventory.address_of("vps", "tailnet_address")}, "; ".join(
-            f"to {address}: from {source}" for address, source in sources.items()
+        assert {*sources.values()} == {inventory.address_of("vps", "tailnet_address")}, (
+            "the VPS's routes do not all use its tailnet address; source address by destination: "
+            f"{format_value(sources)}"
         )
 
 
-def _sources(vps: Vantage, addresses: Sequence[str], record: Recorder) -> Mapping[str, str]:
+def _read_source_addresses(vps: Vantage, addresses: Sequence[str], record: Recorder) -> Mapping[str, str]:
     """Return the source address of the VPS' packets to each address, or why it has no route."""
-    found = record("the routes", {address: routes.path_to(vps, address) for address in addresses}, vps)
-    return {to: route.source if isinstance(route, NetworkPath) else str(route) for to, route in found.items()}
+    paths = record("the routes", {address: routes.path_to(vps, address) for address in addresses}, vps)
+    return {
+        destination: route.source if isinstance(route, NetworkPath) else str(route)
+        for destination, route in paths.items()
+    }
 
 
 @then("the VPS's routes to all VIPs use the tailnet")
 def vip_routes_use_tailnet(vps: Vantage, inventory: Planned, record: Recorder) -> None:
     vips = [str(vip) for vip in (inventory.vips.api, inventory.vips.ingress, inventory.vips.dns)]
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
-        assert _sources(vps, vips, record) == dict.fromkeys(
-            vips, inventory.address_of("vps", "tailnet_address")
+        sources = _read_source_addresses(vps, vips, record)
+        assert sources == (expected := dict.fromkeys(vips, inventory.address_of("vps", "tailnet_address"))), (
+            describe_mismatch("the source addresses of the VPS's routes, by VIP", sources, expected)
         )
 
 
@@ -64,15 +70,18 @@ def vip_routes_use_tailnet(vps: Vantage, inventory: Planned, record: Recorder) -
 def internet_route_is_direct(vps: Vantage, address_of: AddressOf, record: Recorder) -> None:
     route = record("the route to the public internet", routes.path_to(vps, address_of("internet")), vps)
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
-        assert isinstance(route, NetworkPath), str(route)
-        assert route.source == address_of("vps")
+        assert isinstance(route, NetworkPath), f"the VPS has no route to the internet: {route}"
+        assert route.source == (expected := address_of("vps")), (
+            f"the VPS's route to the internet has source address {format_value(route.source)}; expected "
+            f"{format_value(expected)}"
+        )
 
 
 @then("the API VIP accepts its connection")
 def vps_reaches_vip(vps: Vantage, inventory: Planned, record: Recorder) -> None:
     outcome = record("a connection to the API VIP", tcp.connect(vps, str(inventory.vips.api), API_PORT), vps)
     with blaming(VIP_NOT_REACHED, subjects.host(inventory.vips.api)):
-        assert isinstance(outcome, Connected), str(outcome)
+        assert isinstance(outcome, Connected), f"the connection from the VPS to the API VIP failed: {outcome}"
 
 
 @then("the public internet reaches the VPS")
@@ -80,7 +89,9 @@ def internet_reaches_vps(internet: Vantage, address_of: AddressOf, record: Recor
     outcome = record("a connection to the VPS", tcp.connect(internet, address_of("vps"), SSH_PORT), internet)
     # A refused connection proves the same: only the VPS can have sent the RST.
     with blaming(VPS_NOT_REACHED, subjects.host(address_of("vps"))):
-        assert isinstance(outcome, Connected | Refused), str(outcome)
+        assert isinstance(outcome, Connected | Refused), (
+            f"the connection from the internet to the VPS failed: {outcome}"
+        )
 
 
 @then("it does not reach the API VIP")
@@ -89,14 +100,16 @@ def internet_does_not_reach_vip(internet: Vantage, inventory: Planned, record: R
         "a connection to the API VIP", tcp.connect(internet, str(inventory.vips.api), API_PORT), internet
     )
     with blaming(API_VIP_PUBLIC, subjects.host(inventory.vips.api)):
-        assert isinstance(outcome, TimedOut | Unreachable), str(outcome)
+        assert isinstance(outcome, TimedOut | Unreachable), (
+            f"a connection from the internet reached the API VIP: {outcome}"
+        )
 
 
 @then(parsers.parse("the VPS's route to the API VIP has MTU {size:d}"))
 def route_has_mtu(vps: Vantage, inventory: Planned, record: Recorder, size: int) -> None:
     route = record("the route to the API VIP", routes.path_to(vps, str(inventory.vips.api)), vps)
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
-        assert isinstance(route, NetworkPath), str(route)
+        assert isinstance(route, NetworkPath), f"the VPS has no route to the API VIP: {route}"
         assert route.mtu == size, (
             f"the route to the API VIP has an MTU of {route.mtu} bytes, not {size} bytes"
         )

@@ -30,7 +30,10 @@ scenarios("planned/dns_propagation.feature")
 
 @dataclass(frozen=True, slots=True)
 class NewName:
-    """The host of a new Ingress. server: the public name server of its zone. refresh: how far that may lag, in s."""
+    """The hostname of a new Ingress.
+
+    `server` is the zone's public name server, and `refresh` is how many seconds that server may lag behind.
+    """
 
     host: str
     zone: str
@@ -43,7 +46,7 @@ Create = Callable[[str, str, float], NewName]
 
 @pytest.fixture
 def create_name(scratch: Scratch, inventory: Planned) -> Create:
-    """``create_name(zone, server, refresh)``: an Ingress with a unique host in that zone."""
+    """Return a function that creates an Ingress with a unique host: ``create_name(zone, server, refresh)``."""
 
     def create(zone: str, server: str, refresh: float) -> NewName:
         host = f"new-{scratch.host_label}.{zone}"
@@ -58,7 +61,7 @@ def api_is_private(internet: Vantage, inventory: Planned, record: Recorder) -> N
     address = inventory.address_of("vps")
     outcome = record("the API of the VPS' name server", tcp.connect(internet, address, API_PORT), internet)
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
-        assert not isinstance(outcome, Connected), f"a stranger reaches the API: {outcome}"
+        assert not isinstance(outcome, Connected), f"the API is reachable from the internet: {outcome}"
 
 
 @when("an Ingress is created in the zone that is written at the VPS", target_fixture="new_name")
@@ -79,19 +82,23 @@ def name_by_refresh(
     create_name: Create, internet: Vantage, inventory: Planned, record: Recorder, most: int
 ) -> NewName:
     zone, vps = str(inventory.dns.short_refresh_zone), inventory.address_of("vps")
-    return create_name(zone, vps, _short_refresh(internet, vps, zone, record, most * 60))
+    return create_name(zone, vps, _require_short_refresh(internet, vps, zone, record, most * 60))
 
 
-def _short_refresh(internet: Vantage, vps: str, zone: str, record: Recorder, most: int) -> float:
-    """Return the refresh of the zone at the VPS, which must be at most so many seconds."""
+def _require_short_refresh(
+    internet: Vantage, vps: str, zone: str, record: Recorder, max_seconds: int
+) -> float:
+    """Return the zone's SOA refresh interval at the VPS, and fail if it exceeds the limit."""
     answer = record(
         f"the SOA of {zone} at the VPS", dns.query(internet, vps, zone, "SOA", recurse=False), internet
     )
-    found = serials.soa(answer)
+    soa = serials.soa(answer)
     with blaming(NOT_YET_BUILT, Ref("Zone", "", zone)):
-        assert found is not None, f"the VPS has no SOA of the zone: {answer}"
-        assert found.refresh <= most, f"its refresh is {duration(found.refresh)}, and may be {duration(most)}"
-    return found.refresh
+        assert soa is not None, f"the VPS has no SOA of the zone: {answer}"
+        assert soa.refresh <= max_seconds, (
+            f"the zone's refresh interval is {duration(soa.refresh)}; the limit is {duration(max_seconds)}"
+        )
+    return soa.refresh
 
 
 @then("its name is public in time")
@@ -103,7 +110,7 @@ def name_is_public(
         new_name.refresh and new_name.refresh + timeouts["zone_transfer"].within,
     )
     eventually(
-        lambda: _not_public(internet, str(inventory.node.resolvers[0]), new_name, vps),
+        lambda: _check_propagation(internet, str(inventory.node.resolvers[0]), new_name, vps),
         nothing_found,
         expected=f"its name server and a public resolver have the VPS' address for {new_name.host}",
         timeouts=Timeouts(within=timeouts["record_written"].within + lag, every=1.0),
@@ -111,8 +118,8 @@ def name_is_public(
     )
 
 
-def _not_public(internet: Vantage, resolver: str, name: NewName, address: str) -> tuple[Finding, ...]:
-    """The resolver is asked last, since it would remember that the name does not exist."""
+def _check_propagation(internet: Vantage, resolver: str, name: NewName, address: str) -> tuple[Finding, ...]:
+    """Return a finding if the host does not resolve. Query the resolver last, since it would cache NXDOMAIN."""
     for server, recurse in ((name.server, False), (resolver, True)):
         answer = dns.query(internet, server, name.host, "A", recurse=recurse)
         if not given_only(answer, address):

@@ -33,22 +33,25 @@ _KEY = "/key?v=106"
 def runs_headscale(vps: Vantage, record: Recorder) -> None:
     with blaming(NOT_YET_BUILT, Ref("VPS", "", "")):
         assert record("Headscale runs", "headscale" in listening.programs(vps), vps), (
-            "the VPS runs no Headscale"
+            "Headscale is not running on the VPS"
         )
 
 
 @then("on port 443 of the VPS, one of its own names is Headscale's")
 def headscale_answers(internet: Vantage, inventory: Planned, record: Recorder) -> None:
     address = inventory.address_of("vps")
-    asked = record(f"{_KEY} of each name", _keys(internet, address, inventory.vps.own_sites), internet)
+    responses = record(
+        f"{_KEY} of each name", _request_keys(internet, address, inventory.vps.own_sites), internet
+    )
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
         assert any(
-            isinstance(one, Response) and '"publicKey":"mkey:' in one.text for one in asked.values()
-        ), f"none of {', '.join(asked)} answers with the key of a control server"
+            isinstance(outcome, Response) and '"publicKey":"mkey:' in outcome.text
+            for outcome in responses.values()
+        ), f"none of {', '.join(responses)} answers with the key of a control server"
 
 
-def _keys(internet: Vantage, address: str, sites: Iterable[str]) -> dict[str, object]:
-    # Nothing is sent that needs protection, and other scenarios judge the certificates.
+def _request_keys(internet: Vantage, address: str, sites: Iterable[str]) -> dict[str, object]:
+    # No secret is sent, and other scenarios check the certificates.
     return {
         site: http.get(Pinned(internet, address), f"https://{site}{_KEY}", verify=False) for site in sites
     }
@@ -59,22 +62,29 @@ def website_answers(internet: Vantage, inventory: Planned, acme: Acme, record: R
     host, at_vps = inventory.host_of("test-app"), Pinned(internet, inventory.address_of("vps"))
     answer = record(f"https://{host}", request_https(at_vps, host, acme.chosen.roots), internet)
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
-        assert isinstance(answer, Response) and answer.status == HTTPStatus.OK, str(answer)  # noqa: PT018 - one claim
+        assert isinstance(answer, Response) and answer.status == HTTPStatus.OK, (  # noqa: PT018 - one claim
+            f"the request for the test website ended with {answer}; expected HTTP 200"
+        )
 
 
 @then("no other port of the VPS offers TLS to the public internet")
 def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Recorder) -> None:
-    shown = _handshakes(internet, inventory, record("the listening ports", listening.ports(vps), vps))
-    others = [
-        at for at, one in record("the handshakes", shown, internet).items() if isinstance(one, Handshake)
+    handshakes = _try_other_ports(
+        internet, inventory, record("the listening ports", listening.ports(vps), vps)
+    )
+    tls_endpoints = [
+        endpoint
+        for endpoint, outcome in record("the handshakes", handshakes, internet).items()
+        if isinstance(outcome, Handshake)
     ]
     with blaming(NOT_YET_BUILT, Ref("Host", "", inventory.address_of("vps"))):
-        assert not others, f"TLS is offered at {', '.join(others)}"
+        assert not tls_endpoints, f"TLS is offered at {', '.join(tls_endpoints)}"
 
 
-def _handshakes(internet: Vantage, inventory: Planned, ports: Iterable[int]) -> dict[str, object]:
+def _try_other_ports(internet: Vantage, inventory: Planned, ports: Iterable[int]) -> dict[str, object]:
     address = inventory.address_of("vps")
-    asked = ((port, site) for port in ports if port != PORT for site in inventory.vps.own_sites)
+    endpoints = ((port, site) for port in ports if port != PORT for site in inventory.vps.own_sites)
     return {
-        f"{site}:{port}": tls.handshake(internet, address, port, site, timeout=3.0) for port, site in asked
+        f"{site}:{port}": tls.handshake(internet, address, port, site, timeout=3.0)
+        for port, site in endpoints
     }

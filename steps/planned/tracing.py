@@ -24,13 +24,15 @@ scenarios("planned/tracing.feature")
 
 @given("the OpenTelemetry collector of the cluster", target_fixture="collector")
 def collector_of_the_cluster(api: Api, record: Recorder) -> Service:
-    found = record(f"services that listen for OTLP ({planned.OTLP_PORT})", _listening(api, planned.OTLP_PORT))
+    collectors = record(
+        f"services that listen for OTLP ({planned.OTLP_PORT})", _find_services_by_port(api, planned.OTLP_PORT)
+    )
     with blaming(NONE_EXISTS, Ref("Application", "", "OpenTelemetry collector")):
-        assert found, f"no service of the cluster listens for OTLP ({planned.OTLP_PORT})"
-    return found[0]
+        assert collectors, f"no service of the cluster listens for OTLP ({planned.OTLP_PORT})"
+    return collectors[0]
 
 
-def _listening(api: Api, port: int) -> list[Service]:
+def _find_services_by_port(api: Api, port: int) -> list[Service]:
     """Return the services with a port."""
     return [
         service for service in kubernetes.services(api) if port in {offered.port for offered in service.ports}
@@ -51,4 +53,4 @@ def span_is_accepted(reply: Response | NetworkFailure, collector: Service, recor
     answer = record("the collector's answer", reply, "a pod on the first worker")
     with blaming(NOT_YET_BUILT, Ref("Service", collector.namespace, collector.name)):
         assert isinstance(answer, Response), f"the span does not reach its port {planned.OTLP_PORT}: {answer}"
-        assert answer.status == HTTPStatus.OK, f"it does not accept the span: {answer}"
+        assert answer.status == HTTPStatus.OK, f"the collector does not accept the span: {answer}"

@@ -21,7 +21,7 @@ ETCD = Ref("etcd", "", "")
 States = dict[str, "Status | NetworkFailure"]
 """The status of each member, by the name of its control-plane node."""
 Access = Certificates | Path | None
-"""The client certificate; on Talos, which gives none away, talosctl's configuration (None: its default)."""
+"""etcd's client certificate, or on Talos, which exports none, the talosconfig path (None for the default)."""
 
 
 @pytest.fixture
@@ -32,19 +32,19 @@ def etcd_certificates(inventory: Planned, credential: CredentialFile, talosconfi
 
 
 def states(workstation: Vantage, inventory: Planned, access: Access) -> States:
-    """Ask all members at the same time."""
+    """Query the status of all etcd members concurrently."""
     address = {node.name: str(node.address) for node in inventory.controlplanes}
-    return at_once(lambda name: _status(workstation, address[name], access), address)
+    return at_once(lambda name: _read_status(workstation, address[name], access), address)
 
 
-def _status(workstation: Vantage, address: str, access: Access) -> Status | NetworkFailure:
+def _read_status(workstation: Vantage, address: str, access: Access) -> Status | NetworkFailure:
     if isinstance(access, Certificates):
         return etcd.status(workstation, etcd.endpoint(address), access)
     return talos.etcd_status(workstation, address, access)
 
 
 def members(workstation: Vantage, inventory: Planned, access: Access) -> tuple[Member, ...] | NetworkFailure:
-    """Return the members that the one on the first control-plane node lists."""
+    """Return the member list as reported by etcd on the first control-plane node."""
     first = str(inventory.controlplanes[0].address)
     if isinstance(access, Certificates):
         return etcd.members(workstation, etcd.endpoint(first), access)
@@ -56,14 +56,16 @@ def address(member: Member) -> str:
     return next((urlsplit(url).hostname or "" for url in member.peer_urls), "")
 
 
-def healthy(found: States) -> bool:
+def healthy(statuses: States) -> bool:
     """Tell whether all are voting members without errors, and name one of them as the leader."""
     members = [
         status
-        for status in found.values()
+        for status in statuses.values()
         if isinstance(status, Status) and not status.learner and not status.errors
     ]
     leaders = {member.leader for member in members}
     return (
-        len(members) == len(found) and len(leaders) == 1 and leaders <= {member.member for member in members}
+        len(members) == len(statuses)
+        and len(leaders) == 1
+        and leaders <= {member.member for member in members}
     )

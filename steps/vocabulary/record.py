@@ -1,4 +1,4 @@
-"""Observations are recorded in the step that makes them."""
+"""Helpers with which steps record observations and fail on findings."""
 
 from __future__ import annotations
 
@@ -19,27 +19,27 @@ from clusterspec.steps.wiring import Observed, SayUnsupported
 T = TypeVar("T")
 WORKSTATION = "the operator's workstation"
 COUNTING = ContextVar[Callable[[Iterable[Finding]], Iterable[Finding]]]("counting", default=iter)
-"""While a scenario runs: returns those of its findings that count, and keeps the others in its record."""
+"""The running scenario's filter. It returns the findings that fail the scenario, and records the others."""
 
 
-def existing(kind: str, found: T, missing: Ref | None = None) -> T:
-    """Return the objects of a kind; fail if there are none, of which any condition would be true.
+def existing(kind: str, objects: T, missing: Ref | None = None) -> T:
+    """Return the objects, and fail if there are none, because any condition would then hold trivially.
 
-    missing: the object to blame, if a certain one is meant.
+    `missing` is the object to report, if a specific one is expected.
     """
     with blaming(NONE_EXISTS, missing or Ref(kind, "", "")):
-        assert found, f"there is no {kind}"
-    return found
+        assert objects, f"there is no {kind}"
+    return objects
 
 
 def no_findings(findings: Iterable[Finding]) -> None:
     """Fail if there is a finding that is neither accepted nor a warning; the report names each one as a cause."""
-    if found := tuple(COUNTING.get()(findings)):
-        raise Found(found)
+    if failures := tuple(COUNTING.get()(findings)):
+        raise Found(failures)
 
 
 def nothing_found(findings: Collection[Finding]) -> bool:
-    """The condition of a wait that fails by its findings, and so needs no `blaming`."""
+    """Return whether there are no findings. A wait with this condition reports them, so needs no `blaming`."""
     return not findings
 
 
@@ -53,14 +53,14 @@ class Some(Protocol):
 
 @pytest.fixture
 def some(inventory: Planned, unsupported: SayUnsupported) -> Some:
-    """``some("PodDisruptionBudget", found)``: the positive witness of a scenario that holds on any cluster."""
+    """Return the positive control for scenarios that run on any cluster: ``some("Ingress", ingresses)``."""
 
-    def witness(kind: str, found: T) -> T:
+    def require_some(kind: str, found: T) -> T:
         if not found and not inventory.conventions:
             unsupported(f"there is no {kind}")
         return existing(kind, found)
 
-    return witness
+    return require_some
 
 
 class Recorder(Protocol):
@@ -75,11 +75,11 @@ class Recorder(Protocol):
 def record(observed: Observed) -> Recorder:
     """Record an observation and return it, so that a step asserts on what is recorded."""
 
-    def call(what: str, value: T, vantage: str | Vantage = WORKSTATION) -> T:
+    def record_value(what: str, value: T, vantage: str | Vantage = WORKSTATION) -> T:
         observed(what, value, vantage)
         return value
 
-    return call
+    return record_value
 
 
 @pytest.fixture

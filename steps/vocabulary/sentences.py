@@ -1,4 +1,4 @@
-"""The parts that the sentences for any application share: texts, vantage points, time limits, trusted roots."""
+"""Argument parsing for the generic steps: texts, vantage points, time limits and trusted CAs."""
 
 from __future__ import annotations
 
@@ -26,10 +26,10 @@ PLACES = {
     "the public internet": "internet",
     "the VPS": "vps",
 }
-"""The names of vantage points in the inventory, by their words."""
+"""Maps the wording in a step to the name of a vantage point in the inventory."""
 WITHIN = r"(?: within (?P<within>\d+ (?:second|minute)s?))?"
 FROM = rf"(?: from (?P<place>{'|'.join(PLACES)}))?{WITHIN}"
-"""The optional ends of sentences."""
+"""Patterns for the optional "from …" and "within …" suffixes of a step."""
 _KEY = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
 _MINUTE = 60
 
@@ -41,7 +41,7 @@ def quoted(name: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Sentence:
-    """Gives the words of a sentence their meaning on this cluster."""
+    """Resolves a step's arguments against this cluster's inventory."""
 
     inventory: Planned
     target: Target
@@ -54,7 +54,7 @@ class Sentence:
             LookupError: a table of `[extra]` does not have the key, which is then taken for misspelt.
 
         """
-        return _KEY.sub(lambda found: self._value(found[1]), written)
+        return _KEY.sub(lambda match: self._get_value(match[1]), written)
 
     def expand_nonempty(self, written: str | None) -> str:
         """Return an argument as `text`; "" if the step omits it.
@@ -66,23 +66,25 @@ class Sentence:
             raise ValueError(f'the argument "{written}" is empty; the step needs a value')
         return text
 
-    def _value(self, key: str) -> str:
+    def _get_value(self, key: str) -> str:
         values, table = flattened(as_written(self.inventory)), key.rpartition(".")[0]
         if key in values:
             return values[key]
-        if not key.startswith("extra.") and (lacks := needs.lacking(as_written(self.inventory), [key])):
-            raise LeftOut(lacks.removeprefix("the inventory has no "))
-        if not (others := [other for other in values if other.startswith(f"{table}.")]):
+        if not key.startswith("extra.") and (missing := needs.lacking(as_written(self.inventory), [key])):
+            raise LeftOut(missing.removeprefix("the inventory has no "))
+        if not (table_keys := [other for other in values if other.startswith(f"{table}.")]):
             raise LeftOut(f"[{table}]")
-        near = difflib.get_close_matches(key, others, n=1)
-        raise LookupError(f"the inventory has no key {key}{f'; did you mean {near[0]}?' if near else ''}")
+        suggestions = difflib.get_close_matches(key, table_keys, n=1)
+        raise LookupError(
+            f"the inventory has no key {key}{f'; did you mean {suggestions[0]}?' if suggestions else ''}"
+        )
 
     def url(self, written: str) -> str:
-        """Return a URL, as `text`. Raises ValueError if it is none."""
+        """Expand a URL like `text`. Raise ValueError if it is not an HTTP or HTTPS URL."""
         url = self.text(written)
         if urlsplit(url).scheme not in {"http", "https"} or not urlsplit(url).hostname:
-            raise ValueError(f"{url} is no URL: it must begin with http:// or https:// and a host")
-        return url.replace(urlsplit(url).netloc, _in_lower_case(urlsplit(url).netloc), 1)
+            raise ValueError(f"{url} is not a URL: it must begin with http:// or https:// and a host")
+        return url.replace(urlsplit(url).netloc, _lowercase_host(urlsplit(url).netloc), 1)
 
     def address(self, written: str, port: int) -> tuple[str, int]:
         """Return host and port of "HOST", "HOST:PORT" or a URL, as `text`. port: the default."""
@@ -103,22 +105,22 @@ class Sentence:
         return self.target.vantages[name]
 
     def timeouts(self, within: str | None, usual: str) -> Timeouts | str:
-        """Return the time limit that a sentence states, or else the name of one in the inventory."""
+        """Return the time limit that a step states, or else the name of one in the inventory."""
         if within is None:
             return usual
         number, unit = within.split()
         return Timeouts(within=int(number) * (_MINUTE if unit.startswith("minute") else 1), every=0.5)
 
 
-def _in_lower_case(authority: str) -> str:
-    """Return "USER@HOST:PORT" with the host as the DNS and the objects have it."""
+def _lowercase_host(authority: str) -> str:
+    """Lowercase the host in "USER@HOST:PORT", to match DNS and Kubernetes objects."""
     user, at, host = authority.rpartition("@")
     return f"{user}{at}{host.lower()}"
 
 
 @pytest.fixture
 def sentence(inventory: Planned, target: Target) -> Sentence:
-    """Gives the words of a sentence their meaning on this cluster."""
+    """Return the resolver for step arguments."""
     return Sentence(inventory, target)
 
 

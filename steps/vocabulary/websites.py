@@ -35,11 +35,11 @@ from clusterspec.websites import routes
 CLIENT_ERRORS, UNAUTHORIZED, SERVER_ERRORS = 400, 401, 500
 UP = "up"
 _WITHOUT_PAGES = frozenset({"matrix"})
-"""Relying parties that are only an API. The others are broken for a person without "/"."""
+"""Relying parties that are only an API. All others must serve a page at "/"."""
 
 
 class AskHosts(Protocol):
-    """Asks the published hosts for one of `websites.asking.PROMISES`. may_write: it may send an upload."""
+    """Checks one of `websites.asking.PROMISES` on the published hosts. `may_write` allows it to send an upload."""
 
     def __call__(self, promise: str, *, may_write: bool = False) -> Sequence[Finding]: ...
 
@@ -51,10 +51,10 @@ def askable(name: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Websites:
-    """The websites that the inventory plans, and those of its Ingresses and routes, without those of scenarios.
+    """The websites in the inventory and in the cluster's Ingresses and routes, excluding test websites.
 
-    planned: the hosts in the inventory. texts: what the answers of some of them must contain, by host.
-    pages: where some of them must answer, by host.
+    `planned` holds the hosts in the inventory. By host, `texts` holds the text that the response must contain, and
+    `pages` the path to request.
     """
 
     ingresses: tuple[Ingress, ...]
@@ -64,7 +64,7 @@ class Websites:
 
     @classmethod
     def of(cls, ingresses: tuple[Ingress, ...], inventory: Planned) -> Websites:
-        """Return those of an inventory and of these Ingresses."""
+        """Collect the websites of an inventory and of these Ingresses."""
         services = [service for service in inventory.services.values() if service.host]
         texts = {str(service.host): service.answer for service in services if service.answer}
         browsed = {"test-app", "identity", *inventory.relying_parties} - _WITHOUT_PAGES
@@ -79,13 +79,13 @@ class Websites:
         return cls(ingresses, frozenset(str(service.host) for service in services), texts, pages)
 
     def path(self, host: str) -> str:
-        """Return where a host is requested: at "/", unless it need not have that, and no Ingress has."""
-        own = self._ingresses_of(host)
+        """Return the path to request for a host: its configured page, "/" if that is routed, or a routed prefix."""
+        ingresses = self._ingresses_of(host)
         rules = {host, f"*.{host.partition('.')[2]}"}
-        if host in self.pages or any(rules.isdisjoint(ingress.rootless) for ingress in own):
+        if host in self.pages or any(rules.isdisjoint(ingress.rootless) for ingress in ingresses):
             return self.pages.get(host, "/")
-        paths = [path.partition("/") for ingress in own for path in ingress.paths]
-        # Of a regular expression, the text before it.
+        paths = [path.partition("/") for ingress in ingresses for path in ingress.paths]
+        # If the path is a regular expression, use its literal prefix.
         return next((f"/{re.split(r'[(*?+$^|[]', rest)[0]}" for name, _, rest in paths if name in rules), "/")
 
     @property
@@ -96,13 +96,13 @@ class Websites:
 
     def unpublished(self) -> Mapping[str, str]:
         """Return what each host lacks: an Ingress, or TLS in one of its Ingresses."""
-        found: dict[str, str] = {}
+        problems: dict[str, str] = {}
         for host in self.hosts:
-            if not (own := self._ingresses_of(host)):
-                found[host] = "no Ingress"
-            elif bare := [str(ingress) for ingress in own if not ingress.covers(host)]:
-                found[host] = f"no TLS in {', '.join(bare)}"
-        return found
+            if not (ingresses := self._ingresses_of(host)):
+                problems[host] = "no Ingress"
+            elif without_tls := [str(ingress) for ingress in ingresses if not ingress.covers(host)]:
+                problems[host] = f"no TLS in {', '.join(without_tls)}"
+        return problems
 
     def _ingresses_of(self, host: str) -> list[Ingress]:
         """Return the Ingresses with this host; else those with a wildcard for its first label."""
@@ -114,9 +114,10 @@ class Websites:
 
 @dataclass(frozen=True, slots=True)
 class OwnAnswers:
-    """Tells the answer of a website from that of a proxy. unknown: the ingress VIP's answer for an unknown host.
+    """Distinguishes a website's own response from a proxy's default response.
 
-    prefixes: the hosts that are requested at a prefix of their Ingress, at which a website need not have a page.
+    `unknown` is the ingress VIP's response for an unknown host. `prefixes` holds the hosts that are requested at an
+    Ingress path prefix, where the website need not have a page.
     """
 
     texts: Mapping[str, str]
@@ -126,7 +127,7 @@ class OwnAnswers:
 
     @classmethod
     def of(cls, websites: Websites, unknown: Response | NetworkFailure) -> OwnAnswers:
-        """Return those of these websites."""
+        """Build the classifier for these websites."""
         paths = {host: websites.path(host) for host in websites.hosts}
         prefixes = frozenset(
             host for host, path in paths.items() if path != "/" and host not in websites.pages
@@ -140,16 +141,16 @@ class OwnAnswers:
         if host in self.texts:
             return self.texts[host] in f"{answer.headers.get('location', '')}\n{answer.text}"
         served = answer.status < CLIENT_ERRORS or answer.status == UNAUTHORIZED
-        # Without the controller's own answer, a 404 may be that one.
+        # A 404 can be attributed to the website only if the controller's default response is known.
         routed = host in self.prefixes and isinstance(self.unknown, Response)
         return (served or routed) and not alike(answer, self.unknown)
 
 
-def alike(one: Response | NetworkFailure, other: Response | NetworkFailure) -> bool:
+def alike(response: Response | NetworkFailure, other: Response | NetworkFailure) -> bool:
     """Return whether two responses have the same status and body."""
-    if not isinstance(one, Response) or not isinstance(other, Response):
+    if not isinstance(response, Response) or not isinstance(other, Response):
         return False
-    return (one.status, one.body) == (other.status, other.body)
+    return (response.status, response.body) == (other.status, other.body)
 
 
 @dataclass(frozen=True, slots=True)
@@ -181,7 +182,7 @@ class MakeWebsites:
         return f"{label}-{self._scratch.host_label}.{self._inventory.cluster.domain}"
 
     def __call__(self, label: str, *, host: str = "", secret: str = "", asks: bool = False) -> Website:
-        """Create one. secret: of its certificate; asks: whether cert-manager issues the certificate."""
+        """Create a website. `secret` names its TLS Secret, and `asks` requests the certificate from cert-manager."""
         if not self._greeters:
             self._greeters.append(self._start([self._inventory.workers[0].name]))
         site = Website(label, self._scratch.namespace, host or self.name(label), secret, self._greeters[0])
@@ -222,10 +223,10 @@ class Monitor:
 
     def check(self) -> Mapping[str, str]:
         """Request all hosts at once; return UP or the failure, by host."""
-        found = at_once(self._check, self.hosts)
-        if not all_up(found):
+        states = at_once(self._check, self.hosts)
+        if not all_up(states):
             self._last_failure = SYSTEM.now()
-        return found
+        return states
 
     @property
     def downtime(self) -> str:
@@ -239,9 +240,9 @@ class Monitor:
         return UP if self.answers.own(host, answer) else str(answer)
 
 
-def all_up(found: Mapping[str, str]) -> bool:
+def all_up(states: Mapping[str, str]) -> bool:
     """Return whether a check found every host up."""
-    return set(found.values()) == {UP}
+    return set(states.values()) == {UP}
 
 
 def request_https(
@@ -266,14 +267,14 @@ def unknown_host(inventory: Planned) -> str:
 def own_answers(
     workstation: Vantage, inventory: Planned, websites: Websites, unknown_host: str, record: Recorder
 ) -> OwnAnswers:
-    """Tells the answers of the scenario's `websites` from that of the ingress controller."""
+    """Return a classifier that separates the websites' responses from the ingress controller's default."""
     vip = Pinned(workstation, str(inventory.vips.ingress))
     unknown = http.get(vip, f"https://{unknown_host}/", verify=False)
     return OwnAnswers.of(websites, record("the answer for an unknown host", unknown, workstation))
 
 
 def greeted(answer: Response | NetworkFailure) -> Greeting | NetworkFailure:
-    """Return which echo pod answered; a failure as it is."""
+    """Return which echo pod responded, or the network failure unchanged."""
     return parse_greeting(answer.status, answer.body) if isinstance(answer, Response) else answer
 
 
@@ -289,5 +290,5 @@ def resolves_to(answer: Answer | NetworkFailure, address: str) -> bool:
 
 @given("the websites of the cluster", target_fixture="websites")
 def websites_of_the_cluster(api: Api, inventory: Planned, record: Recorder, some: Some) -> Websites:
-    found = record("the Ingresses of the cluster", routes.every(api))
-    return Websites.of(some("Ingress or route", found), inventory)
+    all_routes = record("the Ingresses of the cluster", routes.every(api))
+    return Websites.of(some("Ingress or route", all_routes), inventory)
