@@ -1,1 +1,4 @@
-"""How pytest runs the specification: options, scenarios, verdicts and their record. `fixtures/` builds on it."""
+"""pytest plugins that run the specification: options, scheduling, verdicts and scenario records.
+
+The `fixtures` package builds on this one.
+"""

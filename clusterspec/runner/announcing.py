@@ -1,4 +1,4 @@
-"""Prints each cause once, as soon as any process of the run knows it."""
+"""Prints each root cause once, as soon as any process of the run identifies it."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _MOST = 10
 
 
 def announce(config: pytest.Config, meeting: Shared, causes: Iterable[Cause]) -> None:
-    """Print the confirmed causes that are new; `clusterspec check` has its own answer."""
+    """Print newly confirmed root causes, except in `clusterspec check`, which has its own output."""
     for cause in () if checking.is_check(config) else causes:
         # A digest, because this file is not redacted.
         key = hashlib.sha256(f"{cause.object} {cause.reason}".encode(errors="replace")).hexdigest()
@@ -34,5 +34,5 @@ def announce(config: pytest.Config, meeting: Shared, causes: Iterable[Cause]) ->
 
 
 def first(meeting: Shared) -> float:
-    """Return the Unix time of the first cause; 0 without one."""
+    """Return the Unix time at which the first root cause was printed, or 0 if there was none."""
     return min((each["at"] for each in meeting.records(_TOPIC)), default=0.0)

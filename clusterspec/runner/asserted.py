@@ -1,4 +1,4 @@
-"""What a failed assertion compared: the values themselves, before pytest shortens them."""
+"""Captures the values that a failed assertion compared, before pytest truncates them."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _WORDS = {
     ">=": "at least ",
 }
 LIMIT = 8000
-"""Characters of a described value."""
+"""Maximum length of a formatted value, in characters."""
 COMPARED = pytest.StashKey[tuple[str, str]]()
 """The last comparison that failed: what was observed, and what was expected."""
 
@@ -35,7 +35,7 @@ def pytest_assertrepr_compare(config: pytest.Config, op: str, left: object, righ
 
 
 def compared(op: str, left: object, right: object) -> tuple[str, str]:
-    """Return what was observed and what was expected, as text; of two collections only the difference."""
+    """Format the observed and expected values. For two sets or mappings, show only the difference."""
     if op == "==" and isinstance(left, Mapping) and isinstance(right, Mapping):
         ours, theirs = cast("Mapping[Any, object]", left), cast("Mapping[Any, object]", right)
         return _entries(ours, theirs), _entries(theirs, ours)
@@ -46,7 +46,7 @@ def compared(op: str, left: object, right: object) -> tuple[str, str]:
 
 
 def failing(value: object, until: Callable[[Any], bool]) -> object:
-    """Return the elements of a collection that do not meet a condition alone; without any such, the value itself."""
+    """Return the elements of a collection that individually fail a condition, or else the whole value."""
 
     def meets(part: object) -> bool:
         try:
@@ -60,14 +60,14 @@ def failing(value: object, until: Callable[[Any], bool]) -> object:
     if type(value) in {list, tuple, set, frozenset}:
         whole = cast("Any", value)
         alone = [each for each in whole if not meets(type(whole)([each]))]
-        # The condition may also ask for a witness, which every other element lacks when it is alone.
+        # The condition may require that a certain element is present, so test again together with one that passes.
         witness = next(([each] for each in whole if meets(type(whole)([each]))), list[object]())
         return [each for each in alone if not meets(type(whole)([*witness, each]))] or alone or whole
     return value
 
 
 def in_words(value: object) -> str:
-    """Return an observation as a sentence has it: a collection without brackets and quotation marks."""
+    """Format an observed value for a message, without Python's brackets and quotation marks."""
     if isinstance(value, Mapping):
         return _entries(cast("Mapping[Any, object]", value), {})
     return _listed(value)

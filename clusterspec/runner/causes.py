@@ -1,4 +1,4 @@
-"""Names the causes of a saved run again. `tracing.arbitration` decides them."""
+"""Repeats the root cause analysis of a saved run, using `tracing.arbitration`."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def with_causes(run: Run, folder: Path) -> Run:
     red = [scenario for scenario in run.scenarios if scenario.verdict.red]
     again: dict[str, Scenario] = {}
     for scenario in sorted(red, key=lambda scenario: (scenario.started, scenario.id)):
-        # Every scenario is named, because its snapshots also serve the later ones.
+        # Analyse every failed scenario, because later scenarios reuse its snapshots.
         again[scenario.id] = named(scenario, naming, run.settings)
         # Neither a trace nor the run's --disable and [[accepted]] can be applied again.
         if scenario.accepted or any(cause.accepted or not cause.blamed for cause in scenario.diagnosis):
@@ -43,7 +43,7 @@ def _add_rule(cause: Cause) -> Cause:
 
 
 def _with_safe_advice(cause: Cause, settings: Mapping[str, str]) -> Cause:
-    """Earlier releases stored the remediation of a known issue with its suspects too."""
+    """Replace the advice of an unconfirmed cause: earlier releases stored the advice for a confirmed one."""
     issue = discover().get(cause.slug)
     if issue is None or not cause.suspect:
         return cause
@@ -51,7 +51,7 @@ def _with_safe_advice(cause: Cause, settings: Mapping[str, str]) -> Cause:
 
 
 def known_causes() -> tuple[Incident, ...]:
-    """Return all known causes, as in the record of a run."""
+    """Return all known issues in the form in which a run record stores them."""
     return tuple(
         Incident(issue.slug, issue.symptom, issue.format_message(), issue.remediation, issue.reproduce)
         for issue in discover().values()

@@ -1,7 +1,7 @@
-"""The run of ``clusterspec check``, on a cluster of which nothing is known and by a user who may see only a part of it.
+"""Adapts a pytest run to ``clusterspec check``: an unknown cluster and possibly limited permissions.
 
-What lies outside ``--namespace``, or what the user may not list, makes its scenario *unsupported*. No evidence is
-collected beyond what the scenarios observed: that would read the values of Secrets, and run commands in pods.
+A scenario is *unsupported* if it needs objects outside ``--namespace`` or objects that the user may not list. No
+extra evidence is collected, because that would read Secret values and run commands in pods.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ _COLLECTION = re.compile(
     r"(?P<group>/api/v1|/apis/[^/]+/[^/]+)(?:/namespaces/(?P<namespace>[^/]+))?/(?P<plural>[^/]+)"
 )
 _ESSENTIAL = frozenset({"daemonsets", "deployments", "events", "pods", "statefulsets"})
-"""Without these a green check would say nothing; their probes decide what a refusal means."""
+"""Resources without which a passing check is meaningless. Their probes handle 403 Forbidden themselves."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -38,15 +38,15 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.getgroup("clusterspec").addoption(
         "--read-secrets",
         choices=get_args(Secrets),
-        help="what the snapshot of objects asks of Secrets (keys; in a check, names)",
+        help="how much of each Secret the cluster snapshot reads (default: keys, or names with --as-check)",
     )
     parser.getgroup("clusterspec").addoption(
-        "--without-logs", action="store_true", help="the snapshot of objects reads no log"
+        "--without-logs", action="store_true", help="do not read pod logs for the cluster snapshot"
     )
 
 
 def scope(config: pytest.Config) -> tuple[str, Secrets, bool]:
-    """Return the namespace of this run's snapshots, what they ask of Secrets, and whether they read logs."""
+    """Return the snapshot's namespace, its level of access to Secrets, and whether it reads logs."""
     secrets: Secrets = config.getoption("read_secrets") or ("names" if is_check(config) else "keys")
     return config.getoption("as_check") or "", secrets, not config.getoption("without_logs")
 
@@ -57,18 +57,18 @@ def is_check(config: pytest.Config) -> bool:
 
 
 def api(config: pytest.Config, kubeconfig: Path, vantage: Vantage) -> Api:
-    """Return the API as this run sees it."""
+    """Create the Kubernetes API client for this run."""
     if not is_check(config):
         return Api(kubeconfig, vantage)
     return Narrowed(kubeconfig, vantage, str(config.getoption("as_check")))
 
 
 class Narrowed(Api):
-    """An API whose lists keep to a namespace ("": to none), and raise ``Unsupported`` for what cannot be seen."""
+    """An API client limited to one namespace ("" for all). Inaccessible lists raise ``Unsupported``."""
 
     def __init__(self, kubeconfig: Path, vantage: Vantage, namespace: str) -> None:
         super().__init__(kubeconfig, vantage)
-        self._only = namespace
+        self._namespace_filter = namespace
 
     def list(self, what: str, path: str, **how: Any) -> list[JsonObject]:
         """Return the objects of a collection. Raises ``Unsupported``, or as `Api.list`."""
@@ -76,10 +76,10 @@ class Narrowed(Api):
         if asked is None:
             return super().list(what, path, **how)
         group, plural = asked["group"], asked["plural"]
-        if self._only:
-            if asked["namespace"] not in {None, self._only} or not self._is_namespaced(group, plural):
-                raise Unsupported(f"the check is limited to the namespace {self._only}")
-            path = f"{group}/namespaces/{self._only}/{plural}"
+        if self._namespace_filter:
+            if asked["namespace"] not in {None, self._namespace_filter} or not self._is_namespaced(group, plural):
+                raise Unsupported(f"the check is limited to the namespace {self._namespace_filter}")
+            path = f"{group}/namespaces/{self._namespace_filter}/{plural}"
         try:
             return super().list(what, path, **how)
         except CannotObserve as error:

@@ -28,11 +28,11 @@ _LOG_LINES = 25
 _LOGS_AT_ONCE = 8
 _PROGRAM_LINES = 40
 _PANIC = re.compile(r"(?:^|  )(?:panic|fatal error): ")
-"""How a Go program begins to die; s6 writes the time before each line."""
+"""The first line of a Go crash. s6 prefixes each log line with a timestamp."""
 _QUICK = 3.0
 _LIST_SECONDS = 12.0
 _COMPARED = 5.0
-"""Seconds for queries to the VPS, one record after another; the rest is left out."""
+"""Time limit for querying the VPS record by record. The remaining records are not compared."""
 _OK = 200
 _LOGS = (
     *("ingress", "cert-manager", "external-dns", "powerdns"),
@@ -51,7 +51,7 @@ def _events(target: Target) -> str:
 
 
 def _programs(target: Target) -> str:
-    """Programs of the lab's machines that died or are down, with the ends of their logs; needs no API."""
+    """List crashed or stopped programs on lab machines with their log tails. Works without the API server."""
     lab = reach.lab_of(target)
     if lab is None:
         return f"not collected: {reach.NO_MACHINES}"
@@ -67,7 +67,7 @@ def _programs(target: Target) -> str:
 
 
 def telling_lines(log: str) -> list[str]:
-    """Return the end of a program's log, after the beginning of its last panic, which a restart has pushed out."""
+    """Return the tail of a log, preceded by the start of the last panic if that lies before the tail."""
     lines = log.splitlines()
     end = max(len(lines) - _PROGRAM_LINES, 0)
     panic = max((number for number, one in enumerate(lines[:end]) if _PANIC.search(one)), default=None)
@@ -75,7 +75,7 @@ def telling_lines(log: str) -> list[str]:
 
 
 def _logs(target: Target) -> str:
-    """The ends of the logs of everything between a user and a website."""
+    """Return the log tails of all services on the request path from a user to a website."""
     asked, services = _api(target), target.inventory.services
     spaces = {services[name].namespace for name in _LOGS if name in services}
     pods = [pod for pod in kubernetes.pods(_api(target, _LIST_SECONDS)) if pod.namespace in spaces]
@@ -132,4 +132,4 @@ COLLECT: Mapping[str, Collector] = {
     "the zone at the VPS": _zone,
     "logs of services": _logs,
 }
-"""By the name of the evidence."""
+"""Collectors by evidence name."""

@@ -1,6 +1,7 @@
-"""The owner of a run gives a scenario to an idle worker at the moment when it can start.
+"""A pytest-xdist scheduler that sends a scenario to an idle worker only when the scenario can start.
 
-pytest-xdist would give each worker its next scenario in advance, where it would lie behind one that waits.
+The default scheduler queues tests on each worker in advance, where a runnable scenario could be stuck behind a
+blocked one.
 """
 
 from __future__ import annotations
@@ -25,55 +26,55 @@ _SENT_AS = "clusterspec_dealt"
 
 
 class Dealer(LoadScheduling):
-    """Deals scenarios one by one, in the order of the collection.
+    """Dispatches scenarios one at a time, in collection order.
 
-    Those of one `Task.group` go to one worker, one after the other: it has the browser, or the snapshot.
+    Scenarios of the same `Task.group` run consecutively on one worker, which holds their browser or snapshot.
     """
 
     def __init__(self, config: pytest.Config, log: Any = None) -> None:
         super().__init__(config, log)
-        self._places = places.Places(
+        self._limiter = places.Places(
             places.usual(config), places.processors(), is_adaptive=places.is_automatic(config)
         )
-        self._homes: dict[str, Any] = {}
+        self._group_workers: dict[str, Any] = {}
         self._lock = threading.RLock()
         self._ended = threading.Event()
         config.add_cleanup(self._ended.set)
 
     @property
     def tests_finished(self) -> bool:
-        """Whether no worker is needed any more: a running scenario ends before its worker does."""
+        """Whether all scenarios were dispatched. Workers finish their current scenario before they exit."""
         return self.collection is not None and not self.pending
 
     def add_node(self, node: Any) -> None:
-        """A worker has started."""
+        """Register a worker that has started."""
         with self._lock:
             super().add_node(node)
 
     def remove_node(self, node: Any) -> str | None:
-        """A worker has ended; returns the scenario in which it has died."""
+        """Unregister a worker. If it crashed, return the scenario that it was running."""
         with self._lock:
-            self._homes = {group: home for group, home in self._homes.items() if home is not node}
+            self._group_workers = {group: home for group, home in self._group_workers.items() if home is not node}
             return super().remove_node(node)
 
     def mark_test_complete(self, node: Any, item_index: int, duration: float = 0) -> None:
-        """A scenario has ended."""
+        """Record that a scenario has finished."""
         with self._lock:
             super().mark_test_complete(node, item_index, duration)
 
     def schedule(self) -> None:
-        """Begin, once all workers have collected the same."""
+        """Start dispatching, provided that all workers collected the same tests."""
         with self._lock:
             if self.collection is None:
                 is_same = self._check_nodes_have_same_collection()
                 self.collection = next(iter(self.node2collection.values()))
                 self.pending[:] = range(len(self.collection)) if is_same else ()
-                if self._places.is_adaptive or len(self.nodes) > self._places.usual:
-                    threading.Thread(target=self._watch, daemon=True, name="watch of the processors").start()
+                if self._limiter.is_adaptive or len(self.nodes) > self._limiter.usual:
+                    threading.Thread(target=self._watch, daemon=True, name="idle CPU poller").start()
             self._deal()
 
     def check_schedule(self, node: Any, duration: float = 0) -> None:
-        """Start what can start, on whichever worker."""
+        """Dispatch all runnable scenarios, to any worker."""
         del node, duration
         self._deal()
 
@@ -86,21 +87,21 @@ class Dealer(LoadScheduling):
         with self._lock:
             for index, node in self._possible():
                 task = self._tasks[index]
-                goes_on = task is not None and task.group in self._homes
-                if goes_on or self._places.admits(len(self._running())):
+                goes_on = task is not None and task.group in self._group_workers
+                if goes_on or self._limiter.admits(len(self._running())):
                     self._send(index, node)
                 else:
                     break
 
     def _possible(self) -> Iterator[tuple[int, Any]]:
-        """Yield each scenario that could start now, with its worker; first those that go on with a group."""
+        """Yield each runnable scenario with its worker, starting with groups that already have a worker."""
         unfinished = self._among(sorted((*self._running(), *self.pending)))
-        waiting = sorted(self.pending, key=lambda index: self._group(index) not in self._homes)
+        waiting = sorted(self.pending, key=lambda index: self._group(index) not in self._group_workers)
         idle = self._idle()
         for index in waiting:
             if not idle:
                 return
-            task, node = self._tasks[index], self._homes.get(self._group(index), idle[0])
+            task, node = self._tasks[index], self._group_workers.get(self._group(index), idle[0])
             if node in idle and (task is None or self._can_start(task, unfinished)):
                 yield index, node
                 idle = self._idle()
@@ -114,14 +115,14 @@ class Dealer(LoadScheduling):
         self.pending.remove(index)
         self.node2pending[node].append(index)
         if group := self._group(index):
-            self._homes[group] = node
+            self._group_workers[group] = node
         node.send_runtest_some([index])
 
     def _idle(self) -> list[Any]:
-        """Always in the same order: a worker that is never used makes no connection and needs no memory."""
+        """Return the idle workers in a stable order, so that spare ones never use connections or memory."""
         ready = (node for node in self.nodes if node in self.node2collection and not node.shutting_down)
         idle = [node for node in ready if not self.node2pending[node]]
-        return sorted(idle, key=lambda node: node in self._homes.values())
+        return sorted(idle, key=lambda node: node in self._group_workers.values())
 
     def _running(self) -> list[int]:
         return [index for dealt in self.node2pending.values() for index in dealt]
@@ -135,20 +136,20 @@ class Dealer(LoadScheduling):
 
     @cached_property
     def _tasks(self) -> list[Task | None]:
-        """By the index in the collection; None for a test that is no scenario."""
+        """Tasks by collection index; None for a test that is not a scenario."""
         selected = Shared(options.settings(self.config).folder / "turns").selection()
         tasks = {each.scenario.node: durations.task_of(self.config, each) for each in selected}
         return [tasks.get(node) for node in self.collection or ()]
 
 
 def deals(config: pytest.Config) -> bool:
-    """Whether the scenarios are dealt: not if the user has chosen another distribution."""
+    """Return whether this scheduler applies. Choosing another ``--dist`` mode disables it."""
     return options.asks_for_the_specification(config) and config.getvalue("dist") == "load"
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
-    """Tell each worker that it will not know its next scenario."""
+    """Tell each worker whether its scenarios arrive one at a time."""
     node.workerinput[_SENT_AS] = deals(node.config)
 
 
@@ -172,7 +173,7 @@ def pytest_runtestloop(session: pytest.Session) -> bool | None:
 
 
 def _tear_down(session: pytest.Session) -> None:
-    """End the session's fixtures. xdist would lose an error of theirs in `pytest_sessionfinish`."""
+    """Tear down session fixtures here, because xdist drops errors raised in `pytest_sessionfinish`."""
     try:
         session._setupstate.teardown_exact(None)  # noqa: SLF001 - pytest offers it only with a last test
     except (Exception, pytest.fail.Exception) as error:  # noqa: BLE001 - of any fixture

@@ -33,11 +33,11 @@ class Definition:
     function: Callable[..., object]
 
     def matches(self, step: Step) -> bool:
-        """Whether it matches this step."""
+        """Return whether this definition matches the step."""
         return self.context.type in (None, step.type) and self.context.parser.is_matching(step.name)
 
     def place(self, root: Path) -> str:
-        """``steps/dns/zone.py:41 "the zone holds {count} records"``."""
+        """Format the location and pattern: ``steps/dns/zone.py:41 "the zone holds {count} records"``."""
         code = inspect.unwrap(self.function).__code__
         file = Path(code.co_filename)
         shown = file.relative_to(root).as_posix() if file.is_relative_to(root) else file.as_posix()
@@ -45,7 +45,7 @@ class Definition:
 
     @property
     def judges(self) -> bool:
-        """Whether it can fail."""
+        """Whether the step function contains an assertion or a wait that can fail."""
         code = inspect.unwrap(self.function).__code__
         body = _functions(code.co_filename).get(code.co_firstlineno)
         return body is not None and can_fail(body)

@@ -24,12 +24,12 @@ _ENGLISH = frozenset(
 )
 """Words that are one letter away from a keyword, or begin with one."""
 _SHORTEST_PREFIX = 4
-"""Letters of a keyword that is recognised without the space after it: too many words begin with "and" or "but"."""
+"""Minimum length of a keyword recognised without a following space. Many words begin with "and" or "but"."""
 
 
 @dataclass(frozen=True, slots=True)
 class Dropped:
-    """A line that looks like a step or a heading. keyword: the one that is meant; "" if it has none."""
+    """A description line that looks like a step or heading. ``keyword`` is the intended keyword, or ""."""
 
     line: int
     text: str
@@ -53,7 +53,10 @@ def plain(text: str) -> str:
 
 
 def dropped(document: GherkinDocument, source: str, is_step: Callable[[str], bool]) -> Iterator[Dropped]:
-    """Yield such lines. source: the text of the file. is_step: whether a sentence has a step definition."""
+    """Yield the description lines that look like steps or headings.
+
+    ``source`` is the text of the file. ``is_step`` tells whether a text has a step definition.
+    """
     dialect = Dialect.for_name(document.feature.language)
     if dialect is None:
         return
@@ -73,7 +76,7 @@ def dropped(document: GherkinDocument, source: str, is_step: Callable[[str], boo
 
 
 def meant_keyword(text: str) -> str:
-    """Return the English keyword with which a line that Gherkin cannot read nearly begins; "" if there is none."""
+    """Return the English keyword that an unparsable line probably misspells, or ""."""
     dialect = Dialect.for_name("en")
     if dialect is None:
         return ""
@@ -87,7 +90,7 @@ def meant_keyword(text: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class _Keywords:
-    """The keywords of a language. steps: the first word of each. headings: those above steps, with their colon."""
+    """A Gherkin dialect's step keywords (first word only) and section headings (with their colon)."""
 
     steps: tuple[str, ...]
     headings: tuple[str, ...]
@@ -160,7 +163,7 @@ def _ends_as_sentence(texts: Sequence[str], index: int, keywords: _Keywords) -> 
 
 
 def _sentences(text: str) -> Iterator[str]:
-    """Yield what would be the sentence of a step: the line without a bullet, and without a first word."""
+    """Yield candidate step texts: the line without its bullet, then also without its first word."""
     bullet = _BULLET.match(text)
     line = text[bullet.end() :] if bullet else text
     yield line
@@ -174,7 +177,7 @@ def _first_word(text: str) -> str:
 
 
 def _is_near(word: str, keyword: str) -> bool:
-    """Whether they differ at most by a letter that is missing, added or wrong, or by two that are swapped."""
+    """Return whether two words differ by at most one insertion, deletion, substitution or transposition."""
     start = next(
         (at for at, (left, right) in enumerate(zip(word, keyword, strict=False)) if left != right), None
     )
@@ -188,7 +191,7 @@ def _is_near(word: str, keyword: str) -> bool:
 def _description(section: _Section, lines: Sequence[str]) -> list[str]:
     if not isinstance(section, ExamplesTable):
         return (section.description or "").split("\n")
-    # pytest-bdd does not keep that of a table.
+    # pytest-bdd does not keep the description of an Examples table.
     end = section.table_header.location.line - 1 if section.table_header else section.location.line
     return [line for line in lines[section.location.line : end] if not line.lstrip().startswith("#")]
 

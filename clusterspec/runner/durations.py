@@ -1,8 +1,8 @@
-"""Durations of earlier runs: they decide the order of scenarios and the forecast of a run.
+"""Orders scenarios and estimates the remaining time from the durations of earlier runs.
 
-Stored beside the lab's artifacts, so that a new checkout has them: ``<cache>/durations/<cluster>.json``, seconds
-by scenario id. What is not there has the duration that is shipped with the lab.
-All processes of a run use the same values, since all must sort the scenarios in the same way.
+``<cache>/durations/<cluster>.json`` maps scenario ids to seconds. It is stored with the lab's artifacts so that new
+checkouts can use it. Missing entries default to the reference durations shipped with the lab. All processes of a run
+use the same values, because they must sort the scenarios identically.
 """
 
 from __future__ import annotations
@@ -36,21 +36,24 @@ _UNKNOWN = 3.0
 _IDLE = 0.4
 """The rough share of a scenario that is waiting, which a faster machine does not shorten."""
 SNAPSHOT = "snapshot"
-"""The group of the scenarios that judge one snapshot of the objects."""
+"""The group of scenarios that evaluate the same cluster snapshot."""
 _OF_SNAPSHOT = frozenset(subject.id for subject in (*SCENARIOS.values(), *FURTHER.values()))
 _SECOND_BOOTSTRAP = "requires:second-bootstrap"
 _LEAVE_THE_OBJECTS = frozenset({"readonly", scenarios.BROWSER})
-"""Tags of scenarios that change nothing of what the second bootstrap compares."""
+"""Tags of scenarios that do not modify the objects that the second bootstrap compares."""
 _KNOWN = pytest.StashKey[Mapping[str, float]]()
 _OF_WORKERS = "clusterspec_durations"
 
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """A scenario as work. touches: what it needs exclusively; None is everything. seconds: its expected duration.
+    """A scenario as the scheduler sees it.
 
-    group: what the scenarios share that one worker runs in a row. is_urgent: it starts before the rest of its phase.
-    is_watched: it is last in its phase, and tasks of conformance that only watch may start beside it.
+    touches: the resources that it needs exclusively; None means the whole cluster.
+    seconds: its expected duration.
+    group: tasks of the same group run consecutively on one worker.
+    is_urgent: it starts before the rest of its phase.
+    is_watched: it runs last in its phase, and may overlap with conformance tasks that have ``only_watches``.
     """
 
     id: str
@@ -64,18 +67,18 @@ class Task:
 
     @property
     def locks(self) -> frozenset[str] | None:
-        """What it holds while it runs; None is everything."""
+        """The resources that the task locks while it runs; None means the whole cluster."""
         return frozenset() if self.is_watched else self.touches
 
     def apart(self, other: Task) -> bool:
-        """Whether both can run at the same time, if neither awaits the other."""
+        """Return whether the locks of the two tasks allow them to run concurrently."""
         return self.locks is not None and other.locks is not None and not self.locks & other.locks
 
     def awaited(self, tasks: Iterable[Task]) -> Iterator[Task]:
-        """Those of the tasks, which are in the order of the run, that must have finished before it starts."""
+        """Yield the tasks that must finish before this one starts. ``tasks`` must be in run order."""
         for each in tasks:
-            # One that touches everything overtakes none: after a power cut, those ahead of it would have to wait
-            # until every workload has started.
+            # A task that locks the whole cluster never overtakes others: after its power cut, they would have to wait
+            # for every workload to restart.
             if each.id == self.id or (each.phase == self.phase and self.touches is not None):
                 return
             if not (each.is_watched and self.only_watches):
@@ -83,12 +86,12 @@ class Task:
 
 
 def task_of(config: pytest.Config, each: Selected) -> Task:
-    """The work of a selected scenario."""
+    """Create the task for a selected scenario."""
     return task(config, each.scenario.node, each.scenario.id, each.phase, each.scenario.tags)
 
 
 def task(config: pytest.Config, node: str, scenario_id: str, phase: str, tags: Collection[str]) -> Task:
-    """The work of a scenario, by pytest's id and its own."""
+    """Create the task for a scenario. ``node`` is its pytest node id."""
     touches, conforms = scenarios.footprint(phase, tags), phase == "conformance"
     group = scenarios.BROWSER if touches == {scenarios.BROWSER} else ""
     if conforms and scenario_id.partition("[")[0] in _OF_SNAPSHOT:
@@ -107,10 +110,10 @@ def task(config: pytest.Config, node: str, scenario_id: str, phase: str, tags: C
 
 
 def plan(tasks: Iterable[Task], workers: int) -> tuple[tuple[Task, ...], float]:
-    """The order in which so many workers start the tasks, and the seconds until all are finished.
+    """Return the order in which the tasks start on ``workers`` workers, and the total duration in seconds.
 
-    Phases follow one another. In each, the urgent tasks start first, and then those that exclude the most work; tasks
-    that touch everything are last, in their own order. Tasks of unknown length keep their order.
+    Phases run in sequence. Within a phase, urgent tasks start first, then the tasks that block the most other work.
+    Tasks that lock the whole cluster run last, in their original order. Tasks of unknown duration keep their order.
     """
     every = tuple(tasks)
     order: list[Task] = []
@@ -167,11 +170,11 @@ class Forecast:
         self._left = set(self.tasks)
 
     def begins(self, node: str) -> None:
-        """A scenario has started."""
+        """Record that a scenario has started."""
         self._running[node] = self.clock()
 
     def ends(self, node: str) -> None:
-        """A scenario has finished."""
+        """Record that a scenario has finished."""
         self._left.discard(node)
         self._running.pop(node, None)
 
@@ -181,7 +184,7 @@ class Forecast:
         return len(self.tasks) - len(self._left)
 
     def left(self, stretch: float = 1.0) -> float:
-        """Expected seconds until the rest is finished, if those that run take ``stretch`` times as long."""
+        """Estimate the remaining seconds, assuming that running tasks take ``stretch`` times as long."""
         now = self.clock()
         rest = [
             replace(task, seconds=max(task.seconds - (now - self._running.get(task.id, now)) / stretch, 0.0))
@@ -197,7 +200,7 @@ class Forecast:
 
 
 def known(config: pytest.Config) -> Mapping[str, float]:
-    """Seconds by scenario id, as the owner of this run read them: of earlier runs, or else the shipped ones."""
+    """Return seconds by scenario id as the xdist controller read them: measured, or else the defaults."""
     if _KNOWN not in config.stash:
         given = getattr(config, "workerinput", {}).get(_OF_WORKERS)
         config.stash[_KNOWN] = {**_shipped(config), **_read(_file(config))} if given is None else given
@@ -240,7 +243,7 @@ def pytest_configure_node(node: Any) -> None:
 
 
 def _shipped(config: pytest.Config) -> Mapping[str, float]:
-    """The durations of the reference, as they are expected on this machine."""
+    """Return the reference durations, scaled to the speed of this machine."""
     found, factor = reference.load(), stretched(_IDLE, reference.slowness())
     if subset := lab_subset.find_subset(config):
         factor *= subset.relative_duration

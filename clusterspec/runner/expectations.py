@@ -1,4 +1,4 @@
-"""What the owner says of the cluster for this run: keys of the inventory, and two options."""
+"""Combines the inventory's expectations with ``--strict-findings`` and ``--disable-rule``."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionstart(session: pytest.Session) -> None:
-    """Refuse a wrong file about operators before anything is built."""
+    """Reject an invalid operator description file before anything is built."""
     if options.asks_for_the_specification(session.config):
         try:
             descriptions.load(of(session.config).operator_files)
@@ -36,7 +36,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
 
 
 def of(config: pytest.Config) -> Expectations:
-    """Return those of this run."""
+    """Return the inventory's expectations with the command-line options applied."""
     stated = expectations_of(options.inventory(config).cluster)
     return replace(
         stated,

@@ -1,4 +1,4 @@
-"""Feature files as editors save them: in which encoding, and under which name."""
+"""Detects the encoding of feature files, and feature files with a mistyped extension."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def encoding_of(file: Path) -> str:
         return "utf-32"
     if start.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
         return "utf-16"
-    # Without a mark, UTF-16 shows by the zero byte of its first character.
+    # UTF-16 without a byte order mark is recognised by the zero byte in its first character.
     return {0: "utf-16-be", 1: "utf-16-le"}.get(start.find(0), "utf-8-sig")
 
 

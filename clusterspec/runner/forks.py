@@ -1,12 +1,12 @@
-"""The workers of pytest-xdist as forks of one process, which has imported the project and collected the scenarios.
+"""Forks pytest-xdist workers from a process that has already imported the project and collected the scenarios.
 
 ::
 
-    owner ── first worker ── nursery ── every other worker
+    controller ── first worker ── fork server ── every other worker
 
-The owner forks the first worker before it has a thread, a lock or a connection. That one collects, and forks the
-nursery, which does nothing but fork a worker whenever the owner sends it a pair of pipes. A new worker tells the owner
-what the first has collected, and from then on is an ordinary one.
+The controller forks the first worker before it has any thread, lock or connection. The first worker collects the
+tests and forks the fork server, which forks a new worker whenever the controller sends it a pair of pipes. A new
+worker reports the inherited collection to the controller and then behaves like any other worker.
 
 Workers start as usual where a fork is not safe: outside Linux, in a process with threads, and with ``--no-forks``.
 """
@@ -39,19 +39,20 @@ from clusterspec.runner import options
 
 _FIRST = f"import {__name__} as forks; forks.collect_and_work(channel)"
 _FURTHER = f"import {__name__} as forks; forks.hand_over(channel)"
-"""What the workers get to execute, in place of xdist's program."""
+"""Source code that workers execute instead of xdist's remote module."""
 _REFUSED, _LONGEST = b"!", 1 << 16
-"""The owner's request is answered by a PID, or by this sign and the usage error that ended the collection."""
+"""A fork request returns a PID, or this prefix followed by the usage error that aborted collection."""
 
 
 @dataclass(slots=True)
 class _Process:
-    """What a fork inherits outside of pytest's configuration.
+    """Process state that a fork inherits in addition to pytest's configuration.
 
-    to_owner: in the first worker, the socket that it leaves to the nursery. pipes: its own connection to the owner.
+    ``to_controller`` is the socket that the first worker passes on to the fork server. ``pipes`` connect this process
+    to the controller.
     """
 
-    to_owner: socket.socket | None = None
+    to_controller: socket.socket | None = None
     pipes: list[int] = field(default_factory=list[int])
     gateway: threading.Thread | None = None
     channels: queue.SimpleQueue[Any] = field(default_factory=queue.SimpleQueue[Any])
@@ -62,12 +63,12 @@ _THIS = _Process()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Declare the way out, for steps that open a connection or draw a name when their module is imported."""
+    """Declare the options. ``--no-forks`` suits step modules that connect or generate names on import."""
     parser.getgroup("clusterspec").addoption(
         "--no-forks", action="store_true", help="with -n: let each worker import and collect by itself"
     )
     parser.getgroup("clusterspec").addoption(
-        "--forks", action="store_true", help="with -n: fork the workers also for tests that are no scenarios"
+        "--forks", action="store_true", help="with -n: fork the workers also for tests that are not scenarios"
     )
 
 
@@ -78,7 +79,7 @@ def are_possible(config: pytest.Config) -> bool:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_cmdline_main(config: pytest.Config) -> Generator[None, Any, Any]:
-    """In the owner, fork the first worker."""
+    """In the controller, fork the first worker."""
     if not _may_fork(config):
         return (yield)
     forks = _Forks(config)
@@ -99,7 +100,7 @@ def _may_fork(config: pytest.Config) -> bool:
 
 
 class _Pipes(gateway_base.Popen2IO):
-    """The owner's connection to a fork."""
+    """The controller's connection to a fork."""
 
     def __init__(self, pid: int, to_it: int, from_it: int) -> None:
         self.pid = pid
@@ -108,7 +109,7 @@ class _Pipes(gateway_base.Popen2IO):
         )
 
     def wait(self) -> int | None:
-        """Execnet has read until the process has closed its pipe. The nursery reaps its own."""
+        """Reap the process, whose pipe execnet has read to the end. The fork server reaps its own children."""
         with contextlib.suppress(ChildProcessError):
             return os.waitstatus_to_exitcode(os.waitpid(self.pid, 0)[1])
         return None
@@ -125,20 +126,20 @@ class _Pipes(gateway_base.Popen2IO):
 
 
 class _Forks:
-    """The owner's side: gives execnet a fork whenever it would start a process."""
+    """The controller's side: gives execnet a fork whenever it would start a process."""
 
     NAME = "clusterspec-forks"
 
     def __init__(self, config: pytest.Config) -> None:
         self._config, self._start = config, gateway_io.create_io
-        self._made: list[_Pipes] = []
+        self._workers: list[_Pipes] = []
         self._program: str | None = None
-        self._to_nursery, its_end = socket.socketpair()
+        self._to_fork_server, its_end = socket.socketpair()
         (its_input, to_it), (from_it, its_output) = os.pipe(), os.pipe()
         sys.stdout.flush()
         sys.stderr.flush()
         if not (pid := os.fork()):
-            self._to_nursery.close()
+            self._to_fork_server.close()
             os.close(to_it)
             os.close(from_it)
             _keep_conftests(config)
@@ -149,28 +150,28 @@ class _Forks:
         self._first = _Pipes(pid, to_it, from_it)
 
     def create_io(self, spec: Any, execmodel: Any) -> Any:
-        """As execnet's function of this name."""
+        """Replace execnet's ``create_io``: connect to a fork instead of starting a new process."""
         self._program = None
         if not (options.asks_for_the_specification(self._config) or self._config.getoption("forks")):
             return self._start(spec, execmodel)
-        if not self._made:
+        if not self._workers:
             self._program = _FIRST
-            self._made.append(self._first)
-        elif (forked := self._from_nursery()) is not None:
+            self._workers.append(self._first)
+        elif (forked := self._request_fork()) is not None:
             self._program = _FURTHER
-            self._made.append(forked)
+            self._workers.append(forked)
         else:
             return self._start(spec, execmodel)
-        return self._made[-1]
+        return self._workers[-1]
 
-    def _from_nursery(self) -> _Pipes | None:
-        """Wait until the first worker has collected, and have a worker forked. None if there is no nursery."""
+    def _request_fork(self) -> _Pipes | None:
+        """Wait until the first worker has collected, and have a worker forked. None if there is no fork server."""
         (its_input, to_it), (from_it, its_output) = os.pipe(), os.pipe()
         answer = b""
         with contextlib.suppress(OSError):
-            socket.send_fds(self._to_nursery, [b"."], [its_input, its_output])
+            socket.send_fds(self._to_fork_server, [b"."], [its_input, its_output])
         with contextlib.suppress(OSError):
-            answer = self._to_nursery.recv(_LONGEST)
+            answer = self._to_fork_server.recv(_LONGEST)
         os.close(its_input)
         os.close(its_output)
         if answer.isdigit():
@@ -187,18 +188,18 @@ class _Forks:
         return self._program
 
     def close(self) -> None:
-        """End the nursery and with it its workers, and the first worker if it still runs."""
-        self._to_nursery.close()
+        """End the fork server and with it its workers, and the first worker if it still runs."""
+        self._to_fork_server.close()
         with contextlib.suppress(ChildProcessError):
             if not os.waitpid(self._first.pid, os.WNOHANG)[0]:
                 self._first.kill()
                 self._first.wait()
-        if not self._made:
+        if not self._workers:
             self._first.close()
 
 
 def _keep_conftests(config: pytest.Config) -> None:
-    """Pytest would execute the owner's conftests a second time in this process, on top of what they have done."""
+    """Reuse inherited conftest modules, which pytest would otherwise execute again in this fork."""
     plugins = (each for each in config.pluginmanager.get_plugins() if inspect.ismodule(each))
     loaded = {Path(each.__file__): each for each in plugins if each.__file__}
     importing: Any = sys.modules[pytest.Config.__module__]
@@ -214,8 +215,8 @@ def _keep_conftests(config: pytest.Config) -> None:
     importing.import_path = import_path
 
 
-def _be_the_first(to_owner: socket.socket, reads: int, writes: int) -> NoReturn:
-    """Do what the command line of a new worker does."""
+def _be_the_first(to_controller: socket.socket, reads: int, writes: int) -> NoReturn:
+    """Initialise this fork as the first worker and serve the controller until the run ends."""
     try:
         # As execnet does: what a worker prints by itself is discarded.
         nothing = os.open(os.devnull, os.O_RDWR)
@@ -223,23 +224,23 @@ def _be_the_first(to_owner: socket.socket, reads: int, writes: int) -> NoReturn:
         os.dup2(nothing, 1)
         sys.stdin, sys.stdout = os.fdopen(0, closefd=False), os.fdopen(1, "w", closefd=False)
         signal.signal(signal.SIGTERM, signal.SIG_DFL)
-        atexit._clear()  # noqa: SLF001 - they are the owner's
+        atexit._clear()  # noqa: SLF001 - they are the controller's
         gc.freeze()
-        _THIS.to_owner = to_owner
+        _THIS.to_controller = to_controller
         _serve(reads, writes)
     except KeyboardInterrupt:
         pass
-    except BaseException:  # noqa: BLE001 - nothing may return into the owner's code
+    except BaseException:  # noqa: BLE001 - nothing may return into the controller's code
         traceback.print_exc()
     _exit()
 
 
 def _serve(reads: int, writes: int) -> None:
-    """Be the other end of one of the owner's gateways, until the owner closes it."""
+    """Serve an execnet gateway on these pipes until the controller closes it."""
     _THIS.pipes = [reads, writes]
     model = gateway_base.get_execmodel("main_thread_only")
     pipes: Any = gateway_base.Popen2IO(os.fdopen(writes, "wb"), os.fdopen(reads, "rb"), model)
-    # execnet's first line would import it, and waits for this answer.
+    # execnet sends a bootstrap line that would import execnet, and waits for this acknowledgement.
     if pipes.infile.readline():
         pipes.write(b"1")
         gateway_base.serve(pipes, f"fork-{os.getpid()}")
@@ -253,17 +254,17 @@ def _exit() -> NoReturn:
 
 
 def collect_and_work(channel: Any) -> None:
-    """In the first worker: execute xdist's program. A worker of the nursery comes back here too, and ends."""
+    """Execute xdist's remote module in the first worker. Forked workers also return here, and exit."""
     program = compile(inspect.getsource(xdist.remote), xdist.remote.__file__, "exec")
     try:
         exec(program, {"__name__": "__channelexec__", "channel": channel})  # noqa: S102 - as execnet does
     except pytest.UsageError as refused:
-        if _THIS.to_owner is not None:
-            _THIS.to_owner.sendall(_REFUSED + "\n".join(map(str, refused.args)).encode(errors="replace"))
+        if _THIS.to_controller is not None:
+            _THIS.to_controller.sendall(_REFUSED + "\n".join(map(str, refused.args)).encode(errors="replace"))
         raise
     finally:
-        if _THIS.to_owner is not None:
-            _THIS.to_owner.close()  # it has not got as far as the nursery, for which the owner waits
+        if _THIS.to_controller is not None:
+            _THIS.to_controller.close()  # no fork server was started, so unblock the controller
         if _THIS.gateway is not None:
             _THIS.finished.set()
             with contextlib.suppress(KeyboardInterrupt):
@@ -273,28 +274,28 @@ def collect_and_work(channel: Any) -> None:
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_runtestloop(session: pytest.Session) -> Generator[None, Any, Any]:
-    """In the first worker, which has collected: fork the nursery. Its workers return from here too."""
-    to_owner, _THIS.to_owner = _THIS.to_owner, None
-    if to_owner is not None:
+    """In the first worker, which has collected: fork the fork server. Its workers return from here too."""
+    to_controller, _THIS.to_controller = _THIS.to_controller, None
+    if to_controller is not None:
         capture: Any = session.config.pluginmanager.getplugin("capturemanager")
         if capture:
             capture.stop_global_capturing()  # or all would share its files
         gc.freeze()  # a collection would write to, and so copy, every page
-        with to_owner, warnings.catch_warnings():
+        with to_controller, warnings.catch_warnings():
             # The only other thread is execnet's, whose objects no fork uses.
             warnings.simplefilter("ignore", DeprecationWarning)
             if not os.fork():
-                _become_a_worker(session, *_be_the_nursery(to_owner))
+                _become_a_worker(session, *_run_fork_server(to_controller))
         if capture:
             capture.start_global_capturing()
             capture.suspend_global_capture()
     return (yield)
 
 
-def _be_the_nursery(to_owner: socket.socket) -> list[int]:
-    """Fork for each request of the owner, until that has ended. Returns only in a fork, with its pipes."""
+def _run_fork_server(to_controller: socket.socket) -> list[int]:
+    """Fork a worker per request until the controller exits. Returns only in a new worker, with its pipes."""
     try:
-        # The owner knows by these pipes that the first worker has died.
+        # Release the first worker's pipes, so that the controller sees EOF if that worker dies.
         nothing = os.open(os.devnull, os.O_RDWR)
         for each in _THIS.pipes:
             os.dup2(nothing, each, inheritable=False)
@@ -302,27 +303,27 @@ def _be_the_nursery(to_owner: socket.socket) -> list[int]:
         # Ctrl-C reaches every process of the terminal, and the workers must outlive it to clean up.
         interrupt = signal.signal(signal.SIGINT, signal.SIG_IGN)
         signal.signal(signal.SIGCHLD, signal.SIG_IGN)
-        while pipes := socket.recv_fds(to_owner, 1, 2)[1]:
+        while pipes := socket.recv_fds(to_controller, 1, 2)[1]:
             if not (pid := os.fork()):
                 signal.signal(signal.SIGINT, interrupt)
                 signal.signal(signal.SIGCHLD, signal.SIG_DFL)
                 return pipes
             for each in pipes:
                 os.close(each)
-            to_owner.sendall(str(pid).encode())
+            to_controller.sendall(str(pid).encode())
     except OSError:
-        pass  # the owner was killed; without an answer, a living one starts a worker as usual
+        pass  # if the controller is still alive, it falls back to starting a normal worker
     os._exit(0)
 
 
 def hand_over(channel: Any) -> None:
-    """In the gateway's thread: leave the channel to pytest, and keep it open until that has ended."""
+    """Pass the channel from the gateway thread to pytest, and keep it open until pytest finishes."""
     _THIS.channels.put(channel)
     _THIS.finished.wait()
 
 
 def _become_a_worker(session: pytest.Session, reads: int, writes: int) -> None:
-    """Take a name and a channel of its own, and tell the owner what xdist's program would."""
+    """Give this fork its own worker id and channel, and send xdist's startup events to the controller."""
     config: Any = session.config
     options.die_with_the_parent()
     os.set_inheritable(reads, False)  # noqa: FBT003 - it has no keyword

@@ -1,6 +1,6 @@
-"""What ``clusterspec check --network`` hands to its run of pytest, so that one report describes one moment.
+"""Passes the snapshot of ``clusterspec check --network`` to pytest, so both report the same state.
 
-That run has no workers, so all of it stays in the memory of one process.
+That pytest run has no workers, so the data stays in the memory of one process.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _KEY = pytest.StashKey["Handover"]()
 
 @dataclass(frozen=True, eq=False)
 class Handover:
-    """A plugin. lists: those of the snapshot, for the probes. decided: the scenarios that have their verdict."""
+    """A pytest plugin that carries the snapshot, its cached API lists and the scenarios already evaluated."""
 
     snapshot: Snapshot
     fingerprint: Fingerprint
@@ -28,16 +28,16 @@ class Handover:
     decided: tuple[Scenario, ...]
 
     def pytest_configure(self, config: pytest.Config) -> None:
-        """Let `of` find it."""
+        """Store this object in the pytest configuration."""
         config.stash[_KEY] = self
 
     def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> None:
-        """No scenario is decided twice."""
+        """Remove the scenarios that already have a verdict."""
         decided = {scenario.id for scenario in self.decided}
         left_out = {item for item in scenarios.among(items) if str(scenarios.name(item)) in decided}
         items[:] = [item for item in items if item not in left_out]
 
 
 def of(config: pytest.Config) -> Handover | None:
-    """Return what this run was handed; None in any other run."""
+    """Return the data passed by ``clusterspec check --network``, or None in any other run."""
     return config.stash.get(_KEY, None)

@@ -28,7 +28,7 @@ from clusterspec.suites import Suite
 
 SUITES = pytest.StashKey[tuple[Suite, ...]]()
 _SETTINGS = {"strict_markers": True, "truncation_limit_lines": 0, "truncation_limit_chars": 0}
-"""Those of pyproject.toml on which verdicts and their messages depend."""
+"""The pyproject.toml settings that affect verdicts and their messages."""
 
 
 def of(config: pytest.Config) -> tuple[Suite, ...]:
@@ -46,12 +46,12 @@ def containing(config: pytest.Config, path: Path) -> Suite | None:
 
 
 def root_of(config: pytest.Config, path: Path) -> Path:
-    """The folder from which messages and records name a feature or step module."""
+    """Return the folder that paths in messages and records are relative to."""
     return (containing(config, path) or of(config)[0]).root
 
 
 def usual_inventory(config: pytest.Config) -> Path:
-    """The inventory of a run that names none: that of the user's suite, or else the lab's."""
+    """Return the default inventory: the one in the user's suite, or else the lab's."""
     last = of(config)[-1]
     return last.root / (suites.INVENTORY if last.own else "inventories/lab.toml")
 
@@ -92,19 +92,22 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def _features_named(config: pytest.Config) -> list[Path]:
-    """Those of ``--scenario``, so that no other is loaded. None if a word is unknown: its error suggests from all."""
+    """Return the feature files that ``--scenario`` selects, so that no others are loaded.
+
+    If a name is unknown, return an empty list: the error message needs all scenarios to suggest a correction.
+    """
     words: list[str] = config.getoption("scenario") or []
     found = [[file for suite in of(config) for file in suites.features_of(word, suite)] for word in words]
     return list(dict.fromkeys(file for files in found for file in files)) if all(found) else []
 
 
 def _collected_for(config: pytest.Config, given: str) -> Iterable[str]:
-    """What to collect for an argument: for a feature, its step module if it has one."""
+    """Return the paths to collect for a command-line argument. A feature maps to its step module, if any."""
     file, colons, test = given.partition("::")
     path = (config.invocation_params.dir / os.path.expanduser(file)).resolve()  # noqa: PTH111 - it never fails
     specification = of(config)[0]
     if not path.exists():
-        # "steps/dns", and the beginning of an id of pytest, in a folder that is not a checkout.
+        # Outside a checkout, resolve "steps/dns" and pytest node ids against the installed package.
         inside = specification.root / file.removeprefix("clusterspec/")
         path = inside if specification.has(inside) and inside.exists() else path
     suite = containing(config, path)
@@ -126,7 +129,7 @@ def _load_conftest(config: pytest.Config, root: Path) -> None:
     # pytest would also read the folders, and load the conftests, that lie between the suites.
     tops = [*(each.root for each in of(config)), *filter(None, [plugins._confcutdir])]
     plugins._is_in_confcutdir = lambda path: any(map(path.is_relative_to, tops))
-    # Else a conftest that names plugins is refused, once the configuration has begun.
+    # Without this flag, pytest rejects a conftest with pytest_plugins once configuration has begun.
     plugins._using_pyargs = True
     if str(root) not in sys.path:
         sys.path.append(str(root))
@@ -150,7 +153,7 @@ def pytest_pycollect_makemodule(module_path: Path, parent: pytest.Collector) -> 
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Module | None:
-    """A feature of the user's without a step module."""
+    """Collect a user's feature file that has no step module."""
     suite = containing(parent.config, file_path)
     if suite is None or not suite.own or file_path.suffix != ".feature":
         return None
@@ -160,7 +163,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Mod
 
 
 def _id(config: pytest.Config, suite: Suite, path: Path) -> NodeId:
-    """Beside another root, the specification has a prefix: both suites may have a module of one name."""
+    """Return a node id. Shipped modules get a prefix, because the user's suite may use the same file names."""
     prefix = "" if suite.own or suite.root == config.rootpath else "clusterspec/"
     return NodeId(path=f"{prefix}{path.relative_to(suite.root).as_posix()}")
 
@@ -172,7 +175,7 @@ def pytest_collectstart(collector: pytest.Collector) -> None:
 
 
 class Feature(pytest.Module):
-    """A feature that consists of shared steps, as the module that would only bind it."""
+    """A generated test module for a feature that uses only shared steps."""
 
     def _getobj(self) -> ModuleType:
         module = ModuleType(self.path.stem)

@@ -1,4 +1,4 @@
-"""What a green run does not prove, as sentences for its report."""
+"""Describes the limitations of a passing run for its report."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ _OUTSIDE = "internet"
 
 
 def of_a_cluster(provider: str, root: Path | None = None) -> tuple[str, ...]:
-    """Return the limits that are known before a run. They are the same for every root of a project."""
+    """Return the limitations that are known before a run. ``root`` is ignored."""
     del root
     tested = tomllib.loads(TESTED.read_text(encoding="utf-8"))
     met = {
-        "The faults of the lab prove the scenarios with {}. Other versions may answer differently.": _in_the_lab(),
-        "Without the lab, single observations were tested with {}.": tested["alone"].items(),
-        "Of these products only answers were tested, written from their source: {}.": tested[
+        "The scenarios were validated by fault injection in the lab with {}. Other versions may behave differently.": _in_the_lab(),
+        "Individual probes were tested outside the lab with {}.": tested["alone"].items(),
+        "These products were tested only with sample responses derived from their source code: {}.": tested[
             "recorded"
         ].items(),
     }
@@ -35,7 +35,7 @@ def of_a_cluster(provider: str, root: Path | None = None) -> tuple[str, ...]:
 
 
 def of_a_target(target: Target) -> tuple[str, ...]:
-    """Return the limits by the vantage points of a cluster."""
+    """Return the limitations that result from missing vantage points."""
     client = target.vantages.get(_OUTSIDE)
     if client is None or _OUTSIDE in target.inventory.vantages:
         return ()

@@ -1,4 +1,4 @@
-"""Progress of provisioning: lines for the user, phases for the record."""
+"""Prints provisioning progress and stores the provisioning phases in the run record."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class BuildListener(Silence):
 
 
 def phase(event: PhaseEvent) -> Phase:
-    """The event as a record."""
+    """Convert a provisioning event to a phase record."""
     return Phase(
         layer=event.layer,
         unit=event.unit,
@@ -66,7 +66,7 @@ def pending(config: pytest.Config) -> list[Phase]:
 
 
 def take_pending(config: pytest.Config) -> tuple[Phase, ...]:
-    """The same, and remove them."""
+    """Return the phases that have not been sent yet, and clear the list."""
     taken = tuple(pending(config))
     pending(config).clear()
     return taken

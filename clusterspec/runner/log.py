@@ -27,7 +27,7 @@ from clusterspec.runner.verdicts import Outcome
 from clusterspec.suites import FEATURES
 
 Keep = Callable[[str, str, str | bytes, str], Attachment]
-"""Writes evidence: scenario id, name, content, media type."""
+"""A function that stores an attachment, given the scenario id, name, content and media type."""
 _MARKS = {verdict: f"{verdict.value:>11}" for verdict in Verdict}
 _SHORT = 300
 
@@ -39,10 +39,10 @@ class Log:
         self.scenario = scenario
         self.rights = set[str]()
         self.failing: object = None
-        """Of the last observation of a failed wait, the part that does not meet the condition."""
-        self._keep = keep
+        """The part of a failed wait's last observation that does not meet the condition."""
+        self._store_attachment = keep
         self._steps = list(scenario.steps)
-        self._at = -1
+        self._step_index = -1
         self._running = False
         self._begun = self._step_begun = time.monotonic()
 
@@ -56,24 +56,24 @@ class Log:
         waited: float = 0.0,
         within: float = 0.0,
     ) -> None:
-        """Add an observation to the step that made it: as text, and as data. waited, within: as in the record."""
+        """Add an observation to the current step, as text and as data. `Observation` describes the fields."""
         self._add(observation=Observation(what, value, vantage, now(), fact, waited, within))
 
     def attach(self, name: str, content: str | bytes, media_type: str = "text/plain") -> None:
-        """Keep evidence longer than a line, with the step that made it."""
-        self._add(attachment=self._keep(self.scenario.id, name, content, media_type))
+        """Attach multi-line or binary evidence to the current step."""
+        self._add(attachment=self._store_attachment(self.scenario.id, name, content, media_type))
 
     def refer(self, attachment: Attachment) -> None:
-        """Add evidence that is kept already, for several scenarios."""
+        """Link to an attachment that is already stored and shared by several scenarios."""
         self._add(attachment=attachment)
 
     def find(self, *findings: Violation) -> None:
-        """Add findings in the repository, each once."""
+        """Record repository violations, ignoring duplicates."""
         fresh = tuple(each for each in dict.fromkeys(findings) if each not in self.scenario.findings)
         self.scenario = replace(self.scenario, findings=(*self.scenario.findings, *fresh))
 
     def remark(self, found: Sorted[Finding]) -> None:
-        """Keep the findings that do not fail the scenario, each once: warnings, and those that are accepted."""
+        """Record warnings and accepted findings, ignoring duplicates. Neither fails the scenario."""
         scenario = self.scenario
         known = {(cause.object, cause.reason) for cause in (*scenario.warnings, *scenario.accepted)}
         warnings = [cause_of(each) for each in found.warnings if (each.object, each.reason) not in known]
@@ -87,12 +87,12 @@ class Log:
             matched=tuple(sorted({*scenario.matched, *found.matched})),
         )
         for cause in accepted:
-            # As text: a recorded finding would be named as a cause.
+            # Store plain text, because a structured finding would be reported as a root cause.
             line = f"{cause.object}: {cause.reason} ({cause.accepted})"
             self.observe(ACCEPTED, line, fact=line)
 
     def leave_out(self, *gaps: NotJudged) -> None:
-        """Keep what the scenario could not judge."""
+        """Record the parts that the scenario could not check."""
         self.scenario = replace(
             self.scenario, not_judged=tuple(dict.fromkeys((*self.scenario.not_judged, *gaps)))
         )
@@ -100,7 +100,7 @@ class Log:
     @property
     def current(self) -> Step:
         """The step that runs, or ran last."""
-        return self._steps[self._at]
+        return self._steps[self._step_index]
 
     def waits_from(self, vantage: str) -> None:
         """Record the vantage point of a wait that has failed."""
@@ -109,7 +109,7 @@ class Log:
 
     def step_begins(self) -> None:
         """Continue with the next step."""
-        self._at += 1
+        self._step_index += 1
         self.failing = None
         self._running = True
         self._step_begun = time.monotonic()
@@ -153,11 +153,11 @@ class Log:
             self.attach("traceback", "".join(traceback.format_exception(error)))
 
     def _asserted(self, message: str, compared: tuple[str, str] | None) -> tuple[dict[str, Any], str]:
-        """What a failed assertion observed and expected, and both as a sentence.
+        """Return the observed and expected values of a failed assertion, and a message that combines them.
 
-        Observed is its message, the compared value, or else the last observation.
+        The observed value is the assertion's message, the compared value, or else the last observation.
         """
-        step = self._steps[self._at]
+        step = self._steps[self._step_index]
         observed, expected = compared or ("", "")
         if not (message or compared):
             earlier = (each for one in reversed(self._steps) for each in reversed(one.observations))
@@ -195,10 +195,10 @@ class Log:
         return _in_one_line(step) if step and (_has_waited(step) or step.verdict is Verdict.FAIL) else ""
 
     def _change(self, **changes: Any) -> None:
-        self._steps[self._at] = replace(self._steps[self._at], **changes)
+        self._steps[self._step_index] = replace(self._steps[self._step_index], **changes)
 
     def _add(self, observation: Observation | None = None, attachment: Attachment | None = None) -> None:
-        holder = self._steps[self._at] if self._running else self.scenario
+        holder = self._steps[self._step_index] if self._running else self.scenario
         seen = (*holder.observations, observation) if observation else holder.observations
         kept = (*holder.attachments, attachment) if attachment else holder.attachments
         if isinstance(holder, Scenario):
@@ -246,7 +246,7 @@ def _has_waited(step: Step) -> bool:
 
 
 def _in_one_line(step: Step) -> str:
-    """What a step that did not pass has observed, and what it expected."""
+    """Summarise the observed and expected values of a failed step in one line."""
     if not _has_waited(step):
         return text.first_line(step.error)
     verb = "observed " * (step.verdict is Verdict.FAIL)

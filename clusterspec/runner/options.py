@@ -1,4 +1,4 @@
-"""The command line of a run, checked before anything is built."""
+"""Declares the pytest options of a run and validates them before anything is built."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ SPECIFICATION = "steps"
 class Settings:
     """The options of one run.
 
-    ``run_id`` is the same in all processes of a run; ``worker`` is empty in the process that owns it.
+    ``run_id`` is the same in all processes of a run; ``worker`` is empty in the xdist controller.
     """
 
     root: Path
@@ -68,7 +68,7 @@ class Settings:
 
     @property
     def is_controller(self) -> bool:
-        """Whether this process builds, records and judges, as the workers of pytest-xdist do not."""
+        """Whether this is the main process, which builds the target, records the run and decides its result."""
         return not self.worker
 
 
@@ -82,7 +82,7 @@ INVENTORY = pytest.StashKey[Inventory]()
 
 def path(text: str) -> Path:
     """The path of an option. The shell does not expand ``~`` in ``--option=~/file``."""
-    return Path(os.path.expanduser(text))  # noqa: PTH111 - that of Path fails for an unknown user
+    return Path(os.path.expanduser(text))  # noqa: PTH111 - Path.expanduser fails for an unknown user
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -91,24 +91,24 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     A path outside the checkout needs the form ``--inventory=PATH``: pytest searches for its configuration before
     it knows these options, and takes a separate path for the location of the tests.
     """
-    group = parser.getgroup("clusterspec", "the cluster that is specified")
+    group = parser.getgroup("clusterspec", "the cluster under test")
     group.addoption(
         "--inventory",
         type=path,
         metavar="PATH",
-        help="the description of the cluster (inventory.toml of your suite, or the lab)",
+        help="the inventory file (default: inventory.toml of your suite, or the lab's)",
     )
     group.addoption(
-        "--suite", type=path, metavar="PATH", help="your own scenarios (those beside the inventory)"
+        "--suite", type=path, metavar="PATH", help="the folder with your own scenarios (default: next to the inventory)"
     )
-    group.addoption("--kubeconfig", type=path, metavar="PATH", help="instead of the inventory's kubeconfig")
-    group.addoption("--context", metavar="NAME", help="the context of the kubeconfig (the inventory's)")
+    group.addoption("--kubeconfig", type=path, metavar="PATH", help="the kubeconfig file (default: from the inventory)")
+    group.addoption("--context", metavar="NAME", help="the kubeconfig context (default: from the inventory)")
     group.addoption(
         "--scenario",
         action="append",
         default=[],
         metavar="NAME",
-        help="only the scenarios with this id, feature or chapter (repeatable)",
+        help="run only the scenarios with this id, feature or category (repeatable)",
     )
     group.addoption(
         "--target",
@@ -146,29 +146,29 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         metavar="NAME",
         help="name of the lab, for several labs of one checkout; or CLUSTERSPEC_LAB_NAME",
     )
-    group.addoption("--run-dir", type=path, metavar="PATH", help="the folder of saved runs (reports/out)")
+    group.addoption("--run-dir", type=path, metavar="PATH", help="the folder for saved runs (default: reports/out)")
     group.addoption(
         "--repository",
         type=path,
         metavar="PATH",
-        help="the checkout that -m decision checks",
+        help="the Git checkout for repository checks (-m decision)",
     )
     group.addoption(
         "--waivers",
         type=path,
         metavar="PATH",
-        help="known violations (clusterspec-waivers.toml in the repository)",
+        help="the file of known violations (default: clusterspec-waivers.toml in the repository)",
     )
     group.addoption(
         "--sarif",
         type=path,
         metavar="PATH",
-        help="write the findings of decisions as SARIF 2.1.0",
+        help="write the findings of repository checks as SARIF 2.1.0",
     )
     group.addoption(
         "--annotations",
         choices=("github",),
-        help="print the findings of decisions as annotations for this host",
+        help="print the findings of repository checks as annotations for this CI service",
     )
     group.addoption(
         "--report",
@@ -251,12 +251,12 @@ def _refuse_to_be_blind(config: pytest.Config) -> None:
         raise pytest.UsageError("--assert=plain removes what was observed from the messages: leave it out")
     own = [spelled for name in plugin.MACHINERY for spelled in (name, former.stored(name))]
     if lost := [name for name in own if config.pluginmanager.is_blocked(name)]:
-        raise pytest.UsageError(f"no verdict holds without {', '.join(lost)}: leave out -p no:{lost[0]}")
+        raise pytest.UsageError(f"clusterspec requires the plugin {', '.join(lost)}: leave out -p no:{lost[0]}")
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_unconfigure(config: pytest.Config) -> None:
-    """Remove the record that the user did not want."""
+    """Remove the temporary run folder of a ``--no-report`` run."""
     chosen = config.stash.get(SETTINGS, None)
     if chosen is not None and chosen.is_controller and not chosen.keeps_report:
         shutil.rmtree(chosen.out, ignore_errors=True)
@@ -274,7 +274,7 @@ def die_with_the_parent() -> None:
             pause(0.2)
         os.kill(os.getpid(), signal.SIGKILL)
 
-    threading.Thread(target=watch, daemon=True, name="watch of the owner").start()
+    threading.Thread(target=watch, daemon=True, name="parent watchdog").start()
 
 
 def find_own_tools() -> None:
@@ -289,7 +289,7 @@ def find_own_tools() -> None:
 def settings(config: pytest.Config) -> Settings:
     """The options of this run."""
     if SETTINGS not in config.stash:
-        raise pytest.UsageError(f"no verdict holds without {__name__}: leave out -p no:{__name__}")
+        raise pytest.UsageError(f"clusterspec requires the plugin {__name__}: leave out -p no:{__name__}")
     return config.stash[SETTINGS]
 
 
@@ -311,7 +311,7 @@ def inventory(config: pytest.Config) -> Inventory:
         except InventoryErrors as wrong:
             raise pytest.UsageError(str(wrong)) from None
         if chosen.provider:
-            # What is rebuilt by its owner's layers is an existing cluster in every other respect.
+            # Apart from the rebuild, --target=terraform behaves like an existing cluster.
             provider = "lab" if chosen.provider == "lab" else "existing"
             cluster = dataclasses.replace(read.cluster, provider=provider)
             read = dataclasses.replace(read, cluster=cluster)
@@ -376,7 +376,7 @@ def asked(config: pytest.Config) -> list[Path]:
 
 
 def narrowed(config: pytest.Config) -> str:
-    """The options that narrow the run; all of the command line if none of them is known to."""
+    """Return the options that restrict the selection, or the whole command line if none is recognised."""
     # The last two are those of pytest-split.
     valued = {"-m": "markexpr", "-k": "keyword", "--splits": "splits", "--group": "group"}
     words = [
@@ -394,7 +394,7 @@ def narrowed(config: pytest.Config) -> str:
 
 
 def typed(config: pytest.Config) -> list[str]:
-    """The arguments of pytest, without those by which a command of ours starts it."""
+    """Return pytest's arguments without the ones that the clusterspec command adds."""
     words, start = [str(each) for each in config.invocation_params.args], suites.pytest_options()
     return words[len(start) :] if words[: len(start)] == start else words
 

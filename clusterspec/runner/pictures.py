@@ -1,7 +1,7 @@
-"""Screenshots without secrets.
+"""Takes screenshots that contain no secrets.
 
-A picture cannot be searched for secrets, so the page is searched first: fields for passwords and tokens are
-masked, and a page that displays a known secret elsewhere is not photographed.
+An image cannot be searched for secrets, so the page is searched first. Password and token fields are masked, and no
+screenshot is taken of a page that displays a known secret elsewhere.
 """
 
 from __future__ import annotations
@@ -46,4 +46,4 @@ def taken(page: Page, redactor: Redactor) -> bytes | str:
         fields = [frame.locator(_FIELDS).and_(frame.locator(_COVERED)) for frame in page.frames]
         return page.screenshot(timeout=_MILLISECONDS, animations="disabled", mask=fields)
     except BrowserError as error:
-        return f"It could not be taken: {type(error).__name__}"
+        return f"The screenshot could not be taken: {type(error).__name__}"

@@ -1,9 +1,8 @@
-"""How many scenarios run at once.
+"""Limits how many scenarios run concurrently.
 
-``-n NUMBER`` is that many. ``-n auto`` follows the machine: there are many more workers than processors, and beyond
-the usual number a scenario starts whenever a processor is idle. So one that only waits holds up no other. While the
-host is starved of CPU, fewer than the usual number run. The local CPUs say nothing about a cluster elsewhere, which
-therefore gets a fixed number.
+``-n NUMBER`` sets a fixed limit. ``-n auto`` starts many more workers than CPUs and exceeds the base concurrency
+whenever a CPU is idle, so a scenario that only waits does not delay others. While the host is starved of CPU, the
+limit drops below the base. A remote cluster gets a fixed limit, because local CPU load says nothing about it.
 """
 
 from __future__ import annotations
@@ -23,13 +22,13 @@ from clusterspec.probes import deadlines
 from clusterspec.runner import forks, options
 
 ON_A_CLUSTER = 6
-"""The most scenarios at once on a cluster other than the lab; this bounds its requests and its pods."""
+"""Maximum concurrency on a cluster other than the lab, which bounds API requests and test pods."""
 _USUAL, _WORKERS, _MOST = 3, 8, 32
-"""For each processor: scenarios that usually run, and workers. The most workers of any machine."""
+"""Base concurrency per CPU, workers per CPU, and the maximum number of workers."""
 SAMPLE = 0.4
-"""Seconds over which the processors are observed before one more scenario starts."""
+"""Seconds over which CPU usage is sampled before an additional scenario starts."""
 _IDLE = 0.25
-"""So much of one processor must have been idle then."""
+"""Minimum idle CPU, in cores, before an additional scenario may start."""
 _LOAD_WINDOW = 3.0
 """Seconds over which CPU starvation is averaged before it holds a scenario back."""
 _MIN_CONCURRENCY = 2
@@ -40,7 +39,7 @@ _USUAL_NUMBER = pytest.StashKey[int]()
 
 
 def processors(cgroups: Path = Path("/sys/fs/cgroup")) -> int:
-    """The processors that this process can use: a container's quota counts too."""
+    """Return the number of CPUs available to this process, respecting a cgroup quota."""
     found = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
     for files in (("cpu.max",), ("cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us")):
         with contextlib.suppress(OSError, ValueError):  # without a quota it is "max", or -1
@@ -50,13 +49,13 @@ def processors(cgroups: Path = Path("/sys/fs/cgroup")) -> int:
 
 
 def busy_seconds() -> float:
-    """The time that all processors of this machine have worked since its start."""
+    """Return the total CPU time that this machine has used since boot."""
     user, nice, system, _idle, _disk, *interrupts = Path("/proc/stat").read_text().split()[1:9]
     return sum(map(int, (user, nice, system, *interrupts))) / os.sysconf("SC_CLK_TCK")
 
 
 def numbers(found: int, *, lab: bool, forked: bool) -> tuple[int, int]:
-    """For so many processors: the scenarios that usually run at once, and the workers."""
+    """Return the base concurrency and the number of workers for a CPU count."""
     if not lab:
         return min(found, ON_A_CLUSTER), min(found, ON_A_CLUSTER)
     usual = min(_USUAL * found, _MOST // 2)
@@ -65,9 +64,9 @@ def numbers(found: int, *, lab: bool, forked: bool) -> tuple[int, int]:
 
 @dataclass(slots=True)
 class Places:
-    """Admits scenarios: the usual number, and one more for each sample with an idle CPU.
+    """Allows ``usual`` concurrent scenarios, plus one for each sample that shows an idle CPU.
 
-    is_adaptive: the usual number is divided by the slowdown of a starved lab host.
+    With ``is_adaptive``, the base concurrency is divided by the slowdown of a starved lab host.
     """
 
     usual: int
@@ -78,7 +77,7 @@ class Places:
     is_adaptive: bool = False
 
     def admits(self, running: int) -> bool:
-        """Whether a scenario may start beside so many; it then does."""
+        """Return whether another scenario may start. The caller must then start it: a sample is used once."""
         if running < self.usual:
             slowdown = deadlines.measure_slowdown(_LOAD_WINDOW) if self.is_adaptive else 1.0
             return running < max(self.usual / slowdown, _MIN_CONCURRENCY)
@@ -93,7 +92,7 @@ class Places:
 
 @pytest.hookimpl(wrapper=True, optionalhook=True)
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> Generator[None, int, int]:
-    """Note that the number was left open. What the run selects is not known yet."""
+    """Remember that ``-n auto`` was given. The test selection is not known yet."""
     config.stash[_AUTOMATIC] = not os.environ.get("PYTEST_XDIST_AUTO_NUM_WORKERS")
     return (yield)
 
@@ -115,7 +114,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
-    """Send the number to every worker: all must sort the scenarios in the same way."""
+    """Send the base concurrency to every worker, because all must sort the scenarios identically."""
     node.workerinput[_SENT_AS] = usual(node.config)
 
 

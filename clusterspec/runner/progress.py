@@ -1,6 +1,6 @@
-"""Progress for the user from any process of a run, despite pytest's capturing and pytest-xdist.
+"""Shows progress from any process of a run, bypassing pytest's output capturing.
 
-The xdist controller shows it (``terminal.py``); a worker leaves it for the owner in the run's shared folder.
+The xdist controller displays the messages (``terminal.py``). Workers pass them through the run's shared folder.
 """
 
 from __future__ import annotations
@@ -27,7 +27,10 @@ _SHORT = 60
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """A line for the user, or for the details only. Of a wait: who waits, for what, and for how many seconds."""
+    """A progress line. With ``is_detail``, it is printed only under ``-v``.
+
+    For a wait, ``what`` names the waiting scenario, ``awaited`` the condition, and ``elapsed`` the seconds so far.
+    """
 
     line: str
     is_detail: bool = False
@@ -53,7 +56,7 @@ def waits(
     config: pytest.Config, what: str, expected: str, observed: object, elapsed: float, within: float
 ) -> None:
     """Show what a scenario, a unit or a fault waits for. Times in seconds."""
-    # Redacted before it is cut, since half a secret may not be recognised.
+    # Redact before truncating, because a partial secret may not be recognised.
     clean = redactor(config).text
     expected, now = clean(expected), " ".join(clean(in_words(observed)).split())
     awaited = f"{_short(expected)} (at most {within:.0f} s); now: {_short(now, _LONGEST)}"
@@ -98,7 +101,7 @@ def _print(config: pytest.Config, line: str) -> None:
                 line = redactor(config).text(line)
                 os.write(_STDERR, f"\n{line}\n".encode("utf-8", "backslashreplace"))
         elif reporter is not None:
-            # Without a reader, as behind `| head`, a run must still mend its faults and clean up.
+            # Even if the pipe is closed, as with `| head`, the run must revert its faults and clean up.
             with contextlib.suppress(BrokenPipeError):
                 reporter.ensure_newline()
                 if reporter._tw.width_of_current_line:  # noqa: SLF001 - xdist's dots do not end their line

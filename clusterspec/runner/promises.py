@@ -1,12 +1,12 @@
-"""Where the path of a scenario begins: the objects that serve its promise.
+"""Infers the cluster objects that a scenario depends on. Root cause tracing starts at these objects.
 
-No list has them. They follow from what a scenario has anyway, the most telling first:
+The sources are, from most to least relevant:
 
-1. the hosts and objects in the words of its steps, and in those of its failure,
-2. the services that its titles name, and the tables of the inventory that it needs,
-3. the workloads that it is named after, and the controllers of the custom resources that it asks the API for,
-4. the objects of the faults that are proven to turn it red,
-5. the nodes and the pods' network, if its steps speak of them.
+1. hosts and objects mentioned in the scenario's steps or failure message,
+2. services mentioned in its titles, and the inventory tables that it needs,
+3. workloads that it is named after, and the controllers of the custom resources that it requests,
+4. objects broken by the faults that are known to fail it,
+5. nodes and the pod network, if its steps mention them.
 """
 
 from __future__ import annotations
@@ -30,9 +30,9 @@ from clusterspec.reports.model import Scenario
 from clusterspec.tracing.failed_step import Failure
 
 _NAMED, _NEEDED, _ASKED_FOR, _PROVEN, _BENEATH = 0, 1, 2, 3, 4
-"""The distance at which a path begins, by the source of its start."""
+"""Initial distance of a starting object in the dependency graph, for each source."""
 _TOOLS = frozenset({"credentials", "nodes", "probe", "vantages"})
-"""Tables with which a scenario observes; they serve no promise."""
+"""Inventory tables that configure how a scenario observes, not what it tests."""
 _OF_A_CHECK = "health"
 _HOST = re.compile(r"(?<![\w.-])(?:[a-z0-9-]+\.)+[a-z]{2,}(?![\w-])")
 # monitoring/logs
@@ -45,9 +45,10 @@ _ALL_WEBSITES = re.compile(
 
 
 class Promises:
-    """The starts of scenarios in one cluster. settings: the keys of its inventory with their values.
+    """Finds the objects that scenarios depend on in one cluster.
 
-    before: an earlier fingerprint, whose objects may be gone by now.
+    ``settings`` is the flattened inventory. ``before`` is an earlier fingerprint, whose objects may have been deleted
+    since.
     """
 
     def __init__(
@@ -73,7 +74,7 @@ class Promises:
         self._services = {key.split(".")[1] for key in settings if key.startswith("services.")}
 
     def starts(self, scenario: Scenario) -> list[Start]:
-        """Return where the path of a scenario begins. One about all objects has none but that of its findings."""
+        """Return a scenario's starting objects. Health scenarios have none: their findings name the objects."""
         if _OF_A_CHECK in scenario.tags:
             return []
         found = (
@@ -87,14 +88,14 @@ class Promises:
         return list(dict.fromkeys(found))
 
     def touched(self, scenarios: Iterable[Scenario], changed: Iterable[Ref]) -> list[Scenario]:
-        """Return the scenarios that have one of these objects on their paths."""
+        """Return the scenarios that depend on any of the changed objects."""
         refs = set(changed)
 
         @cache
         def reaches(start: Start) -> bool:
             return any(not refs.isdisjoint(paths.distances(seen, [start])) for seen in self._fingerprints)
 
-        # When such a scenario fails it names the host, and only that one is then on the path.
+        # A scenario about all websites names a host only when it fails, so consider every host here.
         any_website = any(
             reaches(Start(Ref("Host", "", host))) for host in self._hosts if _HOST.fullmatch(host)
         )
@@ -111,7 +112,7 @@ class Promises:
             written += (step.text, step.docstring, *(cell for row in step.table for cell in row))
         failed = next((step for step in scenario.steps if step.error), None)
         failure = Failure(scenario, failed, None, self._settings) if failed else None
-        # What stands behind a name has no part in its resolution.
+        # A DNS failure does not depend on the backend behind the hostname.
         only_names = failure is not None and failure.asked == "name"
         for ref in self._named_in(" ".join(written)):
             yield Start(ref, _NAMED, alone=only_names, is_subject=True)
@@ -127,7 +128,7 @@ class Promises:
         return list(dict.fromkeys((*hosts, *(of_named_kind or namesakes), *of_cluster)))
 
     def _in_titles(self, scenario: Scenario) -> Iterator[Ref]:
-        """The words "External Secrets" and the file external_secrets.feature name the service external-secrets."""
+        """Yield the services that the titles mention: "External Secrets" matches external-secrets."""
         titles = (
             scenario.feature_file,
             scenario.feature,
@@ -141,7 +142,7 @@ class Promises:
                 yield from self._of_service(service)
 
     def _namesakes(self, scenario: Scenario) -> Iterator[Ref]:
-        """A workload that no inventory has, such as cilium; and for the chapter dns the service powerdns."""
+        """Yield workloads that the titles mention (cilium), and services that match the category (powerdns)."""
         words = _as_name(scenario.feature_file, scenario.feature, scenario.name)
         yield from (ref for ref in self._workloads if f"-{ref.name}-" in words)
         for service in sorted(self._services) if scenario.chapter else ():
@@ -172,7 +173,7 @@ class Promises:
         return any(key.startswith(f"{name}.") for key in self._settings)
 
     def _of_service(self, name: str) -> Iterator[Ref]:
-        """Its workload, or else all workloads of its namespace unless other services live there too."""
+        """Yield a service's workload and host, plus the other workloads of a namespace that it does not share."""
         own = f"services.{name}."
         namespace, host = self._settings.get(f"{own}namespace", ""), self._settings.get(f"{own}host")
         inside = [ref for ref in self._workloads if ref.namespace == namespace]
@@ -186,7 +187,7 @@ class Promises:
             yield Ref("Host", "", host)
 
     def _of_table(self, table: str) -> Iterator[Ref]:
-        """The objects that its values name: ``collector = "monitoring/vector"``, ``class_name = "nginx"``."""
+        """Yield the objects that an inventory table refers to, as in ``collector = "monitoring/vector"``."""
         for key, value in self._settings.items():
             if not f"{key}.".startswith(f"{table}."):
                 continue
@@ -215,7 +216,7 @@ class Promises:
 
 
 def _as_name(*texts: str) -> str:
-    """Return "-external-secrets-copies-values-", in which names are found."""
+    """Join texts into a slug such as "-external-secrets-copies-values-", for whole-word searches."""
     return f"-{re.sub(r'[^a-z0-9]+', '-', ' '.join(texts).lower())}-"
 
 
@@ -231,5 +232,5 @@ def _outages() -> Sequence[tuple[fault.Fault, str]]:
 
 @cache
 def _recorded_rights() -> Mapping[str, Iterable[str]]:
-    """What the shipped scenarios ask the API for, by id."""
+    """Return the API permissions that each shipped scenario uses, by scenario id."""
     return {name: rights for of_phase in rbac.committed().values() for name, rights in of_phase.items()}

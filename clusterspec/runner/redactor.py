@@ -11,7 +11,7 @@ REDACTOR = pytest.StashKey[Redactor]()
 
 
 def redactor(config: pytest.Config) -> Redactor:
-    """Knows the secrets of this process; everything that is written or printed passes it."""
+    """Return this process's secret redactor. All written or printed text must pass through it."""
     if REDACTOR not in config.stash:
         cookies = [name for each in APPLICATIONS.values() for name in each.cookies]
         config.stash[REDACTOR] = Redactor(cookies=cookies)

@@ -1,4 +1,4 @@
-"""Scenarios that wait until the VPS has refreshed the zone: announced, and left out by ``--without-refresh``."""
+"""Announces scenarios that wait for a DNS zone refresh on the VPS, and implements ``--without-refresh``."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Deselect these scenarios if the user wants that."""
+    """With ``--without-refresh``, deselect the scenarios that wait for a zone refresh."""
     if config.getoption("without_refresh"):
         waiting = [item for item in items if item.stash.get(WAITS, False)]
         items[:] = [item for item in items if item not in waiting]

@@ -1,4 +1,4 @@
-"""The inventory's roadmap, with the scenarios that its words name in this specification."""
+"""Resolves the scenario selectors in the inventory's roadmap to scenario ids."""
 
 from __future__ import annotations
 
@@ -33,9 +33,10 @@ def resolved(
     planned: tuple[str, ...] = (),
     built: tuple[str, ...] = (),
 ) -> Roadmap:
-    """Replace the words of each line by ids. A word that names no scenario stays, so that its line cannot hold.
+    """Replace each roadmap line's selectors with scenario ids.
 
-    named: the tags of every scenario. planned, built: the words of these keys of ``[cluster]``.
+    A selector that matches nothing is kept, so that its line cannot pass. ``named`` has the tags of every scenario.
+    ``planned`` and ``built`` are the selectors in ``cluster.planned`` and ``cluster.built``.
     """
     open_ones = {str(name) for name, tags in named.items() if is_planned(tags)}
     open_ones -= {each for word in built for each in _ids(word, named)}
@@ -70,9 +71,10 @@ def resolved(
 
 
 def unknown(config: pytest.Config) -> Iterator[tuple[RoadmapLine, str]]:
-    """The words of an owner's roadmap that name no scenario.
+    """Yield the selectors in a user's roadmap that match no scenario.
 
-    The shipped one has none: if it names a row that this inventory lacks, the line is not covered.
+    The shipped roadmap is exempt: a line that names an example row missing from this inventory is reported as not
+    covered.
     """
     if options.inventory(config).cluster.roadmap in {None, roadmap.SHIPPED}:
         return

@@ -18,13 +18,13 @@ from clusterspec.inventory.model import Node
 from clusterspec.inventory.ordinals import ordinal
 
 EACH = "each:"
-"""The prefix of such a table's tag."""
+"""Tag prefix of an Examples table whose rows come from the inventory."""
 Values = Mapping[str, str]
 
 
 @dataclass(frozen=True, slots=True)
 class Kind:
-    """A kind of rows. names: the placeholders of its patterns, without the angle brackets."""
+    """A source of generated rows. ``names`` are its placeholders, without angle brackets."""
 
     names: frozenset[str]
     values: Callable[[Inventory], list[Values]]
@@ -38,12 +38,12 @@ def _parties(having: Callable[[Application], bool]) -> Kind:
 def _pools(inventory: Inventory) -> list[Values]:
     when = {True: "automatically", False: "only on request"}
     found: list[Values] = [{"pool": each.name, "when": when[each.auto_assign]} for each in inventory.pools]
-    # Without a pool there is a row all the same, whose scenario is unsupported.
+    # Without a pool, generate one row so that the scenario is reported as unsupported.
     return found or [{"pool": "first-pool", "when": when[True]}]
 
 
 def _nth(nodes: Sequence[Node]) -> list[Values]:
-    # Without such a node there is a row all the same, whose scenario is unsupported.
+    # Without a node, generate one row so that the scenario is reported as unsupported.
     return [{"nth": ordinal(index)} for index in range(len(nodes) or 1)]
 
 
@@ -53,7 +53,7 @@ KINDS: Mapping[str, Kind] = {
     "pool": Kind(frozenset({"pool", "when"}), _pools),
     "control-plane-node": Kind(frozenset({"nth"}), lambda inventory: _nth(inventory.controlplanes)),
     "worker": Kind(frozenset({"nth"}), lambda inventory: _nth(inventory.workers)),
-    # Each but the first one, and only the second one; the first where there is no other.
+    # All workers but the first, and the second control plane node. Both fall back to the first node.
     "other-worker": Kind(
         frozenset({"nth"}), lambda inventory: _nth(inventory.workers)[1:] or _nth(inventory.workers)
     ),
@@ -72,7 +72,7 @@ def kind_of(tags: Iterable[str]) -> str | None:
 def expand(
     tags: Iterable[str], rows: Sequence[Sequence[str]], inventory: Callable[[], Inventory]
 ) -> list[tuple[str, ...]]:
-    """Return the rows of a table; those of an ordinary table, or of an unknown kind, as they are written."""
+    """Expand an ``@each:`` table. Rows of other tables, or of an unknown kind, are returned unchanged."""
     kind = KINDS.get(kind_of(tags) or "")
     if kind is None:
         return [tuple(row) for row in rows]
@@ -84,7 +84,7 @@ def expand(
 
 
 def complaint(tags: Iterable[str], rows: Sequence[Sequence[str]]) -> str:
-    """Return what is wrong with a table that stands for an inventory's things; "" when nothing is."""
+    """Return the error in an ``@each:`` table, or "" if the table is valid."""
     named = kind_of(tags)
     if named is None:
         return ""

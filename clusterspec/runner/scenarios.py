@@ -33,7 +33,7 @@ PLANNED_HERE = pytest.StashKey[bool]()
 """Whether the inventory's ``cluster.planned`` names a scenario. It then has the tag ``planned``, but not the marker,
 so that it stays in its profile."""
 BUILT_HERE = pytest.StashKey[bool]()
-"""Whether ``cluster.built`` names it, and ``cluster.planned`` does not. It then has the tag ``built``."""
+"""Whether ``cluster.built`` but not ``cluster.planned`` names a scenario, which adds the tag ``built``."""
 
 
 def prepare(file: Path, inventory: Callable[[], Inventory]) -> None:
@@ -57,7 +57,7 @@ def promised(folder: Path, inventory: Callable[[], Inventory]) -> dict[str, froz
 
 
 def named(folder: Path, inventory: Callable[[], Inventory]) -> dict[Name, frozenset[str]]:
-    """As `promised`, by whole names."""
+    """Return the tags of every scenario in the feature files, by full name."""
     found: dict[Name, frozenset[str]] = {}
     for file in sorted(folder.rglob("*.feature")):
         if str(file) not in features:
@@ -96,7 +96,7 @@ def template(item: pytest.Item) -> ScenarioTemplate | None:
 
 
 def among(items: Iterable[pytest.Item]) -> list[pytest.Item]:
-    """Those tests that are scenarios."""
+    """Return the collected tests that are scenarios."""
     return [item for item in items if template(item) is not None]
 
 
@@ -154,16 +154,19 @@ def profile(item: pytest.Item) -> str:
 
 
 def footprint(phase: str, tags: Iterable[str]) -> frozenset[str] | None:
-    """What a scenario needs exclusively while it runs; None is everything, also if it has no tag ``@touches:``."""
+    """Return the resources that a scenario needs exclusively, or None for the whole cluster.
+
+    A disruptive scenario without a ``@touches:`` tag needs the whole cluster.
+    """
     if phase not in CHANGING:
-        # A page takes a whole processor. Beside others it loads so slowly that its authorization code expires.
+        # A browser page uses a whole CPU. Concurrent pages load so slowly that OIDC authorization codes expire.
         return frozenset({BROWSER}).intersection(tags)
     touched = (tag.removeprefix(f"{TOUCHES}:") for tag in tags if tag.startswith(f"{TOUCHES}:"))
     return (frozenset(touched) or None) if phase == "disruptive" else None
 
 
 def is_planned(item: pytest.Item) -> bool:
-    """Whether it is an item of the roadmap that is not built yet, anywhere or on this cluster."""
+    """Return whether the scenario tests a roadmap item that is not built yet on this cluster."""
     by_its_tag = item.get_closest_marker(PLANNED) is not None and not item.stash.get(BUILT_HERE, False)
     return by_its_tag or item.stash.get(PLANNED_HERE, False)
 

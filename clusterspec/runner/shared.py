@@ -3,9 +3,9 @@
 ::
 
     turns/selection.json   the collected scenarios: the same in every worker
-    turns/broken           why there is no target; written once, by the owner
+    turns/broken           why there is no target; written once, by the xdist controller
     turns/done             a line for each finished scenario, and a line "! reason" that ends all waiting
-    turns/alive            locked while the owner lives
+    turns/alive            locked while the xdist controller lives
     turns/<text>.made      a text that one process computed for all, and when
     turns/<topic>          records from all processes, a line each (bootstraps, progress)
     turns/lock             shared by all running scenarios, exclusive for one that touches everything
@@ -150,7 +150,7 @@ class Shared:
     def turn(
         self, touches: frozenset[str] | None, *, timeouts: Timeouts, progress: Progress
     ) -> Iterator[None]:
-        """Run while no other scenario touches the same; None touches everything. Dead processes hold no locks."""
+        """Lock the given resources, or the whole cluster if None. The locks are released if the process dies."""
         self._create_folder()
         wanted = {"lock": fcntl.LOCK_EX if touches is None else fcntl.LOCK_SH}
         wanted |= {f"lock-{name}": fcntl.LOCK_EX for name in touches or ()}
@@ -170,7 +170,7 @@ class Shared:
             eventually(
                 taken,
                 bool,
-                expected="no other scenario touches the same",
+                expected="no other scenario touches the same resources",
                 timeouts=timeouts,
                 progress=progress,
             )

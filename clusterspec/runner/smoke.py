@@ -1,4 +1,7 @@
-"""The profile ``smoke``, which sees what a check sees, whatever the inventory names and the role allows."""
+"""Makes the ``smoke`` profile report the same findings as ``clusterspec check``.
+
+This holds even if the inventory is incomplete or the RBAC role is restricted.
+"""
 
 from __future__ import annotations
 
@@ -15,16 +18,16 @@ from clusterspec.runner import options
 
 _ANY_OBJECT: Check = "conditions"
 _LIKE_A_CHECK = ("smoke", "readonly")
-"""The profiles that miss no finding of a check for the want of an inventory."""
+"""Profiles that report every finding of ``clusterspec check`` even with an incomplete inventory."""
 
 
 def is_selected(config: pytest.Config) -> bool:
-    """Whether this is a run of it."""
+    """Return whether this run selects the ``smoke`` profile."""
     return config.getoption("markexpr") == "smoke"
 
 
 def adopted(config: pytest.Config, check: Check) -> list[Check]:
-    """Return the checks whose findings a scenario reports too: their own scenarios need more of the inventory."""
+    """Return extra checks for this scenario to report, because their own scenarios lack inventory keys."""
     if check != _ANY_OBJECT or config.getoption("markexpr") not in _LIKE_A_CHECK:
         return []
     inventory, written = options.inventory(config), verdicts.written()
@@ -36,6 +39,6 @@ def adopted(config: pytest.Config, check: Check) -> list[Check]:
 
 
 def refused(config: pytest.Config, snapshot: Snapshot, kinds: Iterable[str]) -> list[str]:
-    """Return those that its role refuses; none in another profile. A role may be older than the scenario."""
+    """Return the kinds that RBAC forbids in a smoke run. The installed role may predate the scenario."""
     forbidden = [kind for kind in kinds if snapshot.unread.get(kind, "").startswith("forbidden")]
     return forbidden if is_selected(config) else []

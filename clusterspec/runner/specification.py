@@ -1,6 +1,6 @@
-"""Finds specifications that could pass without checking anything, in their text and in their step definitions.
+"""Lints feature files and step definitions for scenarios that could pass without checking anything.
 
-Each check yields complaints: a location, and a sentence with the error and its correction.
+Each check yields a `Complaint` per error, with its location and a message that suggests the fix.
 """
 
 from __future__ import annotations
@@ -42,14 +42,15 @@ def of_text(
     places: dict[str, str] | None = None,
     is_step: Callable[[str], bool] | None = None,
 ) -> Iterator[Complaint]:
-    """Errors in the feature files themselves. places: where the ids of other suites are; these are added.
+    """Yield the errors in the text of the feature files.
 
-    is_step: whether a sentence has a definition; it finds a step in a description whatever its first word is.
+    ``places`` maps the scenario ids of other suites to their locations, and is extended with this suite's ids.
+    ``is_step`` tells whether a text has a step definition, which reveals steps that were parsed as a description.
     """
     places = {} if places is None else places
     for file, name in feature_files.misnamed(features):
         yield Complaint(
-            file.relative_to(root).as_posix(), f"no run reads a file of this name: call it {name}"
+            file.relative_to(root).as_posix(), f"this file is ignored because of its extension: rename it to {name}"
         )
     for file in sorted(features.rglob("*.feature")):
         place = file.relative_to(root).as_posix()
@@ -119,7 +120,7 @@ def of_bindings(items: Iterable[pytest.Item], features: Path, steps: Path, root:
 
 
 def of_unbound(items: Iterable[pytest.Item], features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
-    """Scenarios that their module does not bind. For whole collections."""
+    """Report scenarios that their step module does not bind. Requires a full collection."""
     bound: dict[Path, set[str]] = {}
     promised: dict[Path, set[str]] = {}
     for template in filter(None, map(scenarios.template, items)):
@@ -171,7 +172,7 @@ def of_sentences(items: Iterable[pytest.Item], definitions: Definitions, root: P
 
 
 def of_needs(items: Iterable[pytest.Item], root: Path) -> Iterator[Complaint]:
-    """Tags ``@needs:…`` that name nothing that an inventory can have, each once."""
+    """Report each ``@needs:…`` tag that names an unknown inventory key."""
     found: dict[Complaint, None] = {}
     for item in items:
         try:
@@ -182,7 +183,7 @@ def of_needs(items: Iterable[pytest.Item], root: Path) -> Iterator[Complaint]:
 
 
 def of_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: str) -> Iterator[Complaint]:
-    """Scenarios without a pin, pins without a scenario, and pins of another profile. For whole collections."""
+    """Report differences between the scenarios and the pins file. Requires a full collection."""
     found = {str(scenarios.name(item)): scenarios.profile(item) for item in items}
     moved = sorted(name for name in found.keys() & pins.keys() if found[name] != pins[name].profile)
     for names, what in (

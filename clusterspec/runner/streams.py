@@ -16,7 +16,7 @@ from clusterspec.text import clean
 
 
 class _Beside:
-    """A stream whose lines do not begin in the middle of one of pytest's."""
+    """A stream that ends pytest's unfinished output line before it writes."""
 
     def __init__(self, stream: TextIO, reporter: Any) -> None:
         self._stream, self._reporter = stream, reporter
@@ -33,13 +33,13 @@ class _Beside:
 
 
 class _Lines(io.TextIOBase):
-    """Passes on whole lines."""
+    """A stream that passes each complete line to a callback."""
 
     def __init__(self, say: Callable[[str], None]) -> None:
-        self._say, self._begun = say, ""
+        self._say, self._partial_line = say, ""
 
     def write(self, text: str) -> int:
-        *whole, self._begun = (self._begun + text).split("\n")
+        *whole, self._partial_line = (self._partial_line + text).split("\n")
         for line in filter(None, whole):
             self._say(clean(line.rpartition("\r")[2]))
         return len(text)
@@ -62,7 +62,7 @@ def beside(reporter: Any) -> Generator[TextIO]:
 
 @contextlib.contextmanager
 def diverted(reporter: Any, say: Callable[[str], None]) -> Generator[None]:
-    """Give ``say`` the lines that pytest and its plugins print, which would otherwise tear a live display."""
+    """Redirect the output of pytest and its plugins to ``say``, so that it does not corrupt a live display."""
     writer = reporter._tw
     if writer.width_of_current_line:
         reporter.line("")
@@ -80,7 +80,7 @@ def without_letters(reporter: Any) -> None:
 
 
 def end_with(reporter: Any, words: str, begun: float) -> None:
-    """Append words to pytest's last line. It stays the last, since scripts look for the counts there."""
+    """Append text to pytest's summary line, which must stay last because scripts parse it."""
 
     def summary_stats() -> None:
         parts, colour = reporter.build_summary_stats_line()

@@ -1,4 +1,4 @@
-"""What a step without a definition may have been meant to say."""
+"""Suggests corrections for a step that has no definition."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def advice(step: Step, defined: Sequence[StepFunctionContext]) -> str:
 
 
 def _corrected(step: Step, defined: Sequence[StepFunctionContext]) -> str:
-    """Return the step with a small correction by which it has a definition, also of another keyword."""
+    """Return a slightly corrected step that has a definition, possibly under another keyword, or ""."""
     known = sorted({word for context in defined for word in re.findall(r"[A-Za-z]{2,}", context.parser.name)})
     same_first = sorted(defined, key=lambda context: context.type not in {None, step.type})
     for sentence in _variants(plain(step.name).translate(_STRAIGHT), known):

@@ -16,14 +16,14 @@ from clusterspec.provisioning.target import Target
 
 _SECONDS = 3.0
 _LIST_SECONDS = 10.0
-"""For a list of whole objects."""
+"""Timeout for listing complete objects."""
 
 
 def of(target: Target, *, secrets: bool, objects: bool) -> tuple[Mapping[str, str], Mapping[str, str]]:
-    """Return the versions of the images, and the last change of each object; empty if they cannot be read.
+    """Return the image versions and each object's last change. Either is empty if it cannot be read.
 
-    objects: whether to read them; secrets: also the metadata of Secrets. Of a lab only the names of its objects count:
-    it was built for the run.
+    ``objects`` enables reading objects, and ``secrets`` includes Secret metadata. For the lab only object names are
+    kept, because it was built for this run.
     """
     images = {f"image {name}": version for name, version in _read(workload_images.running, target).items()}
     found = _read(partial(edits.edits, secrets=secrets), target) if objects else {}
@@ -42,7 +42,7 @@ def fingerprint(target: Target, namespace: str, secrets: Secrets) -> changes.Fin
 
 def _read(look: Callable[[Api], Mapping[str, str]], target: Target) -> Mapping[str, str]:
     try:
-        # No scenario needs the rights of these requests.
+        # Do not record these requests: no scenario needs their permissions.
         return look(Api(target.kubeconfig, target.vantages["workstation"], timeout=_SECONDS, recorded=False))
     except CannotObserve:
         return {}

@@ -1,4 +1,4 @@
-"""The display of a run, in the process that owns it: stages, waits, failures as they happen, and the time left."""
+"""The xdist controller's progress display: stages, waits, failures as they happen, and remaining time."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ DETAILS = "progress.log"
 _IDLE = {"decision": 0.0, "bootstrap": 0.3, "conformance": 0.4, "disruptive": 0.8}
 """Rough shares of waiting for timers in each phase. They matter only until the phase itself has been observed."""
 _ENOUGH = 10
-"""So many finished scenarios say how long scenarios without a known duration take."""
+"""Number of scenarios that must finish before unknown durations can be estimated."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -68,24 +68,24 @@ class Terminal:
             [durations.task_of(config, each) for each in selected], durations.workers(config)
         )
         self._removal = Span("removing the lab", reference.load().removal)
-        self._news = meeting.follow(progress.TOPIC)
+        self._read_new_messages = meeting.follow(progress.TOPIC)
         self._red: dict[str, str] = {}
         self._verbosity: int = getattr(config.option, "verbose", 0)
-        self._opened = contextlib.ExitStack()
+        self._exit_stack = contextlib.ExitStack()
         self.details = options.settings(config).folder / DETAILS
         self.display = self._open()
 
     def _open(self) -> Display:
-        config, enter = self._config, self._opened.enter_context
+        config, enter = self._config, self._exit_stack.enter_context
         reporter: Any = config.pluginmanager.getplugin("terminalreporter")
         prints = reporter is not None and self._verbosity > progress.SILENT
         outlook = Outlook(self._phases.values())
         outlook.guessed = self._is_guessed()
-        self._opened.callback(self._redact_again)
+        self._exit_stack.callback(self._redact_again)
         display = Display(
             enter(streams.beside(reporter)) if prints else None,
             outlook,
-            # What steps print or ask must not be drawn over.
+            # A live display would overwrite uncaptured output and prompts.
             live=self._verbosity <= 0 and config.getoption("capture", "no") != "no",
             colours=getattr(reporter, "hasmarkup", False),
             details=self.details,
@@ -97,8 +97,8 @@ class Terminal:
         if display.is_live:
             enter(streams.diverted(reporter, display.say))
         config.stash[progress.SINK] = self._hear
-        self._opened.callback(config.stash.__delitem__, progress.SINK)
-        self._opened.callback(
+        self._exit_stack.callback(config.stash.__delitem__, progress.SINK)
+        self._exit_stack.callback(
             config.pluginmanager.unregister, name=config.pluginmanager.register(self, "clusterspec-terminal")
         )
         self.display = display
@@ -117,14 +117,14 @@ class Terminal:
 
     def close(self) -> None:
         """Leave the terminal to pytest's summary. It may be called again."""
-        self._opened.close()
+        self._exit_stack.close()
 
     @contextlib.contextmanager
     def building(self, total: int, *, from_nothing: bool, removed: bool) -> Generator[None]:
-        """Show the build of the lab, of so many units; ``removed``: whether the run ends with its removal."""
+        """Show the lab build, which has ``total`` units. ``removed``: whether the run removes the lab at the end."""
         from clusterspec.provisioning.lab.artifacts import watching  # noqa: PLC0415 - only a lab has artifacts
 
-        stage = Units("using the lab that runs", 0.0, {}, total)
+        stage = Units("using the running lab", 0.0, {}, total)
         if from_nothing:
             stage = units.stage(total, durations.known(self._config)[BUILD])
         with self.display.lock:
@@ -139,7 +139,7 @@ class Terminal:
             del self._config.stash[listening.WATCH]
 
     def removing(self) -> None:
-        """The removal of the lab begins."""
+        """Show that the lab is being removed."""
         self._removal.count = "after a second Ctrl-C, the next run removes it"
         with self.display.lock:
             self.display.outlook.guessed = True
@@ -147,7 +147,7 @@ class Terminal:
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtest_logstart(self, nodeid: str) -> None:
-        """A scenario starts, and perhaps a phase."""
+        """Show that a scenario has started, and advance to its phase if necessary."""
         if (selected := self._selected.get(nodeid)) is None:
             return
         phase = self._phases[selected.phase]
@@ -192,7 +192,7 @@ class Terminal:
         self.close()
 
     def pytest_keyboard_interrupt(self) -> None:
-        """Nothing runs any more but the clean-up."""
+        """Clear the running scenarios from the display and show the clean-up stage."""
         with self.display.lock:
             self.display.outlook.guessed = True
             for each in self.display.status().rows:
@@ -201,7 +201,7 @@ class Terminal:
 
     def _hear_workers(self) -> None:
         with self.display.lock:
-            for record in self._news():
+            for record in self._read_new_messages():
                 self._hear(Message(**record))
 
     def _hear(self, message: Message) -> None:
@@ -213,7 +213,7 @@ class Terminal:
             self.display.say(message.line)
 
     def _redact_again(self) -> None:
-        """Remove the secrets that became known after their line was written; or the file, if one is left."""
+        """Redact secrets that were learned after they were logged. The log is deleted if one remains."""
         known = redactor(self._config)
         with contextlib.suppress(OSError, store.SecretFound):
             text = self.details.read_text(encoding="utf-8")

@@ -1,4 +1,4 @@
-"""The selection of ``clusterspec verify``: the scenarios whose path differs between two fingerprints, if quick."""
+"""Selects scenarios for ``clusterspec verify``: the quick ones that depend on a changed object."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from clusterspec.state import atomic
 from clusterspec.websites.promises import ANSWER, CERTIFICATES, LOGINS, RESOLVE
 
 _OF_ALL_WEBSITES = (RESOLVE, ANSWER, CERTIFICATES, LOGINS, "logins-reach-provider")
-"""Something that no path shows may break them all."""
+"""Scenarios about all websites, which can break through a dependency that the graph does not show."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -31,7 +31,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Deselect the other scenarios."""
+    """Deselect scenarios that are unaffected by the change or too slow."""
     kept = list(items)
     if files := config.getoption("touched"):
         kept = _touched(config, kept, files)
@@ -46,7 +46,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def _is_slow(item: pytest.Item, seconds: float) -> bool:
-    """What a user notices first, and what the owner has written, is worth its time."""
+    """Return whether a scenario is too slow to run. Smoke scenarios and the user's own are exempt."""
     is_shipped = (
         Path(scenarios.rendered(item).feature.filename).resolve().is_relative_to(paths.FEATURES.resolve())
     )

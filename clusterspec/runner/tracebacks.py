@@ -30,13 +30,13 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
 
 
 def _is_own(file: Path, root: Path) -> bool:
-    """A virtual environment may lie in the user's folder."""
+    """Return whether a file is the user's own code, excluding a virtual environment in the same folder."""
     return file.suffix == ".py" and file.is_relative_to(root) and "site-packages" not in file.parts
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> Generator[None, None, None]:
-    """Keep those errors out of pytest's sections, unless the user has asked for a style or for a list."""
+    """Hide the errors that the digest covers from pytest's summary, unless -v, --tb or -r is given."""
     if config.get_verbosity() <= 0 and config.getoption("tbstyle") == "auto":
         every = terminalreporter.getreports
 

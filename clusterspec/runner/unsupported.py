@@ -1,6 +1,7 @@
-"""pytest formats no traceback for an unsupported scenario, whose report has only the reason.
+"""Skips traceback formatting for unsupported scenarios, whose report shows only the reason.
 
-On a cluster without the platform most scenarios end so, and their tracebacks would take a tenth of the run's work.
+On a cluster without the platform most scenarios are unsupported, and their tracebacks would take a tenth of the run's
+CPU time.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from clusterspec.runner import scenarios, verdicts
 
 @pytest.hookimpl(wrapper=True, trylast=True)
 def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Any, Any]:
-    """Let pytest take the reason for the traceback. That of a failed clean-up stays."""
+    """Replace the traceback with the reason, except for errors during teardown."""
     error = call.excinfo.value if call.excinfo and call.when != "teardown" else None
     if error is None or verdicts.of(error) is not Verdict.UNSUPPORTED or scenarios.template(item) is None:
         return (yield)

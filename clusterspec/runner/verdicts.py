@@ -48,7 +48,7 @@ class Outcome:
     clean_up: str = ""
     """Why the clean-up failed; empty if it did not."""
     broken: bool = False
-    """Whether the suite's own code failed, which no plan excuses."""
+    """Whether the suite's own code failed. This is an error even in a planned scenario."""
 
     def add(self, when: str, error: BaseException | None) -> None:
         """Add the outcome of one part: "setup", "call" (the scenario itself) or "teardown"."""
@@ -136,7 +136,7 @@ def shorten_traceback(item: pytest.Item) -> None:
     pytest would print the source of the code that calls each step, which is slow.
     """
     if getattr(item.config.option, "tbstyle", "auto") == "auto":
-        setattr(item, "repr_failure", _brief)  # noqa: B010 - of this one item, which has it from its class
+        setattr(item, "repr_failure", _brief)  # noqa: B010 - overrides the method for this item only
 
 
 def _brief(excinfo: pytest.ExceptionInfo[BaseException]) -> TerminalRepr:
@@ -183,7 +183,7 @@ def pytest_report_teststatus(
     verdict = Verdict(getattr(report, "verdict", None)) if hasattr(report, "verdict") else None
     if verdict is None or (report.when == "teardown" and verdict is not Verdict.UNKNOWN):
         return None
-    # As the judge counts it: a planned scenario is planned, whatever the target lacks.
+    # As in the run's result, planned takes precedence over unsupported.
     if getattr(report, "planned", False):
         if verdict is Verdict.PASS:
             return "planned-passes", "P", ("PLANNED, BUT PASSES", {"yellow": True, "bold": True})

@@ -1,4 +1,4 @@
-"""How a wait shows its progress."""
+"""Progress callbacks for polling waits."""
 
 from __future__ import annotations
 
