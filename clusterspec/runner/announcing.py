@@ -16,23 +16,28 @@ from clusterspec.runner.shared import Shared
 from clusterspec.text import clean, listed
 
 _TOPIC = "causes"
-_MOST = 10
+_MAX_ANNOUNCEMENTS = 10
 
 
-def announce(config: pytest.Config, meeting: Shared, causes: Iterable[Cause]) -> None:
+def announce(config: pytest.Config, shared_state: Shared, causes: Iterable[Cause]) -> None:
     """Print newly confirmed root causes, except in `clusterspec check`, which has its own output."""
     for cause in () if checking.is_check(config) else causes:
         # A digest, because this file is not redacted.
         key = hashlib.sha256(f"{cause.object} {cause.reason}".encode(errors="replace")).hexdigest()
-        told = {each["key"] for each in meeting.records(_TOPIC)}
-        if cause.suspect or cause.accepted or key in told or len(told) >= _MOST:
+        announced_keys = {record["key"] for record in shared_state.records(_TOPIC)}
+        if (
+            cause.suspect
+            or cause.accepted
+            or key in announced_keys
+            or len(announced_keys) >= _MAX_ANNOUNCEMENTS
+        ):
             continue
         with contextlib.suppress(OSError):  # progress is optional
-            meeting.add_record(_TOPIC, {"key": key, "at": time.time()})
-        down = f"{listed(list(cause.affects))} down: " if cause.affects else ""
-        say(config, clean(f"CAUSE {down}{cause.headline}"))
+            shared_state.add_record(_TOPIC, {"key": key, "at": time.time()})
+        outage_prefix = f"{listed(list(cause.affects))} down: " if cause.affects else ""
+        say(config, clean(f"CAUSE {outage_prefix}{cause.headline}"))
 
 
-def first(meeting: Shared) -> float:
+def first(shared_state: Shared) -> float:
     """Return the Unix time at which the first root cause was printed, or 0 if there was none."""
-    return min((each["at"] for each in meeting.records(_TOPIC)), default=0.0)
+    return min((record["at"] for record in shared_state.records(_TOPIC)), default=0.0)

@@ -10,7 +10,7 @@ import pytest
 
 from clusterspec.probes.describe import describe
 
-_WORDS = {
+_OPERATOR_PHRASES = {
     "!=": "other than ",
     "is not": "other than ",
     "in": "one of ",
@@ -29,20 +29,25 @@ COMPARED = pytest.StashKey[tuple[str, str]]()
 @pytest.hookimpl(tryfirst=True)
 def pytest_assertrepr_compare(config: pytest.Config, op: str, left: object, right: object) -> None:
     """Keep the compared values of a failed assertion, except truth values, which say nothing alone."""
-    alone = cast("tuple[object, ...]", left) if isinstance(left, tuple) else (left,)
-    if not any(isinstance(each, bool) for each in alone):
+    operands = cast("tuple[object, ...]", left) if isinstance(left, tuple) else (left,)
+    if not any(isinstance(operand, bool) for operand in operands):
         config.stash[COMPARED] = compared(op, left, right)
 
 
 def compared(op: str, left: object, right: object) -> tuple[str, str]:
     """Format the observed and expected values. For two sets or mappings, show only the difference."""
     if op == "==" and isinstance(left, Mapping) and isinstance(right, Mapping):
-        ours, theirs = cast("Mapping[Any, object]", left), cast("Mapping[Any, object]", right)
-        return _entries(ours, theirs), _entries(theirs, ours)
+        observed_mapping, expected_mapping = (
+            cast("Mapping[Any, object]", left),
+            cast("Mapping[Any, object]", right),
+        )
+        return _format_differing_entries(observed_mapping, expected_mapping), _format_differing_entries(
+            expected_mapping, observed_mapping
+        )
     if op == "==" and isinstance(left, AbstractSet) and isinstance(right, AbstractSet):
-        found, wanted = cast("AbstractSet[object]", left), cast("AbstractSet[object]", right)
-        return _listed(found - wanted), _listed(wanted - found)
-    return _listed(left), _WORDS.get(op, "") + _listed(right)
+        observed_set, expected_set = cast("AbstractSet[object]", left), cast("AbstractSet[object]", right)
+        return _format_value(observed_set - expected_set), _format_value(expected_set - observed_set)
+    return _format_value(left), _OPERATOR_PHRASES.get(op, "") + _format_value(right)
 
 
 def failing(value: object, until: Callable[[Any], bool]) -> object:
@@ -55,40 +60,49 @@ def failing(value: object, until: Callable[[Any], bool]) -> object:
             return False
 
     if isinstance(value, Mapping):
-        held = cast("Mapping[object, object]", value)
-        return {key: each for key, each in held.items() if not meets({key: each})} or held
+        mapping = cast("Mapping[object, object]", value)
+        return {key: element for key, element in mapping.items() if not meets({key: element})} or mapping
     if type(value) in {list, tuple, set, frozenset}:
-        whole = cast("Any", value)
-        alone = [each for each in whole if not meets(type(whole)([each]))]
+        collection = cast("Any", value)
+        failing_alone = [element for element in collection if not meets(type(collection)([element]))]
         # The condition may require that a certain element is present, so test again together with one that passes.
-        witness = next(([each] for each in whole if meets(type(whole)([each]))), list[object]())
-        return [each for each in alone if not meets(type(whole)([*witness, each]))] or alone or whole
+        passing_sample = next(
+            ([element] for element in collection if meets(type(collection)([element]))), list[object]()
+        )
+        return (
+            [element for element in failing_alone if not meets(type(collection)([*passing_sample, element]))]
+            or failing_alone
+            or collection
+        )
     return value
 
 
 def in_words(value: object) -> str:
     """Format an observed value for a message, without Python's brackets and quotation marks."""
     if isinstance(value, Mapping):
-        return _entries(cast("Mapping[Any, object]", value), {})
-    return _listed(value)
+        return _format_differing_entries(cast("Mapping[Any, object]", value), {})
+    return _format_value(value)
 
 
-def _entries(one: Mapping[Any, object], other: Mapping[Any, object]) -> str:
+def _format_differing_entries(mapping: Mapping[Any, object], other: Mapping[Any, object]) -> str:
     absent = object()
-    different = {key: value for key, value in one.items() if other.get(key, absent) != value}
-    return _cut("; ".join(f"{key}: {_listed(value)}" for key, value in different.items())) or "nothing"
+    different = {key: value for key, value in mapping.items() if other.get(key, absent) != value}
+    return (
+        _truncate("; ".join(f"{key}: {_format_value(value)}" for key, value in different.items()))
+        or "nothing"
+    )
 
 
-def _listed(value: object) -> str:
+def _format_value(value: object) -> str:
     """Return a value as text, each element of a collection without quotation marks."""
     if isinstance(value, str):
-        return _cut(value) or "nothing"
+        return _truncate(value) or "nothing"
     if isinstance(value, AbstractSet):
         value = sorted(cast("AbstractSet[object]", value), key=str)
     if isinstance(value, list | tuple) and not hasattr(cast("object", value), "_fields"):
-        return _cut(", ".join(map(_listed, cast("list[object]", value)))) or "nothing"
+        return _truncate(", ".join(map(_format_value, cast("list[object]", value)))) or "nothing"
     return describe(value, LIMIT)
 
 
-def _cut(text: str) -> str:
+def _truncate(text: str) -> str:
     return text if len(text) <= LIMIT else f"{text[:LIMIT]} … ({len(text):,} characters)"

@@ -22,18 +22,18 @@ def with_causes(run: Run, folder: Path) -> Run:
         return (attachments.content(folder, attachment) or b"").decode("utf-8", "replace")
 
     naming = Naming(relation(), read)
-    red = [scenario for scenario in run.scenarios if scenario.verdict.red]
-    again: dict[str, Scenario] = {}
-    for scenario in sorted(red, key=lambda scenario: (scenario.started, scenario.id)):
+    failed = [scenario for scenario in run.scenarios if scenario.verdict.red]
+    reanalysed: dict[str, Scenario] = {}
+    for scenario in sorted(failed, key=lambda scenario: (scenario.started, scenario.id)):
         # Analyse every failed scenario, because later scenarios reuse its snapshots.
-        again[scenario.id] = named(scenario, naming, run.settings)
+        reanalysed[scenario.id] = named(scenario, naming, run.settings)
         # Neither a trace nor the run's --disable and [[accepted]] can be applied again.
         if scenario.accepted or any(cause.accepted or not cause.blamed for cause in scenario.diagnosis):
             causes = tuple(_add_rule(_with_safe_advice(cause, run.settings)) for cause in scenario.diagnosis)
-            again[scenario.id] = replace(scenario, diagnosis=causes)
-    scenarios = tuple(again.get(scenario.id, scenario) for scenario in run.scenarios)
-    still_named = {slug for scenario in scenarios for slug in scenario.causes} - discover().keys()
-    retired = (incident for incident in run.incidents if incident.slug in still_named)
+            reanalysed[scenario.id] = replace(scenario, diagnosis=causes)
+    scenarios = tuple(reanalysed.get(scenario.id, scenario) for scenario in run.scenarios)
+    retired_slugs = {slug for scenario in scenarios for slug in scenario.causes} - discover().keys()
+    retired = (incident for incident in run.incidents if incident.slug in retired_slugs)
     return replace(run, scenarios=scenarios, incidents=(*known_causes(), *retired))
 
 

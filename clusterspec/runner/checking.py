@@ -72,12 +72,14 @@ class Narrowed(Api):
 
     def list(self, what: str, path: str, **how: Any) -> list[JsonObject]:
         """Return the objects of a collection. Raises ``Unsupported``, or as `Api.list`."""
-        asked = _COLLECTION.fullmatch(path)
-        if asked is None:
+        match = _COLLECTION.fullmatch(path)
+        if match is None:
             return super().list(what, path, **how)
-        group, plural = asked["group"], asked["plural"]
+        group, plural = match["group"], match["plural"]
         if self._namespace_filter:
-            if asked["namespace"] not in {None, self._namespace_filter} or not self._is_namespaced(group, plural):
+            if match["namespace"] not in {None, self._namespace_filter} or not self._is_namespaced(
+                group, plural
+            ):
                 raise Unsupported(f"the check is limited to the namespace {self._namespace_filter}")
             path = f"{group}/namespaces/{self._namespace_filter}/{plural}"
         try:
@@ -91,4 +93,4 @@ class Narrowed(Api):
         if plural in _ESSENTIAL:
             return True
         kinds = parts(self.get(f"the kinds of {group}", group) or {}, "resources")
-        return any(one.get("name") == plural and one.get("namespaced") for one in kinds)
+        return any(resource.get("name") == plural and resource.get("namespaced") for resource in kinds)

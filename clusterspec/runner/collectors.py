@@ -23,113 +23,119 @@ from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.target import Target
 
 Collector = Callable[[Target], str]
-_EVENTS = 100
+_MAX_EVENTS = 100
 _LOG_LINES = 25
 _LOGS_AT_ONCE = 8
 _PROGRAM_LINES = 40
 _PANIC = re.compile(r"(?:^|  )(?:panic|fatal error): ")
 """The first line of a Go crash. s6 prefixes each log line with a timestamp."""
-_QUICK = 3.0
+_REQUEST_SECONDS = 3.0
 _LIST_SECONDS = 12.0
-_COMPARED = 5.0
+_ZONE_COMPARISON_SECONDS = 5.0
 """Time limit for querying the VPS record by record. The remaining records are not compared."""
 _OK = 200
-_LOGS = (
+_LOGGED_SERVICES = (
     *("ingress", "cert-manager", "external-dns", "powerdns"),
     *("identity", *applications.NAMES, "external-secrets"),
 )
 """Services of the inventory whose pods' logs are collected."""
 
 
-def _api(target: Target, timeout: float = _QUICK) -> Api:
+def _create_api(target: Target, timeout: float = _REQUEST_SECONDS) -> Api:
     return Api(target.kubeconfig, target.vantages["workstation"], timeout=timeout)
 
 
-def _events(target: Target) -> str:
+def _collect_events(target: Target) -> str:
     """The latest events, in order."""
-    return _lines(kubernetes.events(_api(target, _LIST_SECONDS))[-_EVENTS:])
+    return _join_lines(kubernetes.events(_create_api(target, _LIST_SECONDS))[-_MAX_EVENTS:])
 
 
-def _programs(target: Target) -> str:
+def _collect_failed_programs(target: Target) -> str:
     """List crashed or stopped programs on lab machines with their log tails. Works without the API server."""
     lab = reach.lab_of(target)
     if lab is None:
         return f"not collected: {reach.NO_MACHINES}"
-    found: list[str] = []
+    lines: list[str] = []
     for host in lab.machines:
         root = lab.root(host.name)
         for state in supervisor.states(root):
             if not state.up or state.deaths:
                 log = supervisor.log_of(root, state.name)
                 text = log.read_text(errors="replace") if log.exists() else "no log"
-                found += [f"{host.name}: {state}", *(f"  {line}" for line in telling_lines(text))]
-    return _lines(found) or "all programs run and none has died"
+                lines += [f"{host.name}: {state}", *(f"  {line}" for line in telling_lines(text))]
+    return _join_lines(lines) or "all programs run and none has died"
 
 
 def telling_lines(log: str) -> list[str]:
     """Return the tail of a log, preceded by the start of the last panic if that lies before the tail."""
     lines = log.splitlines()
     end = max(len(lines) - _PROGRAM_LINES, 0)
-    panic = max((number for number, one in enumerate(lines[:end]) if _PANIC.search(one)), default=None)
+    panic = max((number for number, line in enumerate(lines[:end]) if _PANIC.search(line)), default=None)
     return lines[end:] if panic is None else [*lines[panic:end][:_PROGRAM_LINES], "…", *lines[end:]]
 
 
-def _logs(target: Target) -> str:
+def _collect_logs(target: Target) -> str:
     """Return the log tails of all services on the request path from a user to a website."""
-    asked, services = _api(target), target.inventory.services
-    spaces = {services[name].namespace for name in _LOGS if name in services}
-    pods = [pod for pod in kubernetes.pods(_api(target, _LIST_SECONDS)) if pod.namespace in spaces]
+    api, services = _create_api(target), target.inventory.services
+    namespaces = {services[name].namespace for name in _LOGGED_SERVICES if name in services}
+    pods = [pod for pod in kubernetes.pods(_create_api(target, _LIST_SECONDS)) if pod.namespace in namespaces]
     # Each pod of a dead node costs a timeout.
-    logs = at_once(partial(_end_of_log, asked), pods, most=_LOGS_AT_ONCE)
-    return _lines(line for pod, end in logs.items() for line in (f"== {pod}", *end))
+    logs = at_once(partial(_read_log_tail, api), pods, most=_LOGS_AT_ONCE)
+    return _join_lines(line for pod, end in logs.items() for line in (f"== {pod}", *end))
 
 
-def _end_of_log(asked: Api, pod: Pod) -> Iterable[str]:
+def _read_log_tail(api: Api, pod: Pod) -> Iterable[str]:
     path = f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}/log?tailLines={_LOG_LINES}"
-    reply = asked.request("GET", path, what=f"the log of {pod.namespace}/{pod.name}")
+    reply = api.request("GET", path, what=f"the log of {pod.namespace}/{pod.name}")
     if isinstance(reply, NetworkFailure) or reply.status != _OK:
         return [f"no log: {reply if isinstance(reply, NetworkFailure) else reply.status}"]
     return reply.data.decode(errors="replace").splitlines()
 
 
-def _zone(target: Target) -> str:
+def _collect_zone_diff(target: Target) -> str:
     """The difference between the VPS' zone and the primary's. Raises CannotObserve."""
     if target.inventory.dns is None or not {"vps", "internet"} <= target.vantages.keys():
         return "not collected: the inventory has no [dns], or no vantage points vps and internet"
     domain, primary = target.inventory.cluster.domain, str(target.inventory.vips.dns)
-    home, within = target.vantages["workstation"], _COMPARED
-    copy = transfer.fetch(home, primary, domain, timeout=_QUICK, idle=_QUICK, within=within)
-    if not isinstance(copy, Transferred):
-        return f"zone transfer from the primary: {copy}"
+    workstation, within = target.vantages["workstation"], _ZONE_COMPARISON_SECONDS
+    primary_zone = transfer.fetch(
+        workstation, primary, domain, timeout=_REQUEST_SECONDS, idle=_REQUEST_SECONDS, within=within
+    )
+    if not isinstance(primary_zone, Transferred):
+        return f"zone transfer from the primary: {primary_zone}"
     vps = str(target.inventory.vantages["vps"].address)
-    ask = partial(dns.query, target.vantages["internet"], vps, timeout=_QUICK, recurse=False)
-    return f"the VPS' answers for {len(copy.records)} records: {_difference(copy.records, ask)}"
+    query = partial(dns.query, target.vantages["internet"], vps, timeout=_REQUEST_SECONDS, recurse=False)
+    return f"the VPS' answers for {len(primary_zone.records)} records: {_compare_records(primary_zone.records, query)}"
 
 
-def _difference(records: frozenset[Record], ask: Callable[[str, str], Answer | NetworkFailure]) -> str:
+def _compare_records(records: frozenset[Record], query: Callable[[str, str], Answer | NetworkFailure]) -> str:
     """The difference between the records of one server and the answers of another, name by name."""
     by_set: dict[tuple[str, str], set[Record]] = {}
-    for one in records:
-        by_set.setdefault((one.name, one.rdtype), set()).add(one)
-    deadline, kept, found = SYSTEM.now() + _COMPARED, set[Record](), set[Record]()
-    for (name, rdtype), wanted in sorted(by_set.items()):
+    for record in records:
+        by_set.setdefault((record.name, record.rdtype), set()).add(record)
+    deadline, expected_records, served_records = (
+        SYSTEM.now() + _ZONE_COMPARISON_SECONDS,
+        set[Record](),
+        set[Record](),
+    )
+    for (name, rdtype), record_set in sorted(by_set.items()):
         if SYSTEM.now() > deadline:
-            return f"of the first {len(kept)}: {zone.compare(kept, found)}"
-        answer = ask(name, rdtype)
-        kept |= wanted
+            return f"of the first {len(expected_records)}: {zone.compare(expected_records, served_records)}"
+        answer = query(name, rdtype)
+        expected_records |= record_set
         if isinstance(answer, Answer):
-            found |= {Record(name, rdtype, answer.ttl or 0, data) for data in answer.data(rdtype)}
-    return str(zone.compare(kept, found))
+            served_records |= {Record(name, rdtype, answer.ttl or 0, data) for data in answer.data(rdtype)}
+    return str(zone.compare(expected_records, served_records))
 
 
-def _lines(things: Iterable[object]) -> str:
-    return "\n".join(map(str, things))
+def _join_lines(entries: Iterable[object]) -> str:
+    return "\n".join(map(str, entries))
 
 
 COLLECT: Mapping[str, Collector] = {
-    "events": _events,
-    "programs of the machines": _programs,
-    "the zone at the VPS": _zone,
-    "logs of services": _logs,
+    "events": _collect_events,
+    "programs of the machines": _collect_failed_programs,
+    "the zone at the VPS": _collect_zone_diff,
+    "logs of services": _collect_logs,
 }
 """Collectors by evidence name."""

@@ -22,7 +22,7 @@ from clusterspec.runner.redactor import redactor
 from clusterspec.runner.shared import Shared
 from clusterspec.text import first_line
 
-_SENT_AS = "clusterspec_dealt"
+_WORKER_INPUT_KEY = "clusterspec_dealt"
 
 
 class Dealer(LoadScheduling):
@@ -54,7 +54,9 @@ class Dealer(LoadScheduling):
     def remove_node(self, node: Any) -> str | None:
         """Unregister a worker. If it crashed, return the scenario that it was running."""
         with self._lock:
-            self._group_workers = {group: home for group, home in self._group_workers.items() if home is not node}
+            self._group_workers = {
+                group: worker for group, worker in self._group_workers.items() if worker is not node
+            }
             return super().remove_node(node)
 
     def mark_test_complete(self, node: Any, item_index: int, duration: float = 0) -> None:
@@ -70,67 +72,69 @@ class Dealer(LoadScheduling):
                 self.collection = next(iter(self.node2collection.values()))
                 self.pending[:] = range(len(self.collection)) if is_same else ()
                 if self._limiter.is_adaptive or len(self.nodes) > self._limiter.usual:
-                    threading.Thread(target=self._watch, daemon=True, name="idle CPU poller").start()
-            self._deal()
+                    threading.Thread(
+                        target=self._poll_for_capacity, daemon=True, name="idle CPU poller"
+                    ).start()
+            self._dispatch()
 
     def check_schedule(self, node: Any, duration: float = 0) -> None:
         """Dispatch all runnable scenarios, to any worker."""
         del node, duration
-        self._deal()
+        self._dispatch()
 
-    def _watch(self) -> None:
+    def _poll_for_capacity(self) -> None:
         while self.pending and not self._ended.wait(places.SAMPLE):
             with contextlib.suppress(OSError):  # a worker has died, which xdist is about to learn
-                self._deal()
+                self._dispatch()
 
-    def _deal(self) -> None:
+    def _dispatch(self) -> None:
         with self._lock:
-            for index, node in self._possible():
+            for index, node in self._find_runnable():
                 task = self._tasks[index]
-                goes_on = task is not None and task.group in self._group_workers
-                if goes_on or self._limiter.admits(len(self._running())):
+                continues_group = task is not None and task.group in self._group_workers
+                if continues_group or self._limiter.admits(len(self._list_running())):
                     self._send(index, node)
                 else:
                     break
 
-    def _possible(self) -> Iterator[tuple[int, Any]]:
+    def _find_runnable(self) -> Iterator[tuple[int, Any]]:
         """Yield each runnable scenario with its worker, starting with groups that already have a worker."""
-        unfinished = self._among(sorted((*self._running(), *self.pending)))
-        waiting = sorted(self.pending, key=lambda index: self._group(index) not in self._group_workers)
-        idle = self._idle()
+        unfinished = self._get_tasks(sorted((*self._list_running(), *self.pending)))
+        waiting = sorted(self.pending, key=lambda index: self._get_group(index) not in self._group_workers)
+        idle = self._list_idle_workers()
         for index in waiting:
             if not idle:
                 return
-            task, node = self._tasks[index], self._group_workers.get(self._group(index), idle[0])
+            task, node = self._tasks[index], self._group_workers.get(self._get_group(index), idle[0])
             if node in idle and (task is None or self._can_start(task, unfinished)):
                 yield index, node
-                idle = self._idle()
+                idle = self._list_idle_workers()
 
     def _can_start(self, task: Task, unfinished: Sequence[Task]) -> bool:
         if any(task.awaited(unfinished)):
             return False
-        return all(task.apart(other) for other in self._among(self._running()))
+        return all(task.apart(other) for other in self._get_tasks(self._list_running()))
 
     def _send(self, index: int, node: Any) -> None:
         self.pending.remove(index)
         self.node2pending[node].append(index)
-        if group := self._group(index):
+        if group := self._get_group(index):
             self._group_workers[group] = node
         node.send_runtest_some([index])
 
-    def _idle(self) -> list[Any]:
+    def _list_idle_workers(self) -> list[Any]:
         """Return the idle workers in a stable order, so that spare ones never use connections or memory."""
         ready = (node for node in self.nodes if node in self.node2collection and not node.shutting_down)
         idle = [node for node in ready if not self.node2pending[node]]
         return sorted(idle, key=lambda node: node in self._group_workers.values())
 
-    def _running(self) -> list[int]:
-        return [index for dealt in self.node2pending.values() for index in dealt]
+    def _list_running(self) -> list[int]:
+        return [index for assigned in self.node2pending.values() for index in assigned]
 
-    def _among(self, indexes: Sequence[int]) -> list[Task]:
+    def _get_tasks(self, indexes: Sequence[int]) -> list[Task]:
         return [task for index in indexes if (task := self._tasks[index]) is not None]
 
-    def _group(self, index: int) -> str:
+    def _get_group(self, index: int) -> str:
         task = self._tasks[index]
         return task.group if task is not None else ""
 
@@ -138,7 +142,7 @@ class Dealer(LoadScheduling):
     def _tasks(self) -> list[Task | None]:
         """Tasks by collection index; None for a test that is not a scenario."""
         selected = Shared(options.settings(self.config).folder / "turns").selection()
-        tasks = {each.scenario.node: durations.task_of(self.config, each) for each in selected}
+        tasks = {entry.scenario.node: durations.task_of(self.config, entry) for entry in selected}
         return [tasks.get(node) for node in self.collection or ()]
 
 
@@ -150,22 +154,24 @@ def deals(config: pytest.Config) -> bool:
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Tell each worker whether its scenarios arrive one at a time."""
-    node.workerinput[_SENT_AS] = deals(node.config)
+    node.workerinput[_WORKER_INPUT_KEY] = deals(node.config)
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtestloop(session: pytest.Session) -> bool | None:
     """In a worker: run each scenario when it arrives. Only the session's fixtures outlast it."""
-    if not getattr(session.config, "workerinput", {}).get(_SENT_AS):
+    if not getattr(session.config, "workerinput", {}).get(_WORKER_INPUT_KEY):
         return None
     worker = forks.interactor(session.config)
     worker.channel.setcallback(
         lambda command: worker.handle_command(command or ("shutdown", {})), endmarker=()
     )
     while isinstance(index := worker.torun.get(), int):
-        worker.item_index, begun = index, time.monotonic()
+        worker.item_index, started_at = index, time.monotonic()
         session.config.hook.pytest_runtest_protocol(item=session.items[index], nextitem=session)
-        worker.sendevent("runtest_protocol_complete", item_index=index, duration=time.monotonic() - begun)
+        worker.sendevent(
+            "runtest_protocol_complete", item_index=index, duration=time.monotonic() - started_at
+        )
         if session.shouldfail or session.shouldstop:
             break
     _tear_down(session)
@@ -177,5 +183,5 @@ def _tear_down(session: pytest.Session) -> None:
     try:
         session._setupstate.teardown_exact(None)  # noqa: SLF001 - pytest offers it only with a last test
     except (Exception, pytest.fail.Exception) as error:  # noqa: BLE001 - of any fixture
-        said = redactor(session.config).text(f"{type(error).__name__}: {error}")
-        session.shouldfail = f"a fixture of the session was not cleaned up: {first_line(said)}"
+        message = redactor(session.config).text(f"{type(error).__name__}: {error}")
+        session.shouldfail = f"a fixture of the session was not cleaned up: {first_line(message)}"

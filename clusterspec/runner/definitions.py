@@ -40,14 +40,14 @@ class Definition:
         """Format the location and pattern: ``steps/dns/zone.py:41 "the zone holds {count} records"``."""
         code = inspect.unwrap(self.function).__code__
         file = Path(code.co_filename)
-        shown = file.relative_to(root).as_posix() if file.is_relative_to(root) else file.as_posix()
-        return f'{shown}:{code.co_firstlineno} "{self.context.parser.name}"'
+        display_path = file.relative_to(root).as_posix() if file.is_relative_to(root) else file.as_posix()
+        return f'{display_path}:{code.co_firstlineno} "{self.context.parser.name}"'
 
     @property
     def judges(self) -> bool:
         """Whether the step function contains an assertion or a wait that can fail."""
         code = inspect.unwrap(self.function).__code__
-        body = _functions(code.co_filename).get(code.co_firstlineno)
+        body = _parse_functions(code.co_filename).get(code.co_firstlineno)
         return body is not None and can_fail(body)
 
 
@@ -65,72 +65,82 @@ class Definitions:
         """Every visible definition that matches this step; there should be exactly one."""
         key = (item.parent, step.type, step.name)
         if key not in self._matching:
-            reachable = self._reach(item)
-            self._matching[key] = tuple(each for each in reachable if each.matches(step))
+            reachable = self._get_visible(item)
+            self._matching[key] = tuple(definition for definition in reachable if definition.matches(step))
         return self._matching[key]
 
     def visible(self, item: pytest.Item) -> list[StepFunctionContext]:
         """Every definition that the steps of a test can use."""
-        return [definition.context for definition in self._reach(item)]
+        return [definition.context for definition in self._get_visible(item)]
 
     def missing(self, item: pytest.Item, steps: Iterable[Step]) -> Iterator[tuple[Step, str, Definition]]:
         """Parameters of step functions that no fixture, step text or earlier step provides."""
-        given: set[str] = set(_RESERVED)
+        provided: set[str] = set(_RESERVED)
         for step in steps:
             for definition in self.of(item, step)[:1]:
-                said = definition.context.parser.parse_arguments(step.name) or {}
+                parsed_arguments = definition.context.parser.parse_arguments(step.name) or {}
                 for name in get_required_args(definition.function):
-                    if name not in given and name not in said and not self._is_fixture(item, name):
+                    if (
+                        name not in provided
+                        and name not in parsed_arguments
+                        and not self._is_fixture(item, name)
+                    ):
                         yield step, name, definition
                 if definition.context.target_fixture:
-                    given.add(definition.context.target_fixture)
+                    provided.add(definition.context.target_fixture)
 
     def uses(self, item: pytest.Item, step: Step, fixture: str) -> bool:
         """Whether a definition of this step uses the fixture, directly or through another one."""
         return any(
-            self._needs(item, name, fixture, frozenset())
+            self._depends_on(item, name, fixture, frozenset())
             for definition in self.of(item, step)
             for name in inspect.signature(definition.function).parameters
         )
 
     def needs(self, item: pytest.Item, steps: Iterable[Step]) -> dict[str, Callable[..., object]]:
         """The step functions of these steps and all fixtures that they use, directly or not, by name."""
-        found: dict[str, Callable[..., object]] = {}
+        functions: dict[str, Callable[..., object]] = {}
         for step in steps:
             for definition in self.of(item, step):
-                found[definition.function.__qualname__] = definition.function
+                functions[definition.function.__qualname__] = definition.function
                 for name in inspect.signature(definition.function).parameters:
-                    self._add_needs(item, name, found)
-        return found
+                    self._add_dependencies(item, name, functions)
+        return functions
 
-    def _add_needs(self, item: pytest.Item, name: str, found: dict[str, Callable[..., object]]) -> None:
-        if name in found:
+    def _add_dependencies(
+        self, item: pytest.Item, name: str, functions: dict[str, Callable[..., object]]
+    ) -> None:
+        if name in functions:
             return
-        for one in getfixturedefs(self._manager, name, item) or ():
-            found[name] = one.func
-            for each in one.argnames:
-                self._add_needs(item, each, found)
+        for fixture_def in getfixturedefs(self._manager, name, item) or ():
+            functions[name] = fixture_def.func
+            for dependency in fixture_def.argnames:
+                self._add_dependencies(item, dependency, functions)
 
     def _is_fixture(self, item: pytest.Item, name: str) -> bool:
         return name == "request" or bool(getfixturedefs(self._manager, name, item))
 
-    def _reach(self, item: pytest.Item) -> tuple[Definition, ...]:
+    def _get_visible(self, item: pytest.Item) -> tuple[Definition, ...]:
         # All tests of a module see the same definitions.
         if item.parent not in self._reachable:
-            self._reachable[item.parent] = tuple(self._find(item))
+            self._reachable[item.parent] = tuple(self._find_visible(item))
         return self._reachable[item.parent]
 
-    def _find(self, item: pytest.Item) -> Iterator[Definition]:
+    def _find_visible(self, item: pytest.Item) -> Iterator[Definition]:
         for name in self._names:
             for fixture in getfixturedefs(self._manager, name, item) or ():
                 if (context := step_function_context_registry.get(fixture.func)) is not None:
                     yield Definition(context, context.step_func)
 
-    def _needs(self, item: pytest.Item, name: str, wanted: str, seen: frozenset[str]) -> bool:
+    def _depends_on(self, item: pytest.Item, name: str, wanted: str, seen: frozenset[str]) -> bool:
         if name == wanted:
             return True
-        found = () if name in seen else getfixturedefs(self._manager, name, item) or ()
-        return any(self._needs(item, each, wanted, seen | {name}) for one in found for each in one.argnames)
+        fixture_defs = () if name in seen else getfixturedefs(self._manager, name, item) or ()
+        return any(
+            self._depends_on(item, dependency, wanted, seen | {name})
+            for fixture_def in fixture_defs
+            for dependency in fixture_def.argnames
+        )
 
 
 def is_defined(sentence: str) -> bool:
@@ -139,11 +149,11 @@ def is_defined(sentence: str) -> bool:
 
 
 @cache
-def _functions(file: str) -> dict[int, ast.FunctionDef]:
+def _parse_functions(file: str) -> dict[int, ast.FunctionDef]:
     """The functions of a file by their first line, decorators included, as in code objects."""
     tree = ast.parse(Path(file).read_text(encoding="utf-8"))
-    found: dict[int, ast.FunctionDef] = {}
+    functions: dict[int, ast.FunctionDef] = {}
     for node in ast.walk(tree):
         if isinstance(node, ast.FunctionDef):
-            found[min([node.lineno, *(each.lineno for each in node.decorator_list)])] = node
-    return found
+            functions[min([node.lineno, *(decorator.lineno for decorator in node.decorator_list)])] = node
+    return functions

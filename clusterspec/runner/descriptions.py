@@ -37,13 +37,13 @@ class Dropped:
     outside: bool
 
     def __str__(self) -> str:
-        said = f"“{self.text}” is read as a description, so it would never run"
+        problem = f"“{self.text}” is read as a description, so it would never run"
         if self.keyword.endswith(":"):
-            return f"{said}: write “{self.keyword}”"
+            return f"{problem}: write “{self.keyword}”"
         if self.outside:
-            return f"{said}: a step belongs below “Scenario:” or “Background:”; end prose with a full stop"
+            return f"{problem}: a step belongs below “Scenario:” or “Background:”; end prose with a full stop"
         begin = f"“{self.keyword}” and an ordinary space" if self.keyword else "Given, When or Then"
-        return f"{said}: begin it with {begin}; if it is prose, begin it with another word"
+        return f"{problem}: begin it with {begin}; if it is prose, begin it with another word"
 
 
 def plain(text: str) -> str:
@@ -61,18 +61,23 @@ def dropped(document: GherkinDocument, source: str, is_step: Callable[[str], boo
     if dialect is None:
         return
     keywords, lines = _Keywords.of(dialect), source.split("\n")
-    for section in _sections(document.feature):
-        written = _description(section, lines)
-        texts, number = [plain(line) for line in written], section.location.line
+    for section in _iter_sections(document.feature):
+        description_lines = _read_description(section, lines)
+        texts, number = [plain(line) for line in description_lines], section.location.line
         takes_steps = isinstance(section, Background | Scenario)
         for index, text in enumerate(texts):
             if not text:
                 continue
             # Gherkin keeps no line numbers of a description, and leaves out its comments.
-            number = next((at + 1 for at in range(number, len(lines)) if plain(lines[at]) == text), number)
-            meant = keywords.heading(text) or _meant_step(texts, index, keywords, takes_steps=takes_steps)
-            if meant or any(map(is_step, _sentences(text))):
-                yield Dropped(number, text, meant, outside=not takes_steps)
+            number = next(
+                (position + 1 for position in range(number, len(lines)) if plain(lines[position]) == text),
+                number,
+            )
+            intended = keywords.heading(text) or _guess_step_keyword(
+                texts, index, keywords, takes_steps=takes_steps
+            )
+            if intended or any(map(is_step, _iter_step_candidates(text))):
+                yield Dropped(number, text, intended, outside=not takes_steps)
 
 
 def meant_keyword(text: str) -> str:
@@ -84,8 +89,8 @@ def meant_keyword(text: str) -> str:
     others = tuple(
         f"{name}:" for name in (*dialect.examples_keywords[:1], *dialect.feature_keywords[:1], "Rule")
     )
-    meant = keywords.heading(line, others) or keywords.step(line) or keywords.mistyped_step(line)
-    return "" if text.strip().startswith(meant if meant.endswith(":") else f"{meant} ") else meant
+    intended = keywords.heading(line, others) or keywords.step(line) or keywords.mistyped_step(line)
+    return "" if text.strip().startswith(intended if intended.endswith(":") else f"{intended} ") else intended
 
 
 @dataclass(frozen=True, slots=True)
@@ -137,7 +142,7 @@ class _Keywords:
         return next(glued, "") or min(near, key=lambda keyword: keyword[0].casefold() != word[0], default="")
 
 
-def _meant_step(texts: Sequence[str], index: int, keywords: _Keywords, *, takes_steps: bool) -> str:
+def _guess_step_keyword(texts: Sequence[str], index: int, keywords: _Keywords, *, takes_steps: bool) -> str:
     """Return the keyword of the step that a line of a description is meant to be; "" if it is prose."""
     text, before = texts[index], texts[index - 1] if index else ""
     is_sentence = _ends_as_sentence(texts, index, keywords)
@@ -162,7 +167,7 @@ def _ends_as_sentence(texts: Sequence[str], index: int, keywords: _Keywords) -> 
     return False
 
 
-def _sentences(text: str) -> Iterator[str]:
+def _iter_step_candidates(text: str) -> Iterator[str]:
     """Yield candidate step texts: the line without its bullet, then also without its first word."""
     bullet = _BULLET.match(text)
     line = text[bullet.end() :] if bullet else text
@@ -179,7 +184,12 @@ def _first_word(text: str) -> str:
 def _is_near(word: str, keyword: str) -> bool:
     """Return whether two words differ by at most one insertion, deletion, substitution or transposition."""
     start = next(
-        (at for at, (left, right) in enumerate(zip(word, keyword, strict=False)) if left != right), None
+        (
+            position
+            for position, (left, right) in enumerate(zip(word, keyword, strict=False))
+            if left != right
+        ),
+        None,
     )
     if start is None:
         return abs(len(word) - len(keyword)) <= 1
@@ -188,7 +198,7 @@ def _is_near(word: str, keyword: str) -> bool:
     return swapped or left[1:] == right[1:] or left[1:] == right or left == right[1:]
 
 
-def _description(section: _Section, lines: Sequence[str]) -> list[str]:
+def _read_description(section: _Section, lines: Sequence[str]) -> list[str]:
     if not isinstance(section, ExamplesTable):
         return (section.description or "").split("\n")
     # pytest-bdd does not keep the description of an Examples table.
@@ -196,11 +206,11 @@ def _description(section: _Section, lines: Sequence[str]) -> list[str]:
     return [line for line in lines[section.location.line : end] if not line.lstrip().startswith("#")]
 
 
-def _sections(parent: Feature | Rule) -> Iterator[_Section]:
+def _iter_sections(parent: Feature | Rule) -> Iterator[_Section]:
     yield parent
     for child in parent.children:
         if child.rule:
-            yield from _sections(child.rule)
+            yield from _iter_sections(child.rule)
         if child.background:
             yield child.background
         if child.scenario:

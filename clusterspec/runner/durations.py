@@ -31,18 +31,18 @@ from clusterspec.state import atomic
 
 BUILD = "the lab is built"
 """The id of the first build of a run."""
-_UNKNOWN = 3.0
+_DEFAULT_SECONDS = 3.0
 """Seconds that a scenario without a known duration is expected to take."""
-_IDLE = 0.4
+_IDLE_FRACTION = 0.4
 """The rough share of a scenario that is waiting, which a faster machine does not shorten."""
 SNAPSHOT = "snapshot"
 """The group of scenarios that evaluate the same cluster snapshot."""
-_OF_SNAPSHOT = frozenset(subject.id for subject in (*SCENARIOS.values(), *FURTHER.values()))
+_SNAPSHOT_SCENARIOS = frozenset(subject.id for subject in (*SCENARIOS.values(), *FURTHER.values()))
 _SECOND_BOOTSTRAP = "requires:second-bootstrap"
-_LEAVE_THE_OBJECTS = frozenset({"readonly", scenarios.BROWSER})
+_NON_MUTATING_TAGS = frozenset({"readonly", scenarios.BROWSER})
 """Tags of scenarios that do not modify the objects that the second bootstrap compares."""
 _KNOWN = pytest.StashKey[Mapping[str, float]]()
-_OF_WORKERS = "clusterspec_durations"
+_WORKER_INPUT_KEY = "clusterspec_durations"
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,25 +76,25 @@ class Task:
 
     def awaited(self, tasks: Iterable[Task]) -> Iterator[Task]:
         """Yield the tasks that must finish before this one starts. ``tasks`` must be in run order."""
-        for each in tasks:
+        for other in tasks:
             # A task that locks the whole cluster never overtakes others: after its power cut, they would have to wait
             # for every workload to restart.
-            if each.id == self.id or (each.phase == self.phase and self.touches is not None):
+            if other.id == self.id or (other.phase == self.phase and self.touches is not None):
                 return
-            if not (each.is_watched and self.only_watches):
-                yield each
+            if not (other.is_watched and self.only_watches):
+                yield other
 
 
-def task_of(config: pytest.Config, each: Selected) -> Task:
+def task_of(config: pytest.Config, selected: Selected) -> Task:
     """Create the task for a selected scenario."""
-    return task(config, each.scenario.node, each.scenario.id, each.phase, each.scenario.tags)
+    return task(config, selected.scenario.node, selected.scenario.id, selected.phase, selected.scenario.tags)
 
 
 def task(config: pytest.Config, node: str, scenario_id: str, phase: str, tags: Collection[str]) -> Task:
     """Create the task for a scenario. ``node`` is its pytest node id."""
-    touches, conforms = scenarios.footprint(phase, tags), phase == "conformance"
+    touches, is_conformance = scenarios.footprint(phase, tags), phase == "conformance"
     group = scenarios.BROWSER if touches == {scenarios.BROWSER} else ""
-    if conforms and scenario_id.partition("[")[0] in _OF_SNAPSHOT:
+    if is_conformance and scenario_id.partition("[")[0] in _SNAPSHOT_SCENARIOS:
         group = SNAPSHOT
     return Task(
         node,
@@ -102,10 +102,10 @@ def task(config: pytest.Config, node: str, scenario_id: str, phase: str, tags: C
         touches,
         expected(config, scenario_id),
         group,
-        is_urgent=conforms and "smoke" in tags,
+        is_urgent=is_conformance and "smoke" in tags,
         # A second apply may harm an owner's nodes, so nothing else runs then.
         is_watched=_SECOND_BOOTSTRAP in tags and options.inventory(config).cluster.provider == "lab",
-        only_watches=conforms and not _LEAVE_THE_OBJECTS.isdisjoint(tags),
+        only_watches=is_conformance and not _NON_MUTATING_TAGS.isdisjoint(tags),
     )
 
 
@@ -115,24 +115,26 @@ def plan(tasks: Iterable[Task], workers: int) -> tuple[tuple[Task, ...], float]:
     Phases run in sequence. Within a phase, urgent tasks start first, then the tasks that block the most other work.
     Tasks that lock the whole cluster run last, in their original order. Tasks of unknown duration keep their order.
     """
-    every = tuple(tasks)
+    all_tasks = tuple(tasks)
     order: list[Task] = []
     seconds = 0.0
     for phase in PHASES:
-        begun, took = _simulated([each for each in every if each.phase == phase], workers)
-        order += begun
-        seconds += took
+        started, phase_seconds = _simulate_phase(
+            [candidate for candidate in all_tasks if candidate.phase == phase], workers
+        )
+        order += started
+        seconds += phase_seconds
     return tuple(order), seconds
 
 
-def _simulated(tasks: Sequence[Task], workers: int) -> tuple[list[Task], float]:
+def _simulate_phase(tasks: Sequence[Task], workers: int) -> tuple[list[Task], float]:
     def rank(task: Task) -> tuple[float, ...]:
         last = (task.touches is None, task.is_watched, not task.is_urgent)
-        return (*last, -_chain(task, tasks), -task.seconds if task.touches else 0)
+        return (*last, -_sum_conflicting_seconds(task, tasks), -task.seconds if task.touches else 0)
 
     waiting = sorted(tasks, key=rank)
     running: list[tuple[float, int, Task]] = []
-    begun: list[Task] = []
+    started: list[Task] = []
     now = 0.0
     while waiting or running:
         for task in tuple(waiting):
@@ -140,19 +142,19 @@ def _simulated(tasks: Sequence[Task], workers: int) -> tuple[list[Task], float]:
                 break
             if all(task.apart(other) for _, _, other in running):
                 waiting.remove(task)
-                heapq.heappush(running, (now + task.seconds, len(begun), task))
-                begun.append(task)
+                heapq.heappush(running, (now + task.seconds, len(started), task))
+                started.append(task)
         now, _, _ = heapq.heappop(running)
-    return begun, now
+    return started, now
 
 
-def _chain(task: Task, tasks: Iterable[Task]) -> float:
+def _sum_conflicting_seconds(task: Task, tasks: Iterable[Task]) -> float:
     """Seconds of the task and of all tasks that must not run beside it."""
     if task.touches is None:
         return 0.0
     if not task.touches:
         return task.seconds
-    return sum(each.seconds for each in tasks if each is task or (each.touches and not each.apart(task)))
+    return sum(other.seconds for other in tasks if other is task or (other.touches and not other.apart(task)))
 
 
 @dataclass(slots=True)
@@ -202,14 +204,18 @@ class Forecast:
 def known(config: pytest.Config) -> Mapping[str, float]:
     """Return seconds by scenario id as the xdist controller read them: measured, or else the defaults."""
     if _KNOWN not in config.stash:
-        given = getattr(config, "workerinput", {}).get(_OF_WORKERS)
-        config.stash[_KNOWN] = {**_shipped(config), **_read(_file(config))} if given is None else given
+        from_controller = getattr(config, "workerinput", {}).get(_WORKER_INPUT_KEY)
+        config.stash[_KNOWN] = (
+            {**_load_reference_durations(config), **_read(_get_cache_file(config))}
+            if from_controller is None
+            else from_controller
+        )
     return config.stash[_KNOWN]
 
 
 def expected(config: pytest.Config, scenario_id: str) -> float:
     """Seconds that a scenario is expected to take."""
-    return known(config).get(scenario_id, _UNKNOWN)
+    return known(config).get(scenario_id, _DEFAULT_SECONDS)
 
 
 def workers(config: pytest.Config) -> int:
@@ -221,36 +227,38 @@ def learn(config: pytest.Config, run: Run, build: float) -> None:
     """Store the mean of this run's durations and the earlier ones. build: seconds of the first build, or 0."""
     if options.settings(config).faults:
         return
-    taken = {
-        each.id: each.seconds
-        for each in run.scenarios
-        if each.verdict in {Verdict.PASS, Verdict.PLANNED, Verdict.UNSUPPORTED} and each.seconds
+    measured = {
+        scenario.id: scenario.seconds
+        for scenario in run.scenarios
+        if scenario.verdict in {Verdict.PASS, Verdict.PLANNED, Verdict.UNSUPPORTED} and scenario.seconds
     }
     if build:
-        taken[BUILD] = build
-    file = _file(config)
+        measured[BUILD] = build
+    file = _get_cache_file(config)
     before = _read(file)
-    now = {name: round((before.get(name, seconds) + seconds) / 2, 1) for name, seconds in taken.items()}
+    averaged = {
+        name: round((before.get(name, seconds) + seconds) / 2, 1) for name, seconds in measured.items()
+    }
     with contextlib.suppress(OSError):  # durations are optional
-        atomic.write(file, json.dumps({**before, **now}, indent=0, sort_keys=True).encode())
+        atomic.write(file, json.dumps({**before, **averaged}, indent=0, sort_keys=True).encode())
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Send the durations to every worker."""
     if options.asks_for_the_specification(node.config):
-        node.workerinput[_OF_WORKERS] = dict(known(node.config))
+        node.workerinput[_WORKER_INPUT_KEY] = dict(known(node.config))
 
 
-def _shipped(config: pytest.Config) -> Mapping[str, float]:
+def _load_reference_durations(config: pytest.Config) -> Mapping[str, float]:
     """Return the reference durations, scaled to the speed of this machine."""
-    found, factor = reference.load(), stretched(_IDLE, reference.slowness())
+    timings, factor = reference.load(), stretched(_IDLE_FRACTION, reference.slowness())
     if subset := lab_subset.find_subset(config):
         factor *= subset.relative_duration
-    return {name: seconds * factor for name, seconds in {BUILD: found.build, **found.scenarios}.items()}
+    return {name: seconds * factor for name, seconds in {BUILD: timings.build, **timings.scenarios}.items()}
 
 
-def _file(config: pytest.Config) -> Path:
+def _get_cache_file(config: pytest.Config) -> Path:
     return (
         cache.default_root() / "durations" / f"{quote(options.inventory(config).cluster.name, safe='')}.json"
     )

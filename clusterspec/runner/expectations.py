@@ -37,9 +37,9 @@ def pytest_sessionstart(session: pytest.Session) -> None:
 
 def of(config: pytest.Config) -> Expectations:
     """Return the inventory's expectations with the command-line options applied."""
-    stated = expectations_of(options.inventory(config).cluster)
+    configured = expectations_of(options.inventory(config).cluster)
     return replace(
-        stated,
-        disabled=stated.disabled | {*(config.getoption("disable_rule", None) or ())},
+        configured,
+        disabled=configured.disabled | {*(config.getoption("disable_rule", None) or ())},
         strict=bool(config.getoption("strict_findings", default=False)),
     )

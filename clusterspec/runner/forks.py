@@ -37,10 +37,10 @@ from execnet import gateway_base, gateway_io
 
 from clusterspec.runner import options
 
-_FIRST = f"import {__name__} as forks; forks.collect_and_work(channel)"
-_FURTHER = f"import {__name__} as forks; forks.hand_over(channel)"
+_FIRST_WORKER_SOURCE = f"import {__name__} as forks; forks.collect_and_work(channel)"
+_FORKED_WORKER_SOURCE = f"import {__name__} as forks; forks.hand_over(channel)"
 """Source code that workers execute instead of xdist's remote module."""
-_REFUSED, _LONGEST = b"!", 1 << 16
+_ERROR_PREFIX, _MAX_RESPONSE_BYTES = b"!", 1 << 16
 """A fork request returns a PID, or this prefix followed by the usage error that aborted collection."""
 
 
@@ -59,7 +59,7 @@ class _Process:
     finished: threading.Event = field(default_factory=threading.Event)
 
 
-_THIS = _Process()
+_PROCESS = _Process()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -90,22 +90,24 @@ def pytest_cmdline_main(config: pytest.Config) -> Generator[None, Any, Any]:
 
 
 def _may_fork(config: pytest.Config) -> bool:
-    wanted = config.getoption("numprocesses", default=None) and not config.getoption("no_forks")
+    is_requested = config.getoption("numprocesses", default=None) and not config.getoption("no_forks")
     # pytest-cov names its file after the process in which it was configured.
-    measured = config.getoption("cov_source", default=None)
+    has_coverage = config.getoption("cov_source", default=None)
     runs = not (config.option.collectonly or config.option.help or config.option.usepdb)
     return (
-        bool(wanted and runs and not measured) and sys.platform == "linux" and threading.active_count() == 1
+        bool(is_requested and runs and not has_coverage)
+        and sys.platform == "linux"
+        and threading.active_count() == 1
     )
 
 
 class _Pipes(gateway_base.Popen2IO):
     """The controller's connection to a fork."""
 
-    def __init__(self, pid: int, to_it: int, from_it: int) -> None:
+    def __init__(self, pid: int, write_fd: int, read_fd: int) -> None:
         self.pid = pid
         super().__init__(
-            os.fdopen(to_it, "wb"), os.fdopen(from_it, "rb"), gateway_base.get_execmodel("thread")
+            os.fdopen(write_fd, "wb"), os.fdopen(read_fd, "rb"), gateway_base.get_execmodel("thread")
         )
 
     def wait(self) -> int | None:
@@ -134,20 +136,20 @@ class _Forks:
         self._config, self._start = config, gateway_io.create_io
         self._workers: list[_Pipes] = []
         self._program: str | None = None
-        self._to_fork_server, its_end = socket.socketpair()
-        (its_input, to_it), (from_it, its_output) = os.pipe(), os.pipe()
+        self._to_fork_server, child_socket = socket.socketpair()
+        (child_read_fd, write_fd), (read_fd, child_write_fd) = os.pipe(), os.pipe()
         sys.stdout.flush()
         sys.stderr.flush()
         if not (pid := os.fork()):
             self._to_fork_server.close()
-            os.close(to_it)
-            os.close(from_it)
+            os.close(write_fd)
+            os.close(read_fd)
             _keep_conftests(config)
-            _be_the_first(its_end, its_input, its_output)
-        its_end.close()
-        os.close(its_input)
-        os.close(its_output)
-        self._first = _Pipes(pid, to_it, from_it)
+            _run_first_worker(child_socket, child_read_fd, child_write_fd)
+        child_socket.close()
+        os.close(child_read_fd)
+        os.close(child_write_fd)
+        self._first = _Pipes(pid, write_fd, read_fd)
 
     def create_io(self, spec: Any, execmodel: Any) -> Any:
         """Replace execnet's ``create_io``: connect to a fork instead of starting a new process."""
@@ -155,10 +157,10 @@ class _Forks:
         if not (options.asks_for_the_specification(self._config) or self._config.getoption("forks")):
             return self._start(spec, execmodel)
         if not self._workers:
-            self._program = _FIRST
+            self._program = _FIRST_WORKER_SOURCE
             self._workers.append(self._first)
         elif (forked := self._request_fork()) is not None:
-            self._program = _FURTHER
+            self._program = _FORKED_WORKER_SOURCE
             self._workers.append(forked)
         else:
             return self._start(spec, execmodel)
@@ -166,20 +168,20 @@ class _Forks:
 
     def _request_fork(self) -> _Pipes | None:
         """Wait until the first worker has collected, and have a worker forked. None if there is no fork server."""
-        (its_input, to_it), (from_it, its_output) = os.pipe(), os.pipe()
-        answer = b""
+        (child_read_fd, write_fd), (read_fd, child_write_fd) = os.pipe(), os.pipe()
+        response = b""
         with contextlib.suppress(OSError):
-            socket.send_fds(self._to_fork_server, [b"."], [its_input, its_output])
+            socket.send_fds(self._to_fork_server, [b"."], [child_read_fd, child_write_fd])
         with contextlib.suppress(OSError):
-            answer = self._to_fork_server.recv(_LONGEST)
-        os.close(its_input)
-        os.close(its_output)
-        if answer.isdigit():
-            return _Pipes(int(answer), to_it, from_it)
-        os.close(to_it)
-        os.close(from_it)
-        if answer:
-            raise pytest.UsageError(answer.removeprefix(_REFUSED).decode(errors="replace"))
+            response = self._to_fork_server.recv(_MAX_RESPONSE_BYTES)
+        os.close(child_read_fd)
+        os.close(child_write_fd)
+        if response.isdigit():
+            return _Pipes(int(response), write_fd, read_fd)
+        os.close(write_fd)
+        os.close(read_fd)
+        if response:
+            raise pytest.UsageError(response.removeprefix(_ERROR_PREFIX).decode(errors="replace"))
         return None
 
     @pytest.hookimpl(tryfirst=True)
@@ -200,34 +202,34 @@ class _Forks:
 
 def _keep_conftests(config: pytest.Config) -> None:
     """Reuse inherited conftest modules, which pytest would otherwise execute again in this fork."""
-    plugins = (each for each in config.pluginmanager.get_plugins() if inspect.ismodule(each))
-    loaded = {Path(each.__file__): each for each in plugins if each.__file__}
+    plugins = (plugin for plugin in config.pluginmanager.get_plugins() if inspect.ismodule(plugin))
+    loaded = {Path(plugin.__file__): plugin for plugin in plugins if plugin.__file__}
     importing: Any = sys.modules[pytest.Config.__module__]
-    anew = importing.import_path
+    original_import = importing.import_path
 
-    def import_path(path: Path, **how: Any) -> ModuleType:
+    def import_path(path: Path, **kwargs: Any) -> ModuleType:
         return (
             sys.modules.setdefault(loaded[path].__name__, loaded[path])
             if path in loaded
-            else anew(path, **how)
+            else original_import(path, **kwargs)
         )
 
     importing.import_path = import_path
 
 
-def _be_the_first(to_controller: socket.socket, reads: int, writes: int) -> NoReturn:
+def _run_first_worker(to_controller: socket.socket, read_fd: int, write_fd: int) -> NoReturn:
     """Initialise this fork as the first worker and serve the controller until the run ends."""
     try:
         # As execnet does: what a worker prints by itself is discarded.
-        nothing = os.open(os.devnull, os.O_RDWR)
-        os.dup2(nothing, 0)
-        os.dup2(nothing, 1)
+        devnull = os.open(os.devnull, os.O_RDWR)
+        os.dup2(devnull, 0)
+        os.dup2(devnull, 1)
         sys.stdin, sys.stdout = os.fdopen(0, closefd=False), os.fdopen(1, "w", closefd=False)
         signal.signal(signal.SIGTERM, signal.SIG_DFL)
         atexit._clear()  # noqa: SLF001 - they are the controller's
         gc.freeze()
-        _THIS.to_controller = to_controller
-        _serve(reads, writes)
+        _PROCESS.to_controller = to_controller
+        _serve(read_fd, write_fd)
     except KeyboardInterrupt:
         pass
     except BaseException:  # noqa: BLE001 - nothing may return into the controller's code
@@ -235,11 +237,11 @@ def _be_the_first(to_controller: socket.socket, reads: int, writes: int) -> NoRe
     _exit()
 
 
-def _serve(reads: int, writes: int) -> None:
+def _serve(read_fd: int, write_fd: int) -> None:
     """Serve an execnet gateway on these pipes until the controller closes it."""
-    _THIS.pipes = [reads, writes]
+    _PROCESS.pipes = [read_fd, write_fd]
     model = gateway_base.get_execmodel("main_thread_only")
-    pipes: Any = gateway_base.Popen2IO(os.fdopen(writes, "wb"), os.fdopen(reads, "rb"), model)
+    pipes: Any = gateway_base.Popen2IO(os.fdopen(write_fd, "wb"), os.fdopen(read_fd, "rb"), model)
     # execnet sends a bootstrap line that would import execnet, and waits for this acknowledgement.
     if pipes.infile.readline():
         pipes.write(b"1")
@@ -258,24 +260,26 @@ def collect_and_work(channel: Any) -> None:
     program = compile(inspect.getsource(xdist.remote), xdist.remote.__file__, "exec")
     try:
         exec(program, {"__name__": "__channelexec__", "channel": channel})  # noqa: S102 - as execnet does
-    except pytest.UsageError as refused:
-        if _THIS.to_controller is not None:
-            _THIS.to_controller.sendall(_REFUSED + "\n".join(map(str, refused.args)).encode(errors="replace"))
+    except pytest.UsageError as error:
+        if _PROCESS.to_controller is not None:
+            _PROCESS.to_controller.sendall(
+                _ERROR_PREFIX + "\n".join(map(str, error.args)).encode(errors="replace")
+            )
         raise
     finally:
-        if _THIS.to_controller is not None:
-            _THIS.to_controller.close()  # no fork server was started, so unblock the controller
-        if _THIS.gateway is not None:
-            _THIS.finished.set()
+        if _PROCESS.to_controller is not None:
+            _PROCESS.to_controller.close()  # no fork server was started, so unblock the controller
+        if _PROCESS.gateway is not None:
+            _PROCESS.finished.set()
             with contextlib.suppress(KeyboardInterrupt):
-                _THIS.gateway.join()
+                _PROCESS.gateway.join()
             _exit()
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_runtestloop(session: pytest.Session) -> Generator[None, Any, Any]:
     """In the first worker, which has collected: fork the fork server. Its workers return from here too."""
-    to_controller, _THIS.to_controller = _THIS.to_controller, None
+    to_controller, _PROCESS.to_controller = _PROCESS.to_controller, None
     if to_controller is not None:
         capture: Any = session.config.pluginmanager.getplugin("capturemanager")
         if capture:
@@ -296,9 +300,9 @@ def _run_fork_server(to_controller: socket.socket) -> list[int]:
     """Fork a worker per request until the controller exits. Returns only in a new worker, with its pipes."""
     try:
         # Release the first worker's pipes, so that the controller sees EOF if that worker dies.
-        nothing = os.open(os.devnull, os.O_RDWR)
-        for each in _THIS.pipes:
-            os.dup2(nothing, each, inheritable=False)
+        devnull = os.open(os.devnull, os.O_RDWR)
+        for descriptor in _PROCESS.pipes:
+            os.dup2(devnull, descriptor, inheritable=False)
         atexit._clear()  # noqa: SLF001 - they are the first worker's
         # Ctrl-C reaches every process of the terminal, and the workers must outlive it to clean up.
         interrupt = signal.signal(signal.SIGINT, signal.SIG_IGN)
@@ -308,8 +312,8 @@ def _run_fork_server(to_controller: socket.socket) -> list[int]:
                 signal.signal(signal.SIGINT, interrupt)
                 signal.signal(signal.SIGCHLD, signal.SIG_DFL)
                 return pipes
-            for each in pipes:
-                os.close(each)
+            for descriptor in pipes:
+                os.close(descriptor)
             to_controller.sendall(str(pid).encode())
     except OSError:
         pass  # if the controller is still alive, it falls back to starting a normal worker
@@ -318,25 +322,25 @@ def _run_fork_server(to_controller: socket.socket) -> list[int]:
 
 def hand_over(channel: Any) -> None:
     """Pass the channel from the gateway thread to pytest, and keep it open until pytest finishes."""
-    _THIS.channels.put(channel)
-    _THIS.finished.wait()
+    _PROCESS.channels.put(channel)
+    _PROCESS.finished.wait()
 
 
-def _become_a_worker(session: pytest.Session, reads: int, writes: int) -> None:
+def _become_a_worker(session: pytest.Session, read_fd: int, write_fd: int) -> None:
     """Give this fork its own worker id and channel, and send xdist's startup events to the controller."""
     config: Any = session.config
     options.die_with_the_parent()
-    os.set_inheritable(reads, False)  # noqa: FBT003 - it has no keyword
-    os.set_inheritable(writes, False)  # noqa: FBT003
-    _THIS.gateway = threading.Thread(target=_serve, args=(reads, writes), daemon=True, name="gateway")
-    _THIS.gateway.start()
+    os.set_inheritable(read_fd, False)  # noqa: FBT003 - it has no keyword
+    os.set_inheritable(write_fd, False)  # noqa: FBT003
+    _PROCESS.gateway = threading.Thread(target=_serve, args=(read_fd, write_fd), daemon=True, name="gateway")
+    _PROCESS.gateway.start()
     worker = interactor(config)
-    worker.channel = _THIS.channels.get()
-    given, _arguments, chosen, _path = worker.channel.receive()
-    config.workerinput.update(given)
-    worker.workerid = os.environ["PYTEST_XDIST_WORKER"] = given["workerid"]
+    worker.channel = _PROCESS.channels.get()
+    worker_input, _arguments, worker_options, _path = worker.channel.receive()
+    config.workerinput.update(worker_input)
+    worker.workerid = os.environ["PYTEST_XDIST_WORKER"] = worker_input["workerid"]
     config.stash[options.SETTINGS] = replace(options.settings(config), worker=worker.workerid)
-    if folder := chosen.get("basetemp"):
+    if folder := worker_options.get("basetemp"):
         config.option.basetemp = folder
         vars(config._tmp_path_factory).update(_given_basetemp=Path(folder), _basetemp=None)  # noqa: SLF001
     worker.sendevent("workerready", workerinfo=xdist.remote.getinfodict())
@@ -346,5 +350,5 @@ def _become_a_worker(session: pytest.Session, reads: int, writes: int) -> None:
 def interactor(config: pytest.Config) -> Any:
     """Xdist's plugin in a worker. Its class cannot be imported, since execnet sends its source."""
     return next(
-        each for each in config.pluginmanager.get_plugins() if type(each).__name__ == "WorkerInteractor"
+        plugin for plugin in config.pluginmanager.get_plugins() if type(plugin).__name__ == "WorkerInteractor"
     )

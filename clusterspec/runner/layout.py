@@ -34,15 +34,15 @@ _SETTINGS = {"strict_markers": True, "truncation_limit_lines": 0, "truncation_li
 def of(config: pytest.Config) -> tuple[Suite, ...]:
     """The specification, and the user's suite if there is one. Raises ``pytest.UsageError``."""
     if SUITES not in config.stash:
-        own = _own(config)
-        specification = Suite(config.rootpath if _in_checkout(config) else paths.ROOT)
+        own = _find_user_suite(config)
+        specification = Suite(config.rootpath if _is_in_checkout(config) else paths.ROOT)
         config.stash[SUITES] = (specification, *([Suite(own.resolve(), own=True)] if own else []))
     return config.stash[SUITES]
 
 
 def containing(config: pytest.Config, path: Path) -> Suite | None:
     """The suite of a feature or step module."""
-    return next((each for each in of(config) if each.has(path)), None)
+    return next((suite for suite in of(config) if suite.has(path)), None)
 
 
 def root_of(config: pytest.Config, path: Path) -> Path:
@@ -56,54 +56,62 @@ def usual_inventory(config: pytest.Config) -> Path:
     return last.root / (suites.INVENTORY if last.own else "inventories/lab.toml")
 
 
-def _in_checkout(config: pytest.Config) -> bool:
+def _is_in_checkout(config: pytest.Config) -> bool:
     return config.inipath == config.rootpath / "pyproject.toml" and suites.is_checkout(config.rootpath)
 
 
-def _own(config: pytest.Config) -> Path | None:
-    given, inventory = config.getoption("suite"), config.getoption("inventory")
-    if given is not None:
-        if not suites.is_own(given):
+def _find_user_suite(config: pytest.Config) -> Path | None:
+    suite_option, inventory = config.getoption("suite"), config.getoption("inventory")
+    if suite_option is not None:
+        if not suites.is_own(suite_option):
             raise pytest.UsageError(
-                f"--suite: {given} has no conftest.py that names {suites.PLUGIN}; `clusterspec init` writes one"
+                f"--suite: {suite_option} has no conftest.py that names {suites.PLUGIN}; `clusterspec init` writes one"
             )
-        return given
-    loaded = (Path(str(each.__file__)).parent for each in config.pluginmanager._conftest_plugins)
+        return suite_option
+    loaded = (Path(str(conftest.__file__)).parent for conftest in config.pluginmanager._conftest_plugins)
     return (inventory and suites.beside(inventory)) or min(filter(suites.is_own, loaded), default=None)
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_configure(config: pytest.Config) -> None:
     """Supply what a checkout has in pyproject.toml, and turn the paths of the command line into those to collect."""
-    every = of(config)
+    all_suites = of(config)
     config.option.importmode = "importlib"
-    for suite in every:
+    for suite in all_suites:
         config.addinivalue_line("python_files", f"{glob.escape(str(suite.steps))}/*.py")
-    if not _in_checkout(config):
+    if not _is_in_checkout(config):
         config._inicache.update(_SETTINGS)
     if config.args_source is config.ArgsSource.ARGS:
-        config.args = [each for given in config.args for each in _collected_for(config, given)]
-    elif named := _features_named(config):
-        config.args = [each for feature in named for each in _collected_for(config, str(feature))]
-    elif every[-1].own or not _in_checkout(config):
-        config.args = [str(each) for suite in every for each in suite.folders]
-    if every[-1].own:
-        _load_conftest(config, every[-1].root)
+        config.args = [
+            collect_path for argument in config.args for collect_path in _resolve_argument(config, argument)
+        ]
+    elif named := _find_selected_features(config):
+        config.args = [
+            collect_path for feature in named for collect_path in _resolve_argument(config, str(feature))
+        ]
+    elif all_suites[-1].own or not _is_in_checkout(config):
+        config.args = [str(collect_path) for suite in all_suites for collect_path in suite.folders]
+    if all_suites[-1].own:
+        _load_conftest(config, all_suites[-1].root)
 
 
-def _features_named(config: pytest.Config) -> list[Path]:
+def _find_selected_features(config: pytest.Config) -> list[Path]:
     """Return the feature files that ``--scenario`` selects, so that no others are loaded.
 
     If a name is unknown, return an empty list: the error message needs all scenarios to suggest a correction.
     """
     words: list[str] = config.getoption("scenario") or []
-    found = [[file for suite in of(config) for file in suites.features_of(word, suite)] for word in words]
-    return list(dict.fromkeys(file for files in found for file in files)) if all(found) else []
+    files_per_name = [
+        [file for suite in of(config) for file in suites.features_of(word, suite)] for word in words
+    ]
+    return (
+        list(dict.fromkeys(file for files in files_per_name for file in files)) if all(files_per_name) else []
+    )
 
 
-def _collected_for(config: pytest.Config, given: str) -> Iterable[str]:
+def _resolve_argument(config: pytest.Config, argument: str) -> Iterable[str]:
     """Return the paths to collect for a command-line argument. A feature maps to its step module, if any."""
-    file, colons, test = given.partition("::")
+    file, colons, test = argument.partition("::")
     path = (config.invocation_params.dir / os.path.expanduser(file)).resolve()  # noqa: PTH111 - it never fails
     specification = of(config)[0]
     if not path.exists():
@@ -112,14 +120,16 @@ def _collected_for(config: pytest.Config, given: str) -> Iterable[str]:
         path = inside if specification.has(inside) and inside.exists() else path
     suite = containing(config, path)
     if suite is None or not path.exists():
-        return [given]
+        return [argument]
     if path.is_relative_to(suite.steps):
-        return [given if _in_checkout(config) and not suite.own else f"{path}{colons}{test}"]
-    twin = suite.twin(path) if path.is_file() else suite.steps / path.relative_to(suite.features)
-    alone = suite.own and (path.is_dir() or not twin.exists())
-    return [f"{each}{colons}{test}" for each, wanted in ((path, alone), (twin, twin.exists())) if wanted] or [
-        given
-    ]
+        return [argument if _is_in_checkout(config) and not suite.own else f"{path}{colons}{test}"]
+    step_module = suite.twin(path) if path.is_file() else suite.steps / path.relative_to(suite.features)
+    collects_feature = suite.own and (path.is_dir() or not step_module.exists())
+    return [
+        f"{collect_path}{colons}{test}"
+        for collect_path, wanted in ((path, collects_feature), (step_module, step_module.exists()))
+        if wanted
+    ] or [argument]
 
 
 def _load_conftest(config: pytest.Config, root: Path) -> None:
@@ -127,8 +137,8 @@ def _load_conftest(config: pytest.Config, root: Path) -> None:
     plugins = config.pluginmanager
     plugins._noconftest = False
     # pytest would also read the folders, and load the conftests, that lie between the suites.
-    tops = [*(each.root for each in of(config)), *filter(None, [plugins._confcutdir])]
-    plugins._is_in_confcutdir = lambda path: any(map(path.is_relative_to, tops))
+    roots = [*(suite.root for suite in of(config)), *filter(None, [plugins._confcutdir])]
+    plugins._is_in_confcutdir = lambda path: any(map(path.is_relative_to, roots))
     # Without this flag, pytest rejects a conftest with pytest_plugins once configuration has begun.
     plugins._using_pyargs = True
     if str(root) not in sys.path:
@@ -149,7 +159,9 @@ def pytest_pycollect_makemodule(module_path: Path, parent: pytest.Collector) -> 
     suite = containing(parent.config, module_path)
     if suite is None:
         return None
-    return pytest.Module.from_parent(parent, path=module_path, nodeid=_id(parent.config, suite, module_path))
+    return pytest.Module.from_parent(
+        parent, path=module_path, nodeid=_make_node_id(parent.config, suite, module_path)
+    )
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Module | None:
@@ -159,10 +171,10 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Mod
         return None
     if not file_path.is_relative_to(suite.features) or suite.twin(file_path).is_file():
         return None
-    return Feature.from_parent(parent, path=file_path, nodeid=_id(parent.config, suite, file_path))
+    return Feature.from_parent(parent, path=file_path, nodeid=_make_node_id(parent.config, suite, file_path))
 
 
-def _id(config: pytest.Config, suite: Suite, path: Path) -> NodeId:
+def _make_node_id(config: pytest.Config, suite: Suite, path: Path) -> NodeId:
     """Return a node id. Shipped modules get a prefix, because the user's suite may use the same file names."""
     prefix = "" if suite.own or suite.root == config.rootpath else "clusterspec/"
     return NodeId(path=f"{prefix}{path.relative_to(suite.root).as_posix()}")
@@ -181,8 +193,10 @@ class Feature(pytest.Module):
         module = ModuleType(self.path.stem)
         module.__file__ = str(self.path)
         for title in self._titles():
-            name = next(each for each in get_python_name_generator(title) if not hasattr(module, each))
-            setattr(module, name, scenario(str(self.path), title)(_test()))
+            name = next(
+                candidate for candidate in get_python_name_generator(title) if not hasattr(module, candidate)
+            )
+            setattr(module, name, scenario(str(self.path), title)(_make_test_function()))
         return module
 
     def _titles(self) -> Iterator[str]:
@@ -192,7 +206,7 @@ class Feature(pytest.Module):
             return  # the checks of the specification report it, with its place
 
 
-def _test() -> Any:
+def _make_test_function() -> Any:
     def test() -> None:
         """pytest-bdd runs the steps."""
 

@@ -20,14 +20,15 @@ def of_a_cluster(provider: str, root: Path | None = None) -> tuple[str, ...]:
     """Return the limitations that are known before a run. ``root`` is ignored."""
     del root
     tested = tomllib.loads(TESTED.read_text(encoding="utf-8"))
-    met = {
-        "The scenarios were validated by fault injection in the lab with {}. Other versions may behave differently.": _in_the_lab(),
+    products_by_sentence = {
+        "The scenarios were validated by fault injection in the lab with {}. Other versions may behave "
+        "differently.": _list_lab_products(),
         "Individual probes were tested outside the lab with {}.": tested["alone"].items(),
         "These products were tested only with sample responses derived from their source code: {}.": tested[
             "recorded"
         ].items(),
     }
-    listed = {sentence: _listed(products) for sentence, products in met.items()}
+    listed = {sentence: _format_products(products) for sentence, products in products_by_sentence.items()}
     return (
         *([_LAB] if provider == "lab" else []),
         *(sentence.format(products) for sentence, products in listed.items() if products),
@@ -42,14 +43,22 @@ def of_a_target(target: Target) -> tuple[str, ...]:
     return (f"Nothing was observed from outside: public services were requested from {client.name}.",)
 
 
-def _in_the_lab() -> Iterable[tuple[str, str]]:
-    found = pins.load()
-    for each in (*found.installed(), *found.modules, *found.wheels, *found.pythons, *found.mavens):
-        yield each.name, each.version.removeprefix("v")
-    yield from ((each.package, each.series) for each in found.packages if each.package in _DEBIAN)
+def _list_lab_products() -> Iterable[tuple[str, str]]:
+    versions = pins.load()
+    for product in (
+        *versions.installed(),
+        *versions.modules,
+        *versions.wheels,
+        *versions.pythons,
+        *versions.mavens,
+    ):
+        yield product.name, product.version.removeprefix("v")
+    yield from (
+        (product.package, product.series) for product in versions.packages if product.package in _DEBIAN
+    )
 
 
-def _listed(products: Iterable[tuple[str, str]]) -> str:
+def _format_products(products: Iterable[tuple[str, str]]) -> str:
     return ", ".join(
-        f"{name} {version}" for name, version in sorted(products, key=lambda each: each[0].lower())
+        f"{name} {version}" for name, version in sorted(products, key=lambda product: product[0].lower())
     )

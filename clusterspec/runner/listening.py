@@ -67,6 +67,6 @@ def pending(config: pytest.Config) -> list[Phase]:
 
 def take_pending(config: pytest.Config) -> tuple[Phase, ...]:
     """Return the phases that have not been sent yet, and clear the list."""
-    taken = tuple(pending(config))
+    phases = tuple(pending(config))
     pending(config).clear()
-    return taken
+    return phases

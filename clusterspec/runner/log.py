@@ -29,7 +29,7 @@ from clusterspec.suites import FEATURES
 Keep = Callable[[str, str, str | bytes, str], Attachment]
 """A function that stores an attachment, given the scenario id, name, content and media type."""
 _MARKS = {verdict: f"{verdict.value:>11}" for verdict in Verdict}
-_SHORT = 300
+_MAX_OBSERVED_LENGTH = 300
 
 
 class Log:
@@ -69,22 +69,30 @@ class Log:
 
     def find(self, *findings: Violation) -> None:
         """Record repository violations, ignoring duplicates."""
-        fresh = tuple(each for each in dict.fromkeys(findings) if each not in self.scenario.findings)
+        fresh = tuple(
+            violation for violation in dict.fromkeys(findings) if violation not in self.scenario.findings
+        )
         self.scenario = replace(self.scenario, findings=(*self.scenario.findings, *fresh))
 
-    def remark(self, found: Sorted[Finding]) -> None:
+    def remark(self, findings: Sorted[Finding]) -> None:
         """Record warnings and accepted findings, ignoring duplicates. Neither fails the scenario."""
         scenario = self.scenario
         known = {(cause.object, cause.reason) for cause in (*scenario.warnings, *scenario.accepted)}
-        warnings = [cause_of(each) for each in found.warnings if (each.object, each.reason) not in known]
+        warnings = [
+            cause_of(finding)
+            for finding in findings.warnings
+            if (finding.object, finding.reason) not in known
+        ]
         accepted = [
-            cause_of(each, why) for each, why in found.accepted if (each.object, each.reason) not in known
+            cause_of(finding, justification)
+            for finding, justification in findings.accepted
+            if (finding.object, finding.reason) not in known
         ]
         self.scenario = replace(
             scenario,
             warnings=(*scenario.warnings, *warnings),
             accepted=(*scenario.accepted, *accepted),
-            matched=tuple(sorted({*scenario.matched, *found.matched})),
+            matched=tuple(sorted({*scenario.matched, *findings.matched})),
         )
         for cause in accepted:
             # Store plain text, because a structured finding would be reported as a root cause.
@@ -105,7 +113,7 @@ class Log:
     def waits_from(self, vantage: str) -> None:
         """Record the vantage point of a wait that has failed."""
         if self._running and vantage:
-            self._change(vantage=vantage)
+            self._update_step(vantage=vantage)
 
     def step_begins(self) -> None:
         """Continue with the next step."""
@@ -113,13 +121,13 @@ class Log:
         self.failing = None
         self._running = True
         self._step_begun = time.monotonic()
-        self._change(verdict=Verdict.UNKNOWN)
+        self._update_step(verdict=Verdict.UNKNOWN)
 
     def step_ends(self, error: BaseException | None = None, compared: tuple[str, str] | None = None) -> None:
         """Record the outcome of the step. compared: what a failed assertion observed and expected."""
-        self._change(seconds=time.monotonic() - self._step_begun)
+        self._update_step(seconds=time.monotonic() - self._step_begun)
         if error is None:
-            self._change(verdict=Verdict.PASS)
+            self._update_step(verdict=Verdict.PASS)
         else:
             self._add_error(error, compared)
         self._running = False
@@ -128,31 +136,33 @@ class Log:
         details: dict[str, Any] = {}
         message = verdicts.described(error)
         if finding := overload.get_finding(error):
-            self._change(verdict=Verdict.UNKNOWN, error=message)
+            self._update_step(verdict=Verdict.UNKNOWN, error=message)
             self.scenario = replace(self.scenario, diagnosis=(cause_of(finding),))
             return
         if isinstance(error, NeverHappened | NeverObserved):
             last = error.history[-1].value if error.history else "nothing"
             details = {
                 "expected": text.first_line(error.expected),
-                "observed": _short(last if self.failing is None else self.failing),
+                "observed": _format_truncated(last if self.failing is None else self.failing),
                 "fact": facts.encode(last),
             }
         elif isinstance(error, CannotObserve):
             details = {"fact": facts.encode(error)}
         elif isinstance(error, Found):
-            details = {"observed": _short(error.findings), "fact": facts.encode(error.findings)}
+            details = {"observed": _format_truncated(error.findings), "fact": facts.encode(error.findings)}
         elif isinstance(error, AssertionError):
-            details, message = self._asserted(verdicts.message_of(error), compared)
-        self._change(verdict=verdicts.of(error), error=message, **details)
+            details, message = self._describe_assertion(verdicts.message_of(error), compared)
+        self._update_step(verdict=verdicts.of(error), error=message, **details)
         if finding := blamed(error):
-            cause = cause_of(replace(finding, message=_in_one_line(self.current)))
-            self._change(blamed=replace(cause, blamed=True))
+            cause = cause_of(replace(finding, message=_summarize_step(self.current)))
+            self._update_step(blamed=replace(cause, blamed=True))
         if not isinstance(error, AssertionError) and verdicts.of(error) is Verdict.UNKNOWN:
             # Only an error of the suite's own code needs its traceback.
             self.attach("traceback", "".join(traceback.format_exception(error)))
 
-    def _asserted(self, message: str, compared: tuple[str, str] | None) -> tuple[dict[str, Any], str]:
+    def _describe_assertion(
+        self, message: str, compared: tuple[str, str] | None
+    ) -> tuple[dict[str, Any], str]:
         """Return the observed and expected values of a failed assertion, and a message that combines them.
 
         The observed value is the assertion's message, the compared value, or else the last observation.
@@ -160,18 +170,22 @@ class Log:
         step = self._steps[self._step_index]
         observed, expected = compared or ("", "")
         if not (message or compared):
-            earlier = (each for one in reversed(self._steps) for each in reversed(one.observations))
+            earlier = (
+                observation
+                for earlier_step in reversed(self._steps)
+                for observation in reversed(earlier_step.observations)
+            )
             last = next(earlier, None)
             observed = f"{last.what}: {last.value}" if last else "the opposite"
         observed = message or observed
         if expected in {"", "nothing"}:
             return {"observed": observed}, observed
-        whole = step.text if expected in step.text else f"{step.text}: {expected}"
-        return {"observed": observed, "expected": whole}, message or f"{observed}, expected {expected}"
+        expectation = step.text if expected in step.text else f"{step.text}: {expected}"
+        return {"observed": observed, "expected": expectation}, message or f"{observed}, expected {expected}"
 
     def summary(self) -> str:
         """The steps so far, each with its verdict."""
-        return "\n".join(f"{_MARKS[each.verdict]} {each.keyword} {each.text}" for each in self._steps)
+        return "\n".join(f"{_MARKS[step.verdict]} {step.keyword} {step.text}" for step in self._steps)
 
     def so_far(self) -> Scenario:
         """The record with what the steps have observed until now."""
@@ -182,30 +196,30 @@ class Log:
         return replace(
             self.so_far(),
             verdict=outcome.verdict,
-            reason=self._contradiction(outcome) or outcome.reason,
+            reason=self._describe_failure(outcome) or outcome.reason,
             broken=outcome.broken,
             seconds=time.monotonic() - self._begun,
             worker=worker,
             rights=tuple(sorted(self.rights)),
         )
 
-    def _contradiction(self, outcome: Outcome) -> str:
+    def _describe_failure(self, outcome: Outcome) -> str:
         """The observation that contradicts the specification, or that ended a wait; else ""."""
-        step = next((each for each in self._steps if each.error and each.verdict is outcome.verdict), None)
-        return _in_one_line(step) if step and (_has_waited(step) or step.verdict is Verdict.FAIL) else ""
+        step = next((step for step in self._steps if step.error and step.verdict is outcome.verdict), None)
+        return _summarize_step(step) if step and (_has_waited(step) or step.verdict is Verdict.FAIL) else ""
 
-    def _change(self, **changes: Any) -> None:
+    def _update_step(self, **changes: Any) -> None:
         self._steps[self._step_index] = replace(self._steps[self._step_index], **changes)
 
     def _add(self, observation: Observation | None = None, attachment: Attachment | None = None) -> None:
         holder = self._steps[self._step_index] if self._running else self.scenario
-        seen = (*holder.observations, observation) if observation else holder.observations
-        kept = (*holder.attachments, attachment) if attachment else holder.attachments
+        observations = (*holder.observations, observation) if observation else holder.observations
+        attachments = (*holder.attachments, attachment) if attachment else holder.attachments
         if isinstance(holder, Scenario):
-            self.scenario = replace(holder, observations=seen, attachments=kept)
+            self.scenario = replace(holder, observations=observations, attachments=attachments)
         else:
             vantage = holder.vantage or (observation.vantage if observation else "")
-            self._change(observations=seen, attachments=kept, vantage=vantage)
+            self._update_step(observations=observations, attachments=attachments, vantage=vantage)
 
 
 INCIDENT = "incident"
@@ -220,23 +234,23 @@ def log_of(item: pytest.Item) -> Log:
 
 def skeleton(item: pytest.Item) -> Scenario:
     """The record of a scenario before it runs: the contents of its feature file."""
-    found = scenarios.rendered(item)
+    scenario = scenarios.rendered(item)
     file = scenarios.file_of(item)
     tags = tuple(sorted(tag for tag in scenarios.tags(item) if not tag.startswith(scenarios.ID)))
     return Scenario(
         id=str(scenarios.name(item)),
         node=item.nodeid,
-        feature=found.feature.name,
+        feature=scenario.feature.name,
         name=scenarios.title(item),
         verdict=Verdict.NOT_RUN,
         chapter=Path(file).stem if Path(file).parent.name == FEATURES else Path(file).parent.name,
         feature_file=file,
-        feature_description=found.feature.description.strip(),
-        rule=found.rule.name if found.rule else "",
-        description=found.description.strip(),
+        feature_description=scenario.feature.description.strip(),
+        rule=scenario.rule.name if scenario.rule else "",
+        description=scenario.description.strip(),
         tags=tags,
-        line=found.line_number,
-        steps=tuple(map(_step, found.steps)),
+        line=scenario.line_number,
+        steps=tuple(map(_make_step_record, scenario.steps)),
         incidents=tuple(tag.partition(":")[2] for tag in tags if tag.startswith(f"{INCIDENT}:")),
     )
 
@@ -245,7 +259,7 @@ def _has_waited(step: Step) -> bool:
     return step.error.startswith("expected: ") and bool(step.observed)
 
 
-def _in_one_line(step: Step) -> str:
+def _summarize_step(step: Step) -> str:
     """Summarise the observed and expected values of a failed step in one line."""
     if not _has_waited(step):
         return text.first_line(step.error)
@@ -253,12 +267,12 @@ def _in_one_line(step: Step) -> str:
     return f"{verb}{text.first_line(step.observed)}; {text.first_line(step.error)}"
 
 
-def _short(observed: object) -> str:
+def _format_truncated(observed: object) -> str:
     words = asserted.in_words(observed)
-    return words if len(words) <= _SHORT else f"{words[: _SHORT - 4]} ..."
+    return words if len(words) <= _MAX_OBSERVED_LENGTH else f"{words[: _MAX_OBSERVED_LENGTH - 4]} ..."
 
 
-def _step(step: BddStep) -> Step:
+def _make_step_record(step: BddStep) -> Step:
     return Step(
         keyword=step.keyword.strip(),
         text=step.name,

@@ -10,7 +10,10 @@ MARKERS = (
     "conformance: observes, or changes only objects of its own; runs in parallel",
     "decision: checks the owner's repository against an architecture decision; needs no cluster",
     "destroys: a bootstrap scenario that destroys the platform, and builds it a second time",
-    "disruptive: breaks and restores something; runs last, and never concurrently with others that touch the same resource",
+    (
+        "disruptive: breaks and restores something; runs last, and never concurrently with others that "
+        "touch the same resource"
+    ),
     "health: passes on any healthy cluster and queries only the API server; `clusterspec check` runs these",
     "incident(slug): a known cause that this scenario may reveal",
     "next-node: must hold before a node is drained and restarted; changes nothing",

@@ -99,9 +99,14 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         help="the inventory file (default: inventory.toml of your suite, or the lab's)",
     )
     group.addoption(
-        "--suite", type=path, metavar="PATH", help="the folder with your own scenarios (default: next to the inventory)"
+        "--suite",
+        type=path,
+        metavar="PATH",
+        help="the folder with your own scenarios (default: next to the inventory)",
     )
-    group.addoption("--kubeconfig", type=path, metavar="PATH", help="the kubeconfig file (default: from the inventory)")
+    group.addoption(
+        "--kubeconfig", type=path, metavar="PATH", help="the kubeconfig file (default: from the inventory)"
+    )
     group.addoption("--context", metavar="NAME", help="the kubeconfig context (default: from the inventory)")
     group.addoption(
         "--scenario",
@@ -146,7 +151,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         metavar="NAME",
         help="name of the lab, for several labs of one checkout; or CLUSTERSPEC_LAB_NAME",
     )
-    group.addoption("--run-dir", type=path, metavar="PATH", help="the folder for saved runs (default: reports/out)")
+    group.addoption(
+        "--run-dir", type=path, metavar="PATH", help="the folder for saved runs (default: reports/out)"
+    )
     group.addoption(
         "--repository",
         type=path,
@@ -181,19 +188,19 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 @pytest.hookimpl(tryfirst=True)
 def pytest_configure(config: pytest.Config) -> None:
     """Decide the settings of the run. Raises ``pytest.UsageError`` if its verdicts could not be relied on."""
-    _refuse_to_be_blind(config)
-    given: dict[str, Any] = getattr(config, "workerinput", {})
+    _reject_unsafe_options(config)
+    worker_input: dict[str, Any] = getattr(config, "workerinput", {})
     # Workers and other child processes inherit the lab's name.
     if name := config.getoption("lab_name"):
         os.environ["CLUSTERSPEC_LAB_NAME"] = name
     find_own_tools()
-    if given:
+    if worker_input:
         die_with_the_parent()
     inventory_file = _choose_inventory(config)
-    keeps = bool(config.getoption("report"))
+    keeps_report = bool(config.getoption("report"))
     out = config.getoption("run_dir") or paths.runs(config.rootpath)
-    if not keeps:
-        out = Path(given.get("clusterspec_out") or tempfile.mkdtemp(prefix="clusterspec-run-"))
+    if not keeps_report:
+        out = Path(worker_input.get("clusterspec_out") or tempfile.mkdtemp(prefix="clusterspec-run-"))
     config.stash[SETTINGS] = Settings(
         root=config.rootpath,
         inventory=inventory_file,
@@ -203,9 +210,9 @@ def pytest_configure(config: pytest.Config) -> None:
         plan=config.getoption("confirm_plan"),
         faults=tuple(config.getoption("fault") or ()),
         out=Path(out).absolute(),
-        keeps_report=keeps,
-        run_id=given.get("clusterspec_run") or store.new_run_id(),
-        worker=given.get("workerid", ""),
+        keeps_report=keeps_report,
+        run_id=worker_input.get("clusterspec_run") or store.new_run_id(),
+        worker=worker_input.get("workerid", ""),
     )
 
 
@@ -227,9 +234,9 @@ def _choose_inventory(config: pytest.Config) -> Path:
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Send the run's id and folder to each worker."""
-    chosen = settings(node.config)
-    node.workerinput["clusterspec_run"] = chosen.run_id
-    node.workerinput["clusterspec_out"] = str(chosen.out)
+    run_settings = settings(node.config)
+    node.workerinput["clusterspec_run"] = run_settings.run_id
+    node.workerinput["clusterspec_out"] = str(run_settings.out)
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -245,21 +252,23 @@ def pytest_sessionstart(session: pytest.Session) -> None:
             config.pluginmanager.unregister(name=_PARTIAL_COLLECTION)
 
 
-def _refuse_to_be_blind(config: pytest.Config) -> None:
+def _reject_unsafe_options(config: pytest.Config) -> None:
     """Refuse options that remove assertions, or a plugin of this project."""
     if config.getoption("assertmode", "plain") == "plain":
         raise pytest.UsageError("--assert=plain removes what was observed from the messages: leave it out")
-    own = [spelled for name in plugin.MACHINERY for spelled in (name, former.stored(name))]
-    if lost := [name for name in own if config.pluginmanager.is_blocked(name)]:
-        raise pytest.UsageError(f"clusterspec requires the plugin {', '.join(lost)}: leave out -p no:{lost[0]}")
+    required_plugins = [spelled for name in plugin.MACHINERY for spelled in (name, former.stored(name))]
+    if blocked := [name for name in required_plugins if config.pluginmanager.is_blocked(name)]:
+        raise pytest.UsageError(
+            f"clusterspec requires the plugin {', '.join(blocked)}: leave out -p no:{blocked[0]}"
+        )
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_unconfigure(config: pytest.Config) -> None:
     """Remove the temporary run folder of a ``--no-report`` run."""
-    chosen = config.stash.get(SETTINGS, None)
-    if chosen is not None and chosen.is_controller and not chosen.keeps_report:
-        shutil.rmtree(chosen.out, ignore_errors=True)
+    run_settings = config.stash.get(SETTINGS, None)
+    if run_settings is not None and run_settings.is_controller and not run_settings.keeps_report:
+        shutil.rmtree(run_settings.out, ignore_errors=True)
 
 
 def die_with_the_parent() -> None:
@@ -267,10 +276,10 @@ def die_with_the_parent() -> None:
     if prctl := getattr(ctypes.CDLL(None, use_errno=True), "prctl", None):
         prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
         return
-    owner = os.getppid()
+    parent_pid = os.getppid()
 
     def watch() -> None:
-        while os.getppid() == owner:
+        while os.getppid() == parent_pid:
             pause(0.2)
         os.kill(os.getpid(), signal.SIGKILL)
 
@@ -301,22 +310,22 @@ def inventory(config: pytest.Config) -> Inventory:
 
     """
     if INVENTORY not in config.stash:
-        chosen = settings(config)
+        run_settings = settings(config)
         try:
-            read = (
-                load(chosen.inventory)
-                if chosen.is_controller
-                else load(chosen.inventory, note=lambda _: None)
+            loaded = (
+                load(run_settings.inventory)
+                if run_settings.is_controller
+                else load(run_settings.inventory, note=lambda _: None)
             )
-        except InventoryErrors as wrong:
-            raise pytest.UsageError(str(wrong)) from None
-        if chosen.provider:
+        except InventoryErrors as error:
+            raise pytest.UsageError(str(error)) from None
+        if run_settings.provider:
             # Apart from the rebuild, --target=terraform behaves like an existing cluster.
-            provider = "lab" if chosen.provider == "lab" else "existing"
-            cluster = dataclasses.replace(read.cluster, provider=provider)
-            read = dataclasses.replace(read, cluster=cluster)
-        _trust_inventory_ca(config, read)
-        config.stash[INVENTORY] = _directed(config, read)
+            provider = "lab" if run_settings.provider == "lab" else "existing"
+            cluster = dataclasses.replace(loaded.cluster, provider=provider)
+            loaded = dataclasses.replace(loaded, cluster=cluster)
+        _trust_inventory_ca(config, loaded)
+        config.stash[INVENTORY] = _apply_kubeconfig_options(config, loaded)
     return config.stash[INVENTORY]
 
 
@@ -334,17 +343,17 @@ def may_write(config: pytest.Config) -> bool:
     return inventory(config).names_cluster and not config.getoption("implicit_context", default=False)
 
 
-def _directed(config: pytest.Config, read: Inventory) -> Inventory:
+def _apply_kubeconfig_options(config: pytest.Config, loaded: Inventory) -> Inventory:
     """The inventory with the kubeconfig and the context of the command line, which must exist."""
     file, context = config.getoption("kubeconfig"), config.getoption("context")
     if not (file or context):
-        return credentials.directed(read)
-    if read.cluster.provider == "lab":
+        return credentials.directed(loaded)
+    if loaded.cluster.provider == "lab":
         raise pytest.UsageError(
             "--kubeconfig and --context need the inventory of your cluster: this is the lab's"
         )
     try:
-        directed = credentials.directed(read, file, context)
+        directed = credentials.directed(loaded, file, context)
         credentials.access(directed)
     except Problem as problem:
         raise pytest.UsageError(str(problem)) from None
@@ -354,40 +363,46 @@ def _directed(config: pytest.Config, read: Inventory) -> Inventory:
 def asks_for_the_specification(config: pytest.Config) -> bool:
     """Whether the command line selects scenarios."""
     return any(
-        each.is_relative_to(folder) or folder.is_relative_to(each)
-        for folder in _folders(config)
-        for each in asked(config)
+        requested.is_relative_to(folder) or folder.is_relative_to(requested)
+        for folder in _list_suite_folders(config)
+        for requested in asked(config)
     )
 
 
 def asks_for_all(config: pytest.Config) -> bool:
     """Whether the whole specification is collected, even if a part is then deselected."""
     left_out = config.getoption("ignore") or config.getoption("ignore_glob")
-    return not left_out and all(any(map(folder.is_relative_to, asked(config))) for folder in _folders(config))
+    return not left_out and all(
+        any(map(folder.is_relative_to, asked(config))) for folder in _list_suite_folders(config)
+    )
 
 
-def _folders(config: pytest.Config) -> list[Path]:
+def _list_suite_folders(config: pytest.Config) -> list[Path]:
     return [folder.resolve() for suite in layout.of(config) for folder in suite.folders]
 
 
 def asked(config: pytest.Config) -> list[Path]:
     """The files and folders on the command line; a single test counts as a path inside its file."""
-    return [(config.invocation_params.dir / each.partition("::")[0]).resolve() for each in config.args]
+    return [
+        (config.invocation_params.dir / argument.partition("::")[0]).resolve() for argument in config.args
+    ]
 
 
 def narrowed(config: pytest.Config) -> str:
     """Return the options that restrict the selection, or the whole command line if none is recognised."""
     # The last two are those of pytest-split.
-    valued = {"-m": "markexpr", "-k": "keyword", "--splits": "splits", "--group": "group"}
+    value_options = {"-m": "markexpr", "-k": "keyword", "--splits": "splits", "--group": "group"}
     words = [
-        f"{flag} {value}" for flag, name in valued.items() if (value := config.getoption(name, default=None))
+        f"{flag} {value}"
+        for flag, name in value_options.items()
+        if (value := config.getoption(name, default=None))
     ]
     flags = ("lf", "stepwise", "without-refresh", "touched")
     words += [f"--{flag}" for flag in flags if config.getoption(flag.replace("-", "_"), default=False)]
-    words += [f"--scenario={each}" for each in config.getoption("scenario") or ()]
-    words += [f"--ignore={each}" for each in config.getoption("ignore") or ()]
-    words += [f"--ignore-glob={each}" for each in config.getoption("ignore_glob") or ()]
-    words += [f"--deselect {each}" for each in config.getoption("deselect") or ()]
+    words += [f"--scenario={argument}" for argument in config.getoption("scenario") or ()]
+    words += [f"--ignore={argument}" for argument in config.getoption("ignore") or ()]
+    words += [f"--ignore-glob={argument}" for argument in config.getoption("ignore_glob") or ()]
+    words += [f"--deselect {argument}" for argument in config.getoption("deselect") or ()]
     if not asks_for_all(config) and config.args_source is config.ArgsSource.ARGS:
         words += config.args
     return " ".join(words) or shlex.join(typed(config)) or "by a plugin"
@@ -395,17 +410,17 @@ def narrowed(config: pytest.Config) -> str:
 
 def typed(config: pytest.Config) -> list[str]:
     """Return pytest's arguments without the ones that the clusterspec command adds."""
-    words, start = [str(each) for each in config.invocation_params.args], suites.pytest_options()
+    words, start = [str(argument) for argument in config.invocation_params.args], suites.pytest_options()
     return words[len(start) :] if words[: len(start)] == start else words
 
 
 def command(config: pytest.Config) -> str:
     """The command line of the run."""
-    ours = Path(sys.argv[0]).name == "clusterspec" or Path(sys.argv[0]).parts[-2:] == (
+    is_clusterspec = Path(sys.argv[0]).name == "clusterspec" or Path(sys.argv[0]).parts[-2:] == (
         "clusterspec",
         "__main__.py",
     )
-    return shlex.join(["clusterspec", *sys.argv[1:]] if ours else ["pytest", *typed(config)])
+    return shlex.join(["clusterspec", *sys.argv[1:]] if is_clusterspec else ["pytest", *typed(config)])
 
 
 @pytest.fixture(scope="session")

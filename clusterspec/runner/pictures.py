@@ -15,12 +15,12 @@ if TYPE_CHECKING:
 
     from clusterspec.redaction.redactor import Redactor
 
-_COVERED = (
+_MASKED_SELECTOR = (
     "input[type=password], [name*=password i], [name*=token i], [name*=secret i], [id*=token i], [id*=secret i], "
     "[autocomplete*=password], [autocomplete=one-time-code]"
 )
 _FIELDS = "input, textarea, select"
-_READ = """([fields, covered]) => {
+_READ_TEXT_SCRIPT = """([fields, covered]) => {
     const read = [];
     const walk = root => {
         for (const child of root.children) read.push(child.innerText ?? child.textContent);
@@ -33,17 +33,19 @@ _READ = """([fields, covered]) => {
     return read.join("\\n");
 }"""
 """Collects all text, including shadow trees and fields."""
-_MILLISECONDS = 5000.0
+_TIMEOUT_MS = 5000.0
 
 
 def taken(page: Page, redactor: Redactor) -> bytes | str:
     """A screenshot of the page (PNG), or the reason why there is none."""
     try:
-        read = "\n".join(str(frame.evaluate(_READ, [_FIELDS, _COVERED])) for frame in page.frames)
-        found = redactor.leaks(read.encode("utf-8", "backslashreplace"))
-        if found:
-            return f"The page shows a secret: {', '.join(found)}"
-        fields = [frame.locator(_FIELDS).and_(frame.locator(_COVERED)) for frame in page.frames]
-        return page.screenshot(timeout=_MILLISECONDS, animations="disabled", mask=fields)
+        page_text = "\n".join(
+            str(frame.evaluate(_READ_TEXT_SCRIPT, [_FIELDS, _MASKED_SELECTOR])) for frame in page.frames
+        )
+        leaks = redactor.leaks(page_text.encode("utf-8", "backslashreplace"))
+        if leaks:
+            return f"The page shows a secret: {', '.join(leaks)}"
+        fields = [frame.locator(_FIELDS).and_(frame.locator(_MASKED_SELECTOR)) for frame in page.frames]
+        return page.screenshot(timeout=_TIMEOUT_MS, animations="disabled", mask=fields)
     except BrowserError as error:
         return f"The screenshot could not be taken: {type(error).__name__}"

@@ -23,29 +23,31 @@ from clusterspec.runner import forks, options
 
 ON_A_CLUSTER = 6
 """Maximum concurrency on a cluster other than the lab, which bounds API requests and test pods."""
-_USUAL, _WORKERS, _MOST = 3, 8, 32
+_SCENARIOS_PER_CPU, _WORKERS_PER_CPU, _MAX_WORKERS = 3, 8, 32
 """Base concurrency per CPU, workers per CPU, and the maximum number of workers."""
 SAMPLE = 0.4
 """Seconds over which CPU usage is sampled before an additional scenario starts."""
-_IDLE = 0.25
+_MIN_IDLE_CORES = 0.25
 """Minimum idle CPU, in cores, before an additional scenario may start."""
 _LOAD_WINDOW = 3.0
 """Seconds over which CPU starvation is averaged before it holds a scenario back."""
 _MIN_CONCURRENCY = 2
 """Scenarios that run under any load, so that one long wait does not stall the run."""
-_SENT_AS = "clusterspec_places"
+_WORKER_INPUT_KEY = "clusterspec_places"
 _AUTOMATIC = pytest.StashKey[bool]()
-_USUAL_NUMBER = pytest.StashKey[int]()
+_BASE_CONCURRENCY = pytest.StashKey[int]()
 
 
 def processors(cgroups: Path = Path("/sys/fs/cgroup")) -> int:
     """Return the number of CPUs available to this process, respecting a cgroup quota."""
-    found = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    cpu_count = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
     for files in (("cpu.max",), ("cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us")):
         with contextlib.suppress(OSError, ValueError):  # without a quota it is "max", or -1
-            quota, period = map(int, " ".join((cgroups / each).read_text() for each in files).split())
-            found = min(found, math.ceil(quota / period)) if quota > 0 else found
-    return found
+            quota, period = map(
+                int, " ".join((cgroups / file_name).read_text() for file_name in files).split()
+            )
+            cpu_count = min(cpu_count, math.ceil(quota / period)) if quota > 0 else cpu_count
+    return cpu_count
 
 
 def busy_seconds() -> float:
@@ -54,12 +56,12 @@ def busy_seconds() -> float:
     return sum(map(int, (user, nice, system, *interrupts))) / os.sysconf("SC_CLK_TCK")
 
 
-def numbers(found: int, *, lab: bool, forked: bool) -> tuple[int, int]:
+def numbers(cpu_count: int, *, lab: bool, forked: bool) -> tuple[int, int]:
     """Return the base concurrency and the number of workers for a CPU count."""
     if not lab:
-        return min(found, ON_A_CLUSTER), min(found, ON_A_CLUSTER)
-    usual = min(_USUAL * found, _MOST // 2)
-    return usual, min(_WORKERS * found, _MOST) if forked else usual
+        return min(cpu_count, ON_A_CLUSTER), min(cpu_count, ON_A_CLUSTER)
+    usual = min(_SCENARIOS_PER_CPU * cpu_count, _MAX_WORKERS // 2)
+    return usual, min(_WORKERS_PER_CPU * cpu_count, _MAX_WORKERS) if forked else usual
 
 
 @dataclass(slots=True)
@@ -87,7 +89,7 @@ class Places:
         before, self._since = self._since, (now, self.busy())
         if before is None:
             return False
-        return self.processors - (self._since[1] - before[1]) / (now - before[0]) >= _IDLE
+        return self.processors - (self._since[1] - before[1]) / (now - before[0]) >= _MIN_IDLE_CORES
 
 
 @pytest.hookimpl(wrapper=True, optionalhook=True)
@@ -106,8 +108,8 @@ def pytest_sessionstart(session: pytest.Session) -> None:
         and options.asks_for_the_specification(config)
     ):
         lab = options.inventory(config).cluster.provider == "lab"
-        dealt = forks.are_possible(config) and config.getvalue("dist") == "load"
-        config.stash[_USUAL_NUMBER], workers = numbers(processors(), lab=lab, forked=dealt)
+        uses_forks = forks.are_possible(config) and config.getvalue("dist") == "load"
+        config.stash[_BASE_CONCURRENCY], workers = numbers(processors(), lab=lab, forked=uses_forks)
         config.option.numprocesses = min(workers, config.option.maxprocesses or workers)
         config.option.tx = ["popen"] * config.option.numprocesses
 
@@ -115,16 +117,16 @@ def pytest_sessionstart(session: pytest.Session) -> None:
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Send the base concurrency to every worker, because all must sort the scenarios identically."""
-    node.workerinput[_SENT_AS] = usual(node.config)
+    node.workerinput[_WORKER_INPUT_KEY] = usual(node.config)
 
 
 def is_automatic(config: pytest.Config) -> bool:
     """Return whether the user left the number of workers open, with ``-n auto``."""
-    return _USUAL_NUMBER in config.stash
+    return _BASE_CONCURRENCY in config.stash
 
 
 def usual(config: pytest.Config) -> int:
     """The number of scenarios that run at once on a host that is neither idle nor starved."""
     workers = len(getattr(config.option, "tx", None) or ()) or 1
-    given = getattr(config, "workerinput", {}).get(_SENT_AS)
-    return given or min(config.stash.get(_USUAL_NUMBER, workers), workers)
+    from_controller = getattr(config, "workerinput", {}).get(_WORKER_INPUT_KEY)
+    return from_controller or min(config.stash.get(_BASE_CONCURRENCY, workers), workers)

@@ -21,8 +21,8 @@ TOPIC = "progress"
 SILENT = -2
 """The verbosity without any progress: -q still has it, -qq does not."""
 _STDERR = 2
-_LONGEST = 200
-_SHORT = 60
+_MAX_LINE_LENGTH = 200
+_MAX_FIELD_LENGTH = 60
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,26 +57,26 @@ def waits(
 ) -> None:
     """Show what a scenario, a unit or a fault waits for. Times in seconds."""
     # Redact before truncating, because a partial secret may not be recognised.
-    clean = redactor(config).text
-    expected, now = clean(expected), " ".join(clean(in_words(observed)).split())
-    awaited = f"{_short(expected)} (at most {within:.0f} s); now: {_short(now, _LONGEST)}"
-    line = _line(clean(what), expected, now, elapsed, within)
+    redact = redactor(config).text
+    expected, now = redact(expected), " ".join(redact(in_words(observed)).split())
+    awaited = f"{_truncate(expected)} (at most {within:.0f} s); now: {_truncate(now, _MAX_LINE_LENGTH)}"
+    line = _format_wait_line(redact(what), expected, now, elapsed, within)
     _send(config, Message(line, is_detail=True, what=what, awaited=awaited, elapsed=elapsed))
 
 
 def waiting(what: str, expected: str, observed: object, elapsed: float, within: float) -> str:
     """The state of a wait in one line. Times in seconds."""
-    return _line(what, expected, " ".join(in_words(observed).split()), elapsed, within)
+    return _format_wait_line(what, expected, " ".join(in_words(observed).split()), elapsed, within)
 
 
-def send_to_the_controller(config: pytest.Config, meeting: Shared) -> None:
+def send_to_the_controller(config: pytest.Config, shared_state: Shared) -> None:
     """In a worker: leave all messages from now on in the shared folder."""
 
     def leave(message: Message) -> None:
-        clean = redactor(config).text
+        redact = redactor(config).text
         with contextlib.suppress(OSError):  # progress is optional
-            meeting.add_record(
-                TOPIC, asdict(replace(message, line=clean(message.line), what=clean(message.what)))
+            shared_state.add_record(
+                TOPIC, asdict(replace(message, line=redact(message.line), what=redact(message.what)))
             )
 
     config.stash[SINK] = leave
@@ -110,11 +110,12 @@ def _print(config: pytest.Config, line: str) -> None:
                 reporter.flush()
 
 
-def _line(what: str, expected: str, now: str, elapsed: float, within: float) -> str:
-    return _short(
-        f"  … {elapsed:4.0f} s of {within:.0f} s, {_short(what)}: {_short(expected)}; now: {now}", _LONGEST
+def _format_wait_line(what: str, expected: str, now: str, elapsed: float, within: float) -> str:
+    return _truncate(
+        f"  … {elapsed:4.0f} s of {within:.0f} s, {_truncate(what)}: {_truncate(expected)}; now: {now}",
+        _MAX_LINE_LENGTH,
     )
 
 
-def _short(text: str, limit: int = _SHORT) -> str:
+def _truncate(text: str, limit: int = _MAX_FIELD_LENGTH) -> str:
     return text if len(text) <= limit else f"{text[: limit - 2]} …"

@@ -29,16 +29,16 @@ from clusterspec.inventory import needs
 from clusterspec.reports.model import Scenario
 from clusterspec.tracing.failed_step import Failure
 
-_NAMED, _NEEDED, _ASKED_FOR, _PROVEN, _BENEATH = 0, 1, 2, 3, 4
+_NAMED, _NEEDED, _REQUESTED, _FAULT_TARGET, _INFRASTRUCTURE = 0, 1, 2, 3, 4
 """Initial distance of a starting object in the dependency graph, for each source."""
 _TOOLS = frozenset({"credentials", "nodes", "probe", "vantages"})
 """Inventory tables that configure how a scenario observes, not what it tests."""
-_OF_A_CHECK = "health"
+_HEALTH_TAG = "health"
 _HOST = re.compile(r"(?<![\w.-])(?:[a-z0-9-]+\.)+[a-z]{2,}(?![\w-])")
 # monitoring/logs
-_PLACE = re.compile(r"(?<![\w./-])([a-z0-9][a-z0-9-]*)/([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?)(?![\w/])")
+_NAMESPACED_NAME = re.compile(r"(?<![\w./-])([a-z0-9][a-z0-9-]*)/([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?)(?![\w/])")
 _NAMED_BY_A_KEY = ("IngressClass", "StorageClass", "ClusterIssuer", "GatewayClass")
-_MOST_NAMED = 20
+_MAX_MENTIONED = 20
 _ALL_WEBSITES = re.compile(
     r"(?i)\b(?:every|each|all|the) (?:\w+ )?(?:websites|hosts)\b|\bevery (?:\w+ )?(?:website|host)\b"
 )
@@ -56,7 +56,7 @@ class Promises:
     ) -> None:
         self._fingerprints = (fingerprint, *([before] if before else ()))
         self._settings = settings
-        objects = {ref: state for seen in self._fingerprints for ref, state in seen.objects.items()}
+        objects = {ref: state for version in self._fingerprints for ref, state in version.objects.items()}
         self._objects = {str(ref): ref for ref in objects}
         self._hosts = {host for state in objects.values() for host in state.hosts}
         self._workloads = [ref for ref in objects if ref.kind in CONTROLLING]
@@ -75,17 +75,20 @@ class Promises:
 
     def starts(self, scenario: Scenario) -> list[Start]:
         """Return a scenario's starting objects. Health scenarios have none: their findings name the objects."""
-        if _OF_A_CHECK in scenario.tags:
+        if _HEALTH_TAG in scenario.tags:
             return []
-        found = (
-            *self._in_steps(scenario),
-            *(Start(ref, _NAMED, is_subject=True) for ref in self._in_titles(scenario)),
-            *(Start(ref, _NEEDED, is_subject=True) for ref in self._needed(scenario)),
-            *(Start(ref, _ASKED_FOR) for ref in (*self._namesakes(scenario), *self._controllers(scenario))),
-            *(Start(ref, _PROVEN) for ref in self._proven(scenario)),
-            *(Start(ref, _BENEATH) for ref in self._beneath(scenario)),
+        start_points = (
+            *self._find_in_steps(scenario),
+            *(Start(ref, _NAMED, is_subject=True) for ref in self._find_in_titles(scenario)),
+            *(Start(ref, _NEEDED, is_subject=True) for ref in self._find_by_needs(scenario)),
+            *(
+                Start(ref, _REQUESTED)
+                for ref in (*self._find_by_similar_name(scenario), *self._find_controllers(scenario))
+            ),
+            *(Start(ref, _FAULT_TARGET) for ref in self._find_fault_targets(scenario)),
+            *(Start(ref, _INFRASTRUCTURE) for ref in self._find_infrastructure(scenario)),
         )
-        return list(dict.fromkeys(found))
+        return list(dict.fromkeys(start_points))
 
     def touched(self, scenarios: Iterable[Scenario], changed: Iterable[Ref]) -> list[Scenario]:
         """Return the scenarios that depend on any of the changed objects."""
@@ -93,7 +96,9 @@ class Promises:
 
         @cache
         def reaches(start: Start) -> bool:
-            return any(not refs.isdisjoint(paths.distances(seen, [start])) for seen in self._fingerprints)
+            return any(
+                not refs.isdisjoint(paths.distances(version, [start])) for version in self._fingerprints
+            )
 
         # A scenario about all websites names a host only when it fails, so consider every host here.
         any_website = any(
@@ -106,28 +111,30 @@ class Promises:
             or (any_website and any(_ALL_WEBSITES.search(step.text) for step in scenario.steps))
         ]
 
-    def _in_steps(self, scenario: Scenario) -> Iterator[Start]:
-        written = [scenario.name]
+    def _find_in_steps(self, scenario: Scenario) -> Iterator[Start]:
+        texts = [scenario.name]
         for step in scenario.steps:
-            written += (step.text, step.docstring, *(cell for row in step.table for cell in row))
+            texts += (step.text, step.docstring, *(cell for row in step.table for cell in row))
         failed = next((step for step in scenario.steps if step.error), None)
         failure = Failure(scenario, failed, None, self._settings) if failed else None
         # A DNS failure does not depend on the backend behind the hostname.
-        only_names = failure is not None and failure.asked == "name"
-        for ref in self._named_in(" ".join(written)):
-            yield Start(ref, _NAMED, alone=only_names, is_subject=True)
-        for ref in self._named_in(failure.words if failure else "")[:_MOST_NAMED]:
-            yield Start(ref, _NAMED, alone=only_names)
+        is_dns_failure = failure is not None and failure.asked == "name"
+        for ref in self._find_mentioned(" ".join(texts)):
+            yield Start(ref, _NAMED, alone=is_dns_failure, is_subject=True)
+        for ref in self._find_mentioned(failure.words if failure else "")[:_MAX_MENTIONED]:
+            yield Start(ref, _NAMED, alone=is_dns_failure)
 
-    def _named_in(self, words: str) -> list[Ref]:
+    def _find_mentioned(self, words: str) -> list[Ref]:
         hosts = [Ref("Host", "", host) for host in _HOST.findall(words) if host in self._hosts]
-        namesakes = [ref for place in _PLACE.findall(words) for ref in self._by_place.get(place, ())]
+        namesakes = [
+            ref for place in _NAMESPACED_NAME.findall(words) for ref in self._by_place.get(place, ())
+        ]
         of_named_kind = [ref for ref in namesakes if re.search(rf"\b{re.escape(ref.kind)}s?\b", words)]
         quoted = re.findall(r'\b([A-Z]\w+) "?([a-z0-9][\w.-]*\w)', words)
         of_cluster = filter(None, (self._objects.get(f"{kind} {name}") for kind, name in quoted))
         return list(dict.fromkeys((*hosts, *(of_named_kind or namesakes), *of_cluster)))
 
-    def _in_titles(self, scenario: Scenario) -> Iterator[Ref]:
+    def _find_in_titles(self, scenario: Scenario) -> Iterator[Ref]:
         """Yield the services that the titles mention: "External Secrets" matches external-secrets."""
         titles = (
             scenario.feature_file,
@@ -135,22 +142,22 @@ class Promises:
             scenario.name,
             *(step.text for step in scenario.steps),
         )
-        words = _as_name(*titles)
+        words = _slugify(*titles)
         for service in sorted(self._services):
             # Such a table is named after a role, and the word means more than its controller.
             if f"-{service}-" in words and not self._has_table(service):
-                yield from self._of_service(service)
+                yield from self._find_service_objects(service)
 
-    def _namesakes(self, scenario: Scenario) -> Iterator[Ref]:
+    def _find_by_similar_name(self, scenario: Scenario) -> Iterator[Ref]:
         """Yield workloads that the titles mention (cilium), and services that match the category (powerdns)."""
-        words = _as_name(scenario.feature_file, scenario.feature, scenario.name)
+        words = _slugify(scenario.feature_file, scenario.feature, scenario.name)
         yield from (ref for ref in self._workloads if f"-{ref.name}-" in words)
         for service in sorted(self._services) if scenario.chapter else ():
             if service.endswith(scenario.chapter):
-                yield from self._of_service(service)
+                yield from self._find_service_objects(service)
 
-    def _beneath(self, scenario: Scenario) -> Iterator[Ref]:
-        words = _as_name(*(step.text for step in scenario.steps))
+    def _find_infrastructure(self, scenario: Scenario) -> Iterator[Ref]:
+        words = _slugify(*(step.text for step in scenario.steps))
         if scenario.chapter == "nodes" or re.search(r"-(?:node|worker)s?-", words):
             yield from (ref for ref in self._objects.values() if ref.kind == "Node")
         if scenario.chapter == "nodes":
@@ -158,26 +165,29 @@ class Promises:
         if scenario.chapter == "networking" and re.search(r"-pods?-", words):
             yield from self._node_agents
 
-    def _needed(self, scenario: Scenario) -> Iterator[Ref]:
+    def _find_by_needs(self, scenario: Scenario) -> Iterator[Ref]:
         for need in (tag.removeprefix(needs.TAG) for tag in scenario.tags if tag.startswith(needs.TAG)):
             path, _, argument = need.partition("=")
             table, _, key = path.partition(".")
             if table not in _TOOLS:
                 service = argument or (key.partition(".")[0] if table == "services" else table)
                 if service in self._services:
-                    yield from self._of_service(service)
+                    yield from self._find_service_objects(service)
                 if table != "services":
-                    yield from self._of_table(path if table == "vips" else table)
+                    yield from self._find_table_objects(path if table == "vips" else table)
 
     def _has_table(self, name: str) -> bool:
         return any(key.startswith(f"{name}.") for key in self._settings)
 
-    def _of_service(self, name: str) -> Iterator[Ref]:
+    def _find_service_objects(self, name: str) -> Iterator[Ref]:
         """Yield a service's workload and host, plus the other workloads of a namespace that it does not share."""
-        own = f"services.{name}."
-        namespace, host = self._settings.get(f"{own}namespace", ""), self._settings.get(f"{own}host")
+        key_prefix = f"services.{name}."
+        namespace, host = (
+            self._settings.get(f"{key_prefix}namespace", ""),
+            self._settings.get(f"{key_prefix}host"),
+        )
         inside = [ref for ref in self._workloads if ref.namespace == namespace]
-        named = [ref for ref in inside if ref.name == self._settings.get(f"{own}workload", name)]
+        named = [ref for ref in inside if ref.name == self._settings.get(f"{key_prefix}workload", name)]
         is_shared = (
             sum(self._settings.get(f"services.{other}.namespace") == namespace for other in self._services)
             > 1
@@ -186,42 +196,52 @@ class Promises:
         if host:
             yield Ref("Host", "", host)
 
-    def _of_table(self, table: str) -> Iterator[Ref]:
+    def _find_table_objects(self, table: str) -> Iterator[Ref]:
         """Yield the objects that an inventory table refers to, as in ``collector = "monitoring/vector"``."""
         for key, value in self._settings.items():
             if not f"{key}.".startswith(f"{table}."):
                 continue
             if key == f"{table}.namespace":
                 yield from (ref for ref in self._workloads if ref.namespace == value)
-            yield from [Ref("Host", "", value)] if value in self._hosts else self._named_in(value)
+            yield from [Ref("Host", "", value)] if value in self._hosts else self._find_mentioned(value)
             yield from (ref for ref in self._by_place.get(("", value), ()) if ref.kind in _NAMED_BY_A_KEY)
 
-    def _controllers(self, scenario: Scenario) -> Iterator[Ref]:
-        rights = scenario.rights or _recorded_rights().get(scenario.id.partition("[")[0], ())
+    def _find_controllers(self, scenario: Scenario) -> Iterator[Ref]:
+        permissions = scenario.rights or _load_recorded_permissions().get(scenario.id.partition("[")[0], ())
         # list externalsecrets.external-secrets.io in *
-        groups = {right.split()[1].partition("/")[0].partition(".")[2] for right in rights if " " in right}
+        groups = {
+            permission.split()[1].partition("/")[0].partition(".")[2]
+            for permission in permissions
+            if " " in permission
+        }
         for group in sorted(groups):
             yield from self._fingerprints[0].controllers.get(group, ())
 
-    def _proven(self, scenario: Scenario) -> Iterator[Ref]:
+    def _find_fault_targets(self, scenario: Scenario) -> Iterator[Ref]:
         name = causes.name_of(scenario)
-        patterns = {filled(pattern, self._settings) for outage, pattern in _outages() if outage.turns(name)}
+        patterns = {
+            filled(pattern, self._settings)
+            for outage, pattern in _list_fault_patterns()
+            if outage.turns(name)
+        }
         for pattern in sorted(patterns):
             if pattern in self._objects:
                 yield self._objects[pattern]
             elif re.fullmatch(
                 r"\w+ [\w.-]+/.*\*.*", pattern
             ):  # not any object of a kind, but of one namespace
-                yield from (ref for written, ref in self._objects.items() if fnmatchcase(written, pattern))
+                yield from (
+                    ref for object_name, ref in self._objects.items() if fnmatchcase(object_name, pattern)
+                )
 
 
-def _as_name(*texts: str) -> str:
+def _slugify(*texts: str) -> str:
     """Join texts into a slug such as "-external-secrets-copies-values-", for whole-word searches."""
     return f"-{re.sub(r'[^a-z0-9]+', '-', ' '.join(texts).lower())}-"
 
 
 @cache
-def _outages() -> Sequence[tuple[fault.Fault, str]]:
+def _list_fault_patterns() -> Sequence[tuple[fault.Fault, str]]:
     """Each fault with the pattern of the object that it breaks."""
     issues = causes.discover()
     return [
@@ -231,6 +251,8 @@ def _outages() -> Sequence[tuple[fault.Fault, str]]:
 
 
 @cache
-def _recorded_rights() -> Mapping[str, Iterable[str]]:
+def _load_recorded_permissions() -> Mapping[str, Iterable[str]]:
     """Return the API permissions that each shipped scenario uses, by scenario id."""
-    return {name: rights for of_phase in rbac.committed().values() for name, rights in of_phase.items()}
+    return {
+        name: permissions for of_phase in rbac.committed().values() for name, permissions in of_phase.items()
+    }

@@ -13,6 +13,6 @@ REDACTOR = pytest.StashKey[Redactor]()
 def redactor(config: pytest.Config) -> Redactor:
     """Return this process's secret redactor. All written or printed text must pass through it."""
     if REDACTOR not in config.stash:
-        cookies = [name for each in APPLICATIONS.values() for name in each.cookies]
+        cookies = [name for application in APPLICATIONS.values() for name in application.cookies]
         config.stash[REDACTOR] = Redactor(cookies=cookies)
     return config.stash[REDACTOR]

@@ -36,8 +36,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 def announce(config: pytest.Config, selected: Sequence[Selected]) -> None:
     """Print how many scenarios wait, and how long, before the first one starts."""
-    dns, waiting = options.inventory(config).dns, sum(each.refresh for each in selected)
+    dns, waiting = options.inventory(config).dns, sum(entry.refresh for entry in selected)
     if dns is not None and waiting:
-        number, them = counted(waiting, "scenario"), "it" if waiting == 1 else "them"
+        number, pronoun = counted(waiting, "scenario"), "it" if waiting == 1 else "them"
         wait = f"{duration(dns.refresh)} or more for a refresh of the zone"
-        say(config, f"{number} may wait {wait}; `clusterspec run --without-refresh` omits {them}")
+        say(config, f"{number} may wait {wait}; `clusterspec run --without-refresh` omits {pronoun}")

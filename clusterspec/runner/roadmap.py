@@ -23,8 +23,10 @@ def recorded(config: pytest.Config) -> Roadmap | None:
     inventory = options.inventory(config)
     if inventory.cluster.roadmap is None:
         return None
-    found = resolved(_read(config), _named(config), inventory.cluster.planned, inventory.cluster.built)
-    return replace(found, conventions=inventory.conventions)
+    resolved_roadmap = resolved(
+        _read_roadmap(config), _load_scenario_tags(config), inventory.cluster.planned, inventory.cluster.built
+    )
+    return replace(resolved_roadmap, conventions=inventory.conventions)
 
 
 def resolved(
@@ -38,29 +40,35 @@ def resolved(
     A selector that matches nothing is kept, so that its line cannot pass. ``named`` has the tags of every scenario.
     ``planned`` and ``built`` are the selectors in ``cluster.planned`` and ``cluster.built``.
     """
-    open_ones = {str(name) for name, tags in named.items() if is_planned(tags)}
-    open_ones -= {each for word in built for each in _ids(word, named)}
-    open_ones |= {each for word in planned for each in _ids(word, named)}
+    planned_ids = {str(name) for name, tags in named.items() if is_planned(tags)}
+    planned_ids -= {scenario_id for selector in built for scenario_id in _match_ids(selector, named)}
+    planned_ids |= {scenario_id for selector in planned for scenario_id in _match_ids(selector, named)}
 
     @cache
-    def ids(words: tuple[str, ...]) -> tuple[str, ...]:
-        return tuple(dict.fromkeys(each for word in words for each in _ids(word, named) or [word]))
-
-    def line(one: RoadmapLine) -> RoadmapLine:
-        roles = one.roles and Roles(
-            required=ids(one.roles.required),
-            either=tuple(map(ids, one.roles.either)),
-            where_supported=ids(one.roles.where_supported),
-            conventions=ids(one.roles.conventions),
-            supporting=ids(one.roles.supporting),
+    def ids(selectors: tuple[str, ...]) -> tuple[str, ...]:
+        return tuple(
+            dict.fromkeys(
+                scenario_id
+                for selector in selectors
+                for scenario_id in _match_ids(selector, named) or [selector]
+            )
         )
-        every = roles.scenarios if roles else ids(one.scenarios)
+
+    def line(entry: RoadmapLine) -> RoadmapLine:
+        roles = entry.roles and Roles(
+            required=ids(entry.roles.required),
+            either=tuple(map(ids, entry.roles.either)),
+            where_supported=ids(entry.roles.where_supported),
+            conventions=ids(entry.roles.conventions),
+            supporting=ids(entry.roles.supporting),
+        )
+        scenario_ids = roles.scenarios if roles else ids(entry.scenarios)
         return replace(
-            one,
-            scenarios=every,
-            planned=tuple(each for each in every if each in open_ones),
+            entry,
+            scenarios=scenario_ids,
+            planned=tuple(scenario_id for scenario_id in scenario_ids if scenario_id in planned_ids),
             roles=roles,
-            products=tuple(replace(product, scenarios=ids(product.scenarios)) for product in one.products),
+            products=tuple(replace(product, scenarios=ids(product.scenarios)) for product in entry.products),
         )
 
     lines = tuple(map(line, written.lines))
@@ -78,29 +86,38 @@ def unknown(config: pytest.Config) -> Iterator[tuple[RoadmapLine, str]]:
     """
     if options.inventory(config).cluster.roadmap in {None, roadmap.SHIPPED}:
         return
-    named = _named(config)
-    written = _read(config)
-    for line in (*written.lines, RoadmapLine("", "beyond", written.beyond)):
-        words = (*line.scenarios, *(word for product in line.products for word in product.scenarios))
-        yield from ((line, word) for word in words if not (_ids(word, named) or successors(word)))
+    named = _load_scenario_tags(config)
+    declared = _read_roadmap(config)
+    for line in (*declared.lines, RoadmapLine("", "beyond", declared.beyond)):
+        selectors = (
+            *line.scenarios,
+            *(selector for product in line.products for selector in product.scenarios),
+        )
+        yield from (
+            (line, selector)
+            for selector in selectors
+            if not (_match_ids(selector, named) or successors(selector))
+        )
 
 
-def _read(config: pytest.Config) -> Roadmap:
+def _read_roadmap(config: pytest.Config) -> Roadmap:
     try:
         return roadmap.read(options.inventory(config).cluster.roadmap or roadmap.SHIPPED)
     except roadmap.Invalid as error:
         raise pytest.UsageError(str(error)) from None
 
 
-def _named(config: pytest.Config) -> dict[Name, frozenset[str]]:
-    found: dict[Name, frozenset[str]] = {}
+def _load_scenario_tags(config: pytest.Config) -> dict[Name, frozenset[str]]:
+    tags_by_name: dict[Name, frozenset[str]] = {}
     for suite in layout.of(config):
-        found |= scenarios.named(suite.features, lambda: options.inventory(config))
-    return found
+        tags_by_name |= scenarios.named(suite.features, lambda: options.inventory(config))
+    return tags_by_name
 
 
-def _ids(word: str, named: Mapping[Name, frozenset[str]]) -> list[str]:
+def _match_ids(selector: str, named: Mapping[Name, frozenset[str]]) -> list[str]:
     # Matching every word against every scenario would add a second to each run.
-    prefixes = tuple(re.split(r"[\[*]", pattern)[0].strip("/") for pattern in (word, *successors(word)))
+    prefixes = tuple(
+        re.split(r"[\[*]", pattern)[0].strip("/") for pattern in (selector, *successors(selector))
+    )
     candidates = (name for name in named if name.id in prefixes or name.feature.startswith(prefixes))
-    return [str(name) for name in candidates if suites.selects(word, name)]
+    return [str(name) for name in candidates if suites.selects(selector, name)]

@@ -30,35 +30,42 @@ class Kind:
     values: Callable[[Inventory], list[Values]]
 
 
-def _parties(having: Callable[[Application], bool]) -> Kind:
-    found: list[Values] = [{"party": each.name} for each in APPLICATIONS.values() if having(each)]
-    return Kind(frozenset({"party"}), lambda _inventory: found)
+def _make_application_kind(predicate: Callable[[Application], bool]) -> Kind:
+    row_values: list[Values] = [
+        {"party": application.name} for application in APPLICATIONS.values() if predicate(application)
+    ]
+    return Kind(frozenset({"party"}), lambda _inventory: row_values)
 
 
 def _pools(inventory: Inventory) -> list[Values]:
     when = {True: "automatically", False: "only on request"}
-    found: list[Values] = [{"pool": each.name, "when": when[each.auto_assign]} for each in inventory.pools]
+    row_values: list[Values] = [
+        {"pool": pool.name, "when": when[pool.auto_assign]} for pool in inventory.pools
+    ]
     # Without a pool, generate one row so that the scenario is reported as unsupported.
-    return found or [{"pool": "first-pool", "when": when[True]}]
+    return row_values or [{"pool": "first-pool", "when": when[True]}]
 
 
-def _nth(nodes: Sequence[Node]) -> list[Values]:
+def _list_ordinal_rows(nodes: Sequence[Node]) -> list[Values]:
     # Without a node, generate one row so that the scenario is reported as unsupported.
     return [{"nth": ordinal(index)} for index in range(len(nodes) or 1)]
 
 
 KINDS: Mapping[str, Kind] = {
-    "relying-party": _parties(lambda _application: True),
-    "audience-checking-party": _parties(lambda application: application.checks_audience),
+    "relying-party": _make_application_kind(lambda _application: True),
+    "audience-checking-party": _make_application_kind(lambda application: application.checks_audience),
     "pool": Kind(frozenset({"pool", "when"}), _pools),
-    "control-plane-node": Kind(frozenset({"nth"}), lambda inventory: _nth(inventory.controlplanes)),
-    "worker": Kind(frozenset({"nth"}), lambda inventory: _nth(inventory.workers)),
+    "control-plane-node": Kind(
+        frozenset({"nth"}), lambda inventory: _list_ordinal_rows(inventory.controlplanes)
+    ),
+    "worker": Kind(frozenset({"nth"}), lambda inventory: _list_ordinal_rows(inventory.workers)),
     # All workers but the first, and the second control plane node. Both fall back to the first node.
     "other-worker": Kind(
-        frozenset({"nth"}), lambda inventory: _nth(inventory.workers)[1:] or _nth(inventory.workers)
+        frozenset({"nth"}),
+        lambda inventory: _list_ordinal_rows(inventory.workers)[1:] or _list_ordinal_rows(inventory.workers),
     ),
     "another-control-plane-node": Kind(
-        frozenset({"nth"}), lambda inventory: _nth(inventory.controlplanes[:2])[-1:]
+        frozenset({"nth"}), lambda inventory: _list_ordinal_rows(inventory.controlplanes[:2])[-1:]
     ),
 }
 
@@ -85,13 +92,17 @@ def expand(
 
 def complaint(tags: Iterable[str], rows: Sequence[Sequence[str]]) -> str:
     """Return the error in an ``@each:`` table, or "" if the table is valid."""
-    named = kind_of(tags)
-    if named is None:
+    kind = kind_of(tags)
+    if kind is None:
         return ""
-    if named not in KINDS:
-        return f"@{EACH}{named} is not known; there are {', '.join(f'@{EACH}{each}' for each in KINDS)}"
-    known = KINDS[named].names
+    if kind not in KINDS:
+        return f"@{EACH}{kind} is not known; there are {', '.join(f'@{EACH}{name}' for name in KINDS)}"
+    known = KINDS[kind].names
     if any(not {name for cell in row for name in PARAM_RE.findall(cell)} & known for row in rows):
-        return f"a row of @{EACH}{named} has none of {', '.join(f'<{each}>' for each in sorted(known))}"
-    strange = sorted({name for row in rows for cell in row for name in PARAM_RE.findall(cell)} - known)
-    return f"@{EACH}{named} does not have {', '.join(f'<{each}>' for each in strange)}" if strange else ""
+        return f"a row of @{EACH}{kind} has none of {', '.join(f'<{name}>' for name in sorted(known))}"
+    unknown_names = sorted({name for row in rows for cell in row for name in PARAM_RE.findall(cell)} - known)
+    return (
+        f"@{EACH}{kind} does not have {', '.join(f'<{name}>' for name in unknown_names)}"
+        if unknown_names
+        else ""
+    )

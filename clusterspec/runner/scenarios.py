@@ -43,11 +43,11 @@ def prepare(file: Path, inventory: Callable[[], Inventory]) -> None:
     """
     with contextlib.suppress(exceptions.GherkinParseError, KeyError, UnicodeDecodeError):
         feature = FeatureParser(str(file.parent), file.name, feature_files.encoding_of(file)).parse()
-        for each in tuple(feature.scenarios.values()):
-            written = any(table.examples for table in each.examples)
-            _expand(each, inventory)
-            if written and not any(table.examples for table in each.examples):
-                del feature.scenarios[each.name]
+        for scenario in tuple(feature.scenarios.values()):
+            had_rows = any(table.examples for table in scenario.examples)
+            _expand(scenario, inventory)
+            if had_rows and not any(table.examples for table in scenario.examples):
+                del feature.scenarios[scenario.name]
         features[str(file)] = feature
 
 
@@ -58,30 +58,34 @@ def promised(folder: Path, inventory: Callable[[], Inventory]) -> dict[str, froz
 
 def named(folder: Path, inventory: Callable[[], Inventory]) -> dict[Name, frozenset[str]]:
     """Return the tags of every scenario in the feature files, by full name."""
-    found: dict[Name, frozenset[str]] = {}
+    tags_by_name: dict[Name, frozenset[str]] = {}
     for file in sorted(folder.rglob("*.feature")):
         if str(file) not in features:
             prepare(file, inventory)
-        feature, place = features.get(str(file)), file.relative_to(folder).with_suffix("").as_posix()
-        for each in feature.scenarios.values() if feature else ():
-            tags = each.tags | each.feature.tags | (each.rule.tags if each.rule else set[str]())
-            given = min((tag.removeprefix(ID) for tag in each.tags if tag.startswith(ID)), default="")
-            for table in each.examples or (None,):
-                whole = frozenset(tags | (_tags_of(table) if table is not None else set[str]()))
+        feature, feature_path = features.get(str(file)), file.relative_to(folder).with_suffix("").as_posix()
+        for scenario in feature.scenarios.values() if feature else ():
+            tags = (
+                scenario.tags | scenario.feature.tags | (scenario.rule.tags if scenario.rule else set[str]())
+            )
+            scenario_id = min(
+                (tag.removeprefix(ID) for tag in scenario.tags if tag.startswith(ID)), default=""
+            )
+            for table in scenario.examples or (None,):
+                row_tags = frozenset(tags | (_tags_of(table) if table is not None else set[str]()))
                 for values in table.examples if table is not None else ((),):
-                    found[Name(place, given, ", ".join(values))] = whole
-    return found
+                    tags_by_name[Name(feature_path, scenario_id, ", ".join(values))] = row_tags
+    return tags_by_name
 
 
 def _expand(outline: ScenarioTemplate, inventory: Callable[[], Inventory]) -> None:
     seen: set[tuple[tuple[str, str], ...]] = set()
     for table in outline.examples:
-        found = dict.fromkeys(rows.expand(table.tags, table.examples, inventory))
+        unique_rows = dict.fromkeys(rows.expand(table.tags, table.examples, inventory))
         # pytest-bdd makes a marker of each tag of a table, without asking a hook.
         vars(table)[needs.TAG] = {tag for tag in table.tags if tag.startswith(needs.TAG)}
         table.tags = {tag for tag in table.tags if not tag.startswith((rows.EACH, needs.TAG))}
         table.examples = [
-            row for row in found if tuple(zip(table.example_params, row, strict=True)) not in seen
+            row for row in unique_rows if tuple(zip(table.example_params, row, strict=True)) not in seen
         ]
         seen.update(tuple(zip(table.example_params, row, strict=True)) for row in table.examples)
 
@@ -108,44 +112,47 @@ def row(item: pytest.Item) -> Mapping[str, str]:
 
 def rendered(item: pytest.Item) -> Scenario:
     """The scenario with the values of its row. Raises LookupError for another test."""
-    found = template(item)
-    if found is None:
+    scenario = template(item)
+    if scenario is None:
         raise LookupError(f"{item.nodeid} is not a scenario")
-    return found.render(row(item))
+    return scenario.render(row(item))
 
 
 def title(item: pytest.Item) -> str:
     """The scenario's name, with the values of its row that the name does not contain."""
-    found = rendered(item)
-    values = [value for value in row(item).values() if value not in found.name]
-    return f"{found.name} ({', '.join(values)})" if values else found.name
+    scenario = rendered(item)
+    values = [value for value in row(item).values() if value not in scenario.name]
+    return f"{scenario.name} ({', '.join(values)})" if values else scenario.name
 
 
 def name(item: pytest.Item) -> Name:
     """The name by which faults, incidents and pins refer to a scenario. Without a tag ``@id:…`` its id is empty."""
-    found = rendered(item)
+    scenario = rendered(item)
     feature = file_of(item).removeprefix("features/").removesuffix(".feature")
-    given = [tag.removeprefix(ID) for tag in found.tags if tag.startswith(ID)]
-    return Name(feature, min(given, default=""), ", ".join(row(item).values()))
+    ids = [tag.removeprefix(ID) for tag in scenario.tags if tag.startswith(ID)]
+    return Name(feature, min(ids, default=""), ", ".join(row(item).values()))
 
 
 def tags(item: pytest.Item) -> frozenset[str]:
     """The tags of a scenario, its feature, its rule and its row's table, without the leading ``@``."""
-    found = template(item)
-    if found is None:
+    scenario = template(item)
+    if scenario is None:
         return frozenset()
-    of_rule = found.rule.tags if found.rule is not None else set[str]()
-    of_table = {
-        tag for table in found.examples if dict(row(item)) in table.as_contexts() for tag in _tags_of(table)
+    rule_tags = scenario.rule.tags if scenario.rule is not None else set[str]()
+    table_tags = {
+        tag
+        for table in scenario.examples
+        if dict(row(item)) in table.as_contexts()
+        for tag in _tags_of(table)
     }
-    here = {PLANNED: PLANNED_HERE, BUILT: BUILT_HERE}
-    of_inventory = {tag for tag, key in here.items() if item.stash.get(key, False)}
-    return frozenset(found.tags | found.feature.tags | of_rule | of_table | of_inventory)
+    stash_keys = {PLANNED: PLANNED_HERE, BUILT: BUILT_HERE}
+    inventory_tags = {tag for tag, key in stash_keys.items() if item.stash.get(key, False)}
+    return frozenset(scenario.tags | scenario.feature.tags | rule_tags | table_tags | inventory_tags)
 
 
 def phase(item: pytest.Item) -> str:
     """The phase of a scenario. One without a profile, such as a planned one, is conformance."""
-    return next((each for each in PHASES if item.get_closest_marker(each)), "conformance")
+    return next((phase_name for phase_name in PHASES if item.get_closest_marker(phase_name)), "conformance")
 
 
 def profile(item: pytest.Item) -> str:
@@ -173,13 +180,13 @@ def is_planned(item: pytest.Item) -> bool:
 
 def file_of(item: pytest.Item) -> str:
     """The path of a scenario's feature below the root of its suite."""
-    found = template(item)
-    if found is None:
+    scenario = template(item)
+    if scenario is None:
         raise LookupError(f"{item.nodeid} is not a scenario")
-    return feature_file(found, layout.root_of(item.config, Path(found.feature.filename)))
+    return feature_file(scenario, layout.root_of(item.config, Path(scenario.feature.filename)))
 
 
-def feature_file(found: ScenarioTemplate | Scenario, root: Path) -> str:
+def feature_file(scenario: ScenarioTemplate | Scenario, root: Path) -> str:
     """The feature's path below the root, with forward slashes."""
-    path = Path(found.feature.filename)
+    path = Path(scenario.feature.filename)
     return path.relative_to(root).as_posix() if path.is_relative_to(root) else path.as_posix()

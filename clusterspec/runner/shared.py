@@ -58,32 +58,32 @@ class Shared:
 
     def select(self, selected: Sequence[Selected]) -> None:
         """Write the collected scenarios. Every worker writes the same."""
-        found = [
+        entries = [
             {
-                "scenario": codec.to_json(each.scenario),
-                "phase": each.phase,
-                "uses_target": each.uses_target,
-                "refresh": each.refresh,
+                "scenario": codec.to_json(entry.scenario),
+                "phase": entry.phase,
+                "uses_target": entry.uses_target,
+                "refresh": entry.refresh,
             }
-            for each in selected
+            for entry in selected
         ]
         self._create_folder()
-        atomic.write(self.folder / "selection.json", json.dumps(found).encode(), private=True)
+        atomic.write(self.folder / "selection.json", json.dumps(entries).encode(), private=True)
 
     def selection(self) -> tuple[Selected, ...]:
         """The collected scenarios; empty before ``select``."""
         with contextlib.suppress(FileNotFoundError):
-            found = json.loads((self.folder / "selection.json").read_bytes())
+            entries = json.loads((self.folder / "selection.json").read_bytes())
             return tuple(
-                Selected(**{**each, "scenario": codec.from_json(Scenario, each["scenario"])})
-                for each in found
+                Selected(**{**entry, "scenario": codec.from_json(Scenario, entry["scenario"])})
+                for entry in entries
             )
         return ()
 
-    def break_target(self, why: str) -> None:
+    def break_target(self, reason: str) -> None:
         """Record why there is no target: every scenario that needs it is then not run."""
         self._create_folder()
-        atomic.write(self.folder / "broken", why.encode("utf-8", "backslashreplace"), private=True)
+        atomic.write(self.folder / "broken", reason.encode("utf-8", "backslashreplace"), private=True)
 
     def broken(self) -> str:
         """Why there is no target; empty if there is one."""
@@ -101,24 +101,24 @@ class Shared:
 
     def records(self, topic: str) -> list[dict[str, Any]]:
         """The records of a topic so far."""
-        return [json.loads(line) for line in self._lines(topic)]
+        return [json.loads(line) for line in self._read_lines(topic)]
 
     def follow(self, topic: str) -> Callable[[], list[dict[str, Any]]]:
         """A function that returns the records of a topic that were added since its last call."""
-        read = 0
+        offset = 0
 
-        def news() -> list[dict[str, Any]]:
-            nonlocal read
-            whole = b""
+        def read_new_records() -> list[dict[str, Any]]:
+            nonlocal offset
+            complete_lines = b""
             with contextlib.suppress(OSError), (self.folder / topic).open("rb") as file:
-                file.seek(read)
-                whole = b"".join(file.read().rpartition(b"\n")[:2])
-            read += len(whole)
+                file.seek(offset)
+                complete_lines = b"".join(file.read().rpartition(b"\n")[:2])
+            offset += len(complete_lines)
             with contextlib.suppress(ValueError):  # a full disk has cut a line
-                return [json.loads(line) for line in whole.splitlines()]
+                return [json.loads(line) for line in complete_lines.splitlines()]
             return []
 
-        return news
+        return read_new_records
 
     def cached(self, name: str, make: Callable[[], str], *, seconds: float, after: float = 0.0) -> str:
         """The text that a process computed in the last ``seconds``, and after this Unix time; else compute it."""
@@ -136,13 +136,13 @@ class Shared:
             file.write(f"{time.time()}\n{text}")
             return text
 
-    def stop(self, why: str) -> None:
+    def stop(self, reason: str) -> None:
         """Record that scenarios will be missing, so that no worker waits for them."""
-        self._append(f"{STOPPED}{why}")
+        self._append(f"{STOPPED}{reason}")
 
     def done(self) -> tuple[frozenset[str], str]:
         """The finished scenarios, and why some will never finish (empty: all will)."""
-        lines = self._lines("done")
+        lines = self._read_lines("done")
         stopped = next((line.removeprefix(STOPPED) for line in lines if line.startswith(STOPPED)), "")
         return frozenset(line for line in lines if not line.startswith(STOPPED)), stopped
 
@@ -152,23 +152,23 @@ class Shared:
     ) -> Iterator[None]:
         """Lock the given resources, or the whole cluster if None. The locks are released if the process dies."""
         self._create_folder()
-        wanted = {"lock": fcntl.LOCK_EX if touches is None else fcntl.LOCK_SH}
-        wanted |= {f"lock-{name}": fcntl.LOCK_EX for name in touches or ()}
-        with contextlib.ExitStack() as held:
+        lock_modes = {"lock": fcntl.LOCK_EX if touches is None else fcntl.LOCK_SH}
+        lock_modes |= {f"lock-{name}": fcntl.LOCK_EX for name in touches or ()}
+        with contextlib.ExitStack() as held_locks:
 
-            def taken() -> bool:
+            def try_lock() -> bool:
                 # Take all locks or none, so that two scenarios cannot wait for each other.
-                with contextlib.ExitStack() as trying, contextlib.suppress(BlockingIOError):
-                    for name, kind in wanted.items():
+                with contextlib.ExitStack() as attempt, contextlib.suppress(BlockingIOError):
+                    for name, mode in lock_modes.items():
                         fcntl.flock(
-                            trying.enter_context((self.folder / name).open("a")), kind | fcntl.LOCK_NB
+                            attempt.enter_context((self.folder / name).open("a")), mode | fcntl.LOCK_NB
                         )
-                    held.push(trying.pop_all())
+                    held_locks.push(attempt.pop_all())
                     return True
                 return False
 
             eventually(
-                taken,
+                try_lock,
                 bool,
                 expected="no other scenario touches the same resources",
                 timeouts=timeouts,
@@ -205,7 +205,7 @@ class Shared:
         with contextlib.suppress(OSError):
             self.folder.chmod(0o700)
 
-    def _lines(self, topic: str) -> list[str]:
+    def _read_lines(self, topic: str) -> list[str]:
         with contextlib.suppress(FileNotFoundError):
             return (self.folder / topic).read_text(encoding="utf-8").splitlines()
         return []

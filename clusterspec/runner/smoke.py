@@ -30,11 +30,11 @@ def adopted(config: pytest.Config, check: Check) -> list[Check]:
     """Return extra checks for this scenario to report, because their own scenarios lack inventory keys."""
     if check != _ANY_OBJECT or config.getoption("markexpr") not in _LIKE_A_CHECK:
         return []
-    inventory, written = options.inventory(config), verdicts.written()
+    inventory, scenarios_by_id = options.inventory(config), verdicts.written()
     return [
         other
         for other, subject in SCENARIOS.items()
-        if needs.lacking(inventory, needs.declared(written[subject.id].tags))
+        if needs.lacking(inventory, needs.declared(scenarios_by_id[subject.id].tags))
     ]
 
 

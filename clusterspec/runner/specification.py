@@ -50,7 +50,8 @@ def of_text(
     places = {} if places is None else places
     for file, name in feature_files.misnamed(features):
         yield Complaint(
-            file.relative_to(root).as_posix(), f"this file is ignored because of its extension: rename it to {name}"
+            file.relative_to(root).as_posix(),
+            f"this file is ignored because of its extension: rename it to {name}",
         )
     for file in sorted(features.rglob("*.feature")):
         place = file.relative_to(root).as_posix()
@@ -60,9 +61,9 @@ def of_text(
             yield Complaint(place, "it is not UTF-8: save it in this encoding")
             continue
         try:
-            document = _document(file, source)
+            document = _parse_document(file, source)
         except exceptions.GherkinParseError as error:
-            yield _unreadable(place, source, error)
+            yield _describe_parse_error(place, source, error)
             continue
         except KeyError:
             # pytest-bdd raises it for a file with only comments.
@@ -70,21 +71,23 @@ def of_text(
             continue
         for line in descriptions.dropped(document, source, is_step or (lambda _sentence: False)):
             yield Complaint(f"{place}:{line.line}", str(line))
-        yield from _of_document(place, document)
-        yield from _of_ids(place, document, places)
+        yield from _check_document(place, document)
+        yield from _check_ids(place, document, places)
 
 
-def _unreadable(place: str, source: str, error: exceptions.GherkinParseError) -> Complaint:
-    written = "".join(source.split("\n")[error.line - 1 : error.line])
-    why = f"write “{meant}”" if (meant := descriptions.meant_keyword(written)) else str(error).splitlines()[0]
-    if meant and not meant.endswith(":"):
-        why += " and an ordinary space"
-    quoted = f"“{descriptions.plain(written)[:_QUOTED_CHARACTERS]}”: " if written.strip() else ""
-    return Complaint(f"{place}:{error.line}", f"it cannot be read as Gherkin: {quoted}{why}")
+def _describe_parse_error(place: str, source: str, error: exceptions.GherkinParseError) -> Complaint:
+    line = "".join(source.split("\n")[error.line - 1 : error.line])
+    advice = (
+        f"write “{keyword}”" if (keyword := descriptions.meant_keyword(line)) else str(error).splitlines()[0]
+    )
+    if keyword and not keyword.endswith(":"):
+        advice += " and an ordinary space"
+    quoted = f"“{descriptions.plain(line)[:_QUOTED_CHARACTERS]}”: " if line.strip() else ""
+    return Complaint(f"{place}:{error.line}", f"it cannot be read as Gherkin: {quoted}{advice}")
 
 
 @cache
-def _document(file: Path, _content: str) -> GherkinDocument:
+def _parse_document(file: Path, _content: str) -> GherkinDocument:
     """Parse a file once for each content, also for the processes that are forked from this one."""
     return get_gherkin_document(str(file), feature_files.encoding_of(file))
 
@@ -92,10 +95,10 @@ def _document(file: Path, _content: str) -> GherkinDocument:
 def of_twins(features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
     """Features without the step module of the same name."""
     for file in sorted(features.rglob("*.feature")):
-        twin = twin_of(file, features, steps)
-        if not twin.is_file():
+        step_module = twin_of(file, features, steps)
+        if not step_module.is_file():
             place = file.relative_to(root).as_posix()
-            yield Complaint(place, f"no test is bound to it: {twin.relative_to(root)} does not exist")
+            yield Complaint(place, f"no test is bound to it: {step_module.relative_to(root)} does not exist")
 
 
 def twin_of(feature: Path, features: Path, steps: Path) -> Path:
@@ -107,43 +110,47 @@ def of_bindings(items: Iterable[pytest.Item], features: Path, steps: Path, root:
     """Scenarios that are bound in another module than their feature's, or more than once."""
     bound: Counter[tuple[str, str]] = Counter()
     for item in items:
-        found = scenarios.rendered(item)
-        place = _place(item, root)
-        twin = twin_of(Path(found.feature.filename), features, steps)
+        scenario = scenarios.rendered(item)
+        place = _get_feature_path(item, root)
+        step_module = twin_of(Path(scenario.feature.filename), features, steps)
         bound[place, scenarios.title(item)] += 1
-        if item.path not in {twin, Path(found.feature.filename)}:
-            here, there = (each.relative_to(root).as_posix() for each in (item.path, twin))
-            yield Complaint(place, f"“{found.name}” is bound in {here}; it belongs in {there}")
-    for (place, name), times in bound.items():
-        if times > 1:
-            yield Complaint(place, f"“{name}” is bound {times} times")
+        if item.path not in {step_module, Path(scenario.feature.filename)}:
+            actual_module, expected_module = (
+                module.relative_to(root).as_posix() for module in (item.path, step_module)
+            )
+            yield Complaint(
+                place, f"“{scenario.name}” is bound in {actual_module}; it belongs in {expected_module}"
+            )
+    for (place, name), count in bound.items():
+        if count > 1:
+            yield Complaint(place, f"“{name}” is bound {count} times")
 
 
 def of_unbound(items: Iterable[pytest.Item], features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
     """Report scenarios that their step module does not bind. Requires a full collection."""
     bound: dict[Path, set[str]] = {}
-    promised: dict[Path, set[str]] = {}
+    declared: dict[Path, set[str]] = {}
     for template in filter(None, map(scenarios.template, items)):
         file = Path(template.feature.filename)
         bound.setdefault(file, set()).add(template.name)
-        promised[file] = set(template.feature.scenarios)
+        declared[file] = set(template.feature.scenarios)
     for file in sorted(features.rglob("*.feature")):
-        twin = twin_of(file, features, steps)
-        place, module = file.relative_to(root).as_posix(), twin.relative_to(root)
-        if file not in bound and twin.is_file():
+        step_module = twin_of(file, features, steps)
+        place, module = file.relative_to(root).as_posix(), step_module.relative_to(root)
+        if file not in bound and step_module.is_file():
             yield Complaint(place, f"no test is bound to it: {module} does not name it in scenarios(…)")
-        for name in sorted(promised.get(file, set()) - bound.get(file, set())):
+        for name in sorted(declared.get(file, set()) - bound.get(file, set())):
             yield Complaint(place, f"no test is bound to “{name}”: {module} does not take all scenarios")
 
 
 def of_sentences(items: Iterable[pytest.Item], definitions: Definitions, root: Path) -> Iterator[Complaint]:
     """Steps without exactly one definition, and a Then that cannot fail."""
-    said: set[Complaint] = set()
+    reported: set[Complaint] = set()
     for item in items:
-        found = scenarios.rendered(item)
-        for step in found.steps:
+        scenario = scenarios.rendered(item)
+        for step in scenario.steps:
             defined = definitions.of(item, step)
-            place = f"{_place(item, root)}:{step.line_number}"
+            place = f"{_get_feature_path(item, root)}:{step.line_number}"
             complaint = None
             if not defined:
                 advice = suggestions.advice(step, definitions.visible(item))
@@ -151,111 +158,115 @@ def of_sentences(items: Iterable[pytest.Item], definitions: Definitions, root: P
                     place, f"no step definition for: {step.type.capitalize()} {step.name}; {advice}"
                 )
             elif len(defined) > 1:
-                places = " and ".join(sorted(each.place(root) for each in defined))
+                places = " and ".join(sorted(definition.place(root) for definition in defined))
                 complaint = Complaint(place, f"{len(defined)} definitions match “{step.name}”: {places}")
             elif step.type == "then" and not next(iter(defined)).judges:
                 where = next(iter(defined)).place(root)
                 complaint = Complaint(
                     place, f"“{step.name}” asserts nothing: {where} has no assert, no eventually"
                 )
-            if complaint and complaint not in said:
-                said.add(complaint)
+            if complaint and complaint not in reported:
+                reported.add(complaint)
                 yield complaint
-        for step, name, defined in definitions.missing(item, found.steps):
-            place = f"{_place(item, root)}:{step.line_number}"
+        for step, name, defined in definitions.missing(item, scenario.steps):
+            place = f"{_get_feature_path(item, root)}:{step.line_number}"
             complaint = Complaint(
                 place, f"“{step.name}” needs {name!r}, which nothing provides: {defined.place(root)}"
             )
-            if complaint not in said:
-                said.add(complaint)
+            if complaint not in reported:
+                reported.add(complaint)
                 yield complaint
 
 
 def of_needs(items: Iterable[pytest.Item], root: Path) -> Iterator[Complaint]:
     """Report each ``@needs:…`` tag that names an unknown inventory key."""
-    found: dict[Complaint, None] = {}
+    complaints: dict[Complaint, None] = {}
     for item in items:
         try:
             needs.declared(scenarios.tags(item), scenarios.row(item))
         except needs.UnknownNeed as unknown:
-            found[Complaint(_place(item, root), str(unknown))] = None
-    yield from found
+            complaints[Complaint(_get_feature_path(item, root), str(unknown))] = None
+    yield from complaints
 
 
 def of_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: str) -> Iterator[Complaint]:
     """Report differences between the scenarios and the pins file. Requires a full collection."""
-    found = {str(scenarios.name(item)): scenarios.profile(item) for item in items}
-    moved = sorted(name for name in found.keys() & pins.keys() if found[name] != pins[name].profile)
-    for names, what in (
-        (sorted(pins.keys() - found.keys()), "pinned, and there is no such scenario"),
-        (sorted(found.keys() - pins.keys()), "not pinned"),
+    profiles_by_id = {str(scenarios.name(item)): scenarios.profile(item) for item in items}
+    moved = sorted(
+        name for name in profiles_by_id.keys() & pins.keys() if profiles_by_id[name] != pins[name].profile
+    )
+    for names, problem in (
+        (sorted(pins.keys() - profiles_by_id.keys()), "pinned, and there is no such scenario"),
+        (sorted(profiles_by_id.keys() - pins.keys()), "not pinned"),
         (moved, "pinned in another profile"),
     ):
         if names:
             yield Complaint(
-                source, f"{what}: {', '.join(names)}; if this is intended, run `clusterspec report pin`"
+                source, f"{problem}: {', '.join(names)}; if this is intended, run `clusterspec report pin`"
             )
 
 
-def _of_document(place: str, document: GherkinDocument) -> Iterator[Complaint]:
+def _check_document(place: str, document: GherkinDocument) -> Iterator[Complaint]:
     feature = document.feature
-    every = list(_scenarios(document))
-    if not every:
+    all_scenarios = list(_scenarios(document))
+    if not all_scenarios:
         yield Complaint(place, "the feature has no scenario")
-    for name, times in Counter(scenario.name for _, scenario in every).items():
-        if times > 1:
-            yield Complaint(place, f"{times} scenarios are called “{name}”: only the last of them would run")
+    for name, count in Counter(scenario.name for _, scenario in all_scenarios).items():
+        if count > 1:
+            yield Complaint(place, f"{count} scenarios are called “{name}”: only the last of them would run")
     background = [step for child in feature.children if child.background for step in child.background.steps]
     known = {text for step in background for text in PARAM_RE.findall(step.text)}
-    for of_rule, scenario in every:
-        yield from _of_scenario(place, scenario, {*_names(feature.tags), *of_rule}, known)
+    for rule_tags, scenario in all_scenarios:
+        yield from _check_scenario(place, scenario, {*_names(feature.tags), *rule_tags}, known)
 
 
-def _of_ids(place: str, document: GherkinDocument, places: dict[str, str]) -> Iterator[Complaint]:
+def _check_ids(place: str, document: GherkinDocument, places: dict[str, str]) -> Iterator[Complaint]:
     """Scenarios without exactly one id, or with the id of another scenario. ``places``: locations of earlier ids."""
     for _, scenario in _scenarios(document):
-        here = f"{place}:{scenario.location.line}"
+        location = f"{place}:{scenario.location.line}"
         tags = sorted(_names(scenario.tags))
         ids = [tag.removeprefix(scenarios.ID) for tag in tags if tag.startswith(scenarios.ID)]
         if len(ids) != 1 or not _SLUG.fullmatch(ids[0]):
-            found = " and ".join(f"@{scenarios.ID}{each}" for each in ids) or "none"
-            yield Complaint(here, f"“{scenario.name}” needs one tag @id:words-with-hyphens; it has {found}")
+            actual_tags = " and ".join(f"@{scenarios.ID}{tag}" for tag in ids) or "none"
+            yield Complaint(
+                location, f"“{scenario.name}” needs one tag @id:words-with-hyphens; it has {actual_tags}"
+            )
         elif ids[0] in places:
-            yield Complaint(here, f"“{scenario.name}” has the id {ids[0]} of {places[ids[0]]}")
+            yield Complaint(location, f"“{scenario.name}” has the id {ids[0]} of {places[ids[0]]}")
         else:
-            places[ids[0]] = here
+            places[ids[0]] = location
 
 
-def _of_scenario(
+def _check_scenario(
     place: str, scenario: Scenario, inherited: set[str], background: set[str]
 ) -> Iterator[Complaint]:
-    here = f"{place}:{scenario.location.line}"
+    location = f"{place}:{scenario.location.line}"
     if not any(step.keyword_type == "Outcome" for step in scenario.steps):
-        yield Complaint(here, f"“{scenario.name}” has no Then, so it always passes")
+        yield Complaint(location, f"“{scenario.name}” has no Then, so it always passes")
     outline = "outline" in scenario.keyword.lower() or "template" in scenario.keyword.lower()
-    if outline and not all(map(_rows, scenario.examples or [None])):
-        yield Complaint(here, f"“{scenario.name}” has a table without rows: nothing would run for it")
+    if outline and not all(map(_has_rows, scenario.examples or [None])):
+        yield Complaint(location, f"“{scenario.name}” has a table without rows: nothing would run for it")
     for table in scenario.examples:
         used = {*_placeholders(scenario), *background}
-        given = {cell.value for cell in table.table_header.cells} if table.table_header else set[str]()
-        for name in sorted(used - given):
-            yield Complaint(here, f"“{scenario.name}” uses <{name}>, which its table does not have")
-        for name in sorted(given - used - _in_name(scenario)):
-            yield Complaint(here, f"“{scenario.name}” has the column <{name}> and never uses it")
-        if wrong := rows.complaint(_names(table.tags), _cells(table)):
-            yield Complaint(here, f"“{scenario.name}”: {wrong}")
-        has = {*inherited, *_names(scenario.tags), *_names(table.tags)}
-        yield from _of_tags(here, scenario.name, has)
+        columns = {cell.value for cell in table.table_header.cells} if table.table_header else set[str]()
+        for name in sorted(used - columns):
+            yield Complaint(location, f"“{scenario.name}” uses <{name}>, which its table does not have")
+        for name in sorted(columns - used - _find_title_placeholders(scenario)):
+            yield Complaint(location, f"“{scenario.name}” has the column <{name}> and never uses it")
+        if error := rows.complaint(_names(table.tags), _cells(table)):
+            yield Complaint(location, f"“{scenario.name}”: {error}")
+        tags = {*inherited, *_names(scenario.tags), *_names(table.tags)}
+        yield from _check_phase_tags(location, scenario.name, tags)
     if not scenario.examples:
-        yield from _of_tags(here, scenario.name, {*inherited, *_names(scenario.tags)})
+        yield from _check_phase_tags(location, scenario.name, {*inherited, *_names(scenario.tags)})
 
 
-def _of_tags(here: str, name: str, has: set[str]) -> Iterator[Complaint]:
-    turns = sorted(has & set(PHASES))
-    if len(turns) > 1 or not (turns or PLANNED in has):
-        wanted = ", ".join(f"@{each}" for each in PHASES)
-        found = " and ".join(f"@{each}" for each in turns) or "none"
-        yield Complaint(here, f"“{name}” needs exactly one of {wanted}; it has {found}")
+def _check_phase_tags(location: str, name: str, tags: set[str]) -> Iterator[Complaint]:
+    phases = sorted(tags & set(PHASES))
+    if len(phases) > 1 or not (phases or PLANNED in tags):
+        allowed_tags = ", ".join(f"@{tag}" for tag in PHASES)
+        actual_tags = " and ".join(f"@{tag}" for tag in phases) or "none"
+        yield Complaint(location, f"“{name}” needs exactly one of {allowed_tags}; it has {actual_tags}")
 
 
 def _scenarios(document: GherkinDocument) -> Iterator[tuple[set[str], Scenario]]:
@@ -281,11 +292,11 @@ def _placeholders(scenario: Scenario) -> set[str]:
     return {name for text in texts for name in PARAM_RE.findall(text)}
 
 
-def _in_name(scenario: Scenario) -> set[str]:
+def _find_title_placeholders(scenario: Scenario) -> set[str]:
     return set(PARAM_RE.findall(scenario.name))
 
 
-def _rows(table: ExamplesTable | None) -> bool:
+def _has_rows(table: ExamplesTable | None) -> bool:
     return bool(table and table.table_body)
 
 
@@ -297,5 +308,5 @@ def _names(tags: Iterable[Tag]) -> set[str]:
     return {tag.name.removeprefix("@") for tag in tags}
 
 
-def _place(item: pytest.Item, root: Path) -> str:
+def _get_feature_path(item: pytest.Item, root: Path) -> str:
     return scenarios.feature_file(scenarios.rendered(item), root)

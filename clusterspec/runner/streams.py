@@ -15,7 +15,7 @@ from clusterspec.text import clean
 # ruff: noqa: SLF001
 
 
-class _Beside:
+class _LineAlignedStream:
     """A stream that ends pytest's unfinished output line before it writes."""
 
     def __init__(self, stream: TextIO, reporter: Any) -> None:
@@ -32,15 +32,15 @@ class _Beside:
         return self._stream.write(text)
 
 
-class _Lines(io.TextIOBase):
+class _LineForwarder(io.TextIOBase):
     """A stream that passes each complete line to a callback."""
 
     def __init__(self, say: Callable[[str], None]) -> None:
         self._say, self._partial_line = say, ""
 
     def write(self, text: str) -> int:
-        *whole, self._partial_line = (self._partial_line + text).split("\n")
-        for line in filter(None, whole):
+        *complete_lines, self._partial_line = (self._partial_line + text).split("\n")
+        for line in filter(None, complete_lines):
             self._say(clean(line.rpartition("\r")[2]))
         return len(text)
 
@@ -49,15 +49,15 @@ class _Lines(io.TextIOBase):
 def beside(reporter: Any) -> Generator[TextIO]:
     """A stream to the reporter's terminal that pytest does not capture. Open it while nothing is captured."""
     file = reporter._tw._file
-    with contextlib.ExitStack() as opened:
-        opened.enter_context(contextlib.suppress(BrokenPipeError))
+    with contextlib.ExitStack() as stack:
+        stack.enter_context(contextlib.suppress(BrokenPipeError))
         # A stream in memory has no descriptor, and none that could be captured.
         with contextlib.suppress(OSError):
             file.flush()
-            file = opened.enter_context(
+            file = stack.enter_context(
                 os.fdopen(os.dup(file.fileno()), "w", encoding=file.encoding, errors="backslashreplace")
             )
-        yield cast("TextIO", _Beside(file, reporter))
+        yield cast("TextIO", _LineAlignedStream(file, reporter))
 
 
 @contextlib.contextmanager
@@ -67,7 +67,7 @@ def diverted(reporter: Any, say: Callable[[str], None]) -> Generator[None]:
     if writer.width_of_current_line:
         reporter.line("")
     reporter.flush()
-    file, writer._file = writer._file, _Lines(say)
+    file, writer._file = writer._file, _LineForwarder(say)
     try:
         yield
     finally:

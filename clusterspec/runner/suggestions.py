@@ -21,44 +21,48 @@ _GROUP = re.compile(r"\(\?:([^()]*)\)")
 
 def advice(step: Step, defined: Sequence[StepFunctionContext]) -> str:
     """Return the nearest step that is defined, and where all shared ones are listed."""
-    nearest = _corrected(step, defined) or _nearest_pattern(step, defined)
-    meant = f"did you mean “{nearest}”? " if nearest else ""
+    nearest = _correct_step(step, defined) or _nearest_pattern(step, defined)
+    suggestion = f"did you mean “{nearest}”? " if nearest else ""
     quotes = "quotes must be straight; " if step.name.translate(_STRAIGHT) != step.name else ""
     spaces = "it has an unusual or a double space; " if plain(step.name) != step.name else ""
-    return f"{quotes}{spaces}{meant}`clusterspec explain --steps` lists the shared steps"
+    return f"{quotes}{spaces}{suggestion}`clusterspec explain --steps` lists the shared steps"
 
 
-def _corrected(step: Step, defined: Sequence[StepFunctionContext]) -> str:
+def _correct_step(step: Step, defined: Sequence[StepFunctionContext]) -> str:
     """Return a slightly corrected step that has a definition, possibly under another keyword, or ""."""
-    known = sorted({word for context in defined for word in re.findall(r"[A-Za-z]{2,}", context.parser.name)})
+    vocabulary = sorted(
+        {word for context in defined for word in re.findall(r"[A-Za-z]{2,}", context.parser.name)}
+    )
     same_first = sorted(defined, key=lambda context: context.type not in {None, step.type})
-    for sentence in _variants(plain(step.name).translate(_STRAIGHT), known):
+    for sentence in _generate_variants(plain(step.name).translate(_STRAIGHT), vocabulary):
         for context in same_first:
             if context.parser.is_matching(sentence):
                 return f"{(context.type or step.type).capitalize()} {sentence}"
     return ""
 
 
-def _variants(sentence: str, known: Sequence[str]) -> Iterator[str]:
+def _generate_variants(sentence: str, vocabulary: Sequence[str]) -> Iterator[str]:
     yield sentence
     sentence = re.sub(r"(?<!\w)'([^']*)'(?!\w)", r'"\1"', sentence.rstrip("."))
     yield sentence
     for match in _QUOTED_OR_WORD.finditer(sentence):
         if word := match["word"]:
             for other in dict.fromkeys(
-                (word.capitalize(), word.lower(), *difflib.get_close_matches(word, known))
+                (word.capitalize(), word.lower(), *difflib.get_close_matches(word, vocabulary))
             ):
                 yield sentence[: match.start()] + other + sentence[match.end() :]
 
 
 def _nearest_pattern(step: Step, defined: Sequence[StepFunctionContext]) -> str:
-    patterns = [_readable(context.parser.name) for context in defined if context.type in {None, step.type}]
+    patterns = [
+        _simplify_pattern(context.parser.name) for context in defined if context.type in {None, step.type}
+    ]
     sentence = re.sub(r'"[^"]*"', '"<name>"', plain(step.name).translate(_STRAIGHT))
     near = difflib.get_close_matches(sentence, patterns, n=1)
     return f"{step.type.capitalize()} {near[0]}" if near else ""
 
 
-def _readable(pattern: str) -> str:
+def _simplify_pattern(pattern: str) -> str:
     """Return a pattern with <name> for each parameter, and without its optional parts."""
     named = _PARAMETER.sub(lambda match: f"<{match[1] or match[2]}>", pattern)
     return _GROUP.sub(r"\1", _OPTIONAL.sub("", named))

@@ -25,9 +25,13 @@ def of(target: Target, *, secrets: bool, objects: bool) -> tuple[Mapping[str, st
     ``objects`` enables reading objects, and ``secrets`` includes Secret metadata. For the lab only object names are
     kept, because it was built for this run.
     """
-    images = {f"image {name}": version for name, version in _read(workload_images.running, target).items()}
-    found = _read(partial(edits.edits, secrets=secrets), target) if objects else {}
-    return images, dict.fromkeys(found, "") if target.inventory.cluster.provider == "lab" else found
+    images = {
+        f"image {name}": version for name, version in _run_probe(workload_images.running, target).items()
+    }
+    last_changes = _run_probe(partial(edits.edits, secrets=secrets), target) if objects else {}
+    return images, dict.fromkeys(
+        last_changes, ""
+    ) if target.inventory.cluster.provider == "lab" else last_changes
 
 
 def fingerprint(target: Target, namespace: str, secrets: Secrets) -> changes.Fingerprint | None:
@@ -40,9 +44,9 @@ def fingerprint(target: Target, namespace: str, secrets: Secrets) -> changes.Fin
     return value_or(tried(take), None)
 
 
-def _read(look: Callable[[Api], Mapping[str, str]], target: Target) -> Mapping[str, str]:
+def _run_probe(probe: Callable[[Api], Mapping[str, str]], target: Target) -> Mapping[str, str]:
     try:
         # Do not record these requests: no scenario needs their permissions.
-        return look(Api(target.kubeconfig, target.vantages["workstation"], timeout=_SECONDS, recorded=False))
+        return probe(Api(target.kubeconfig, target.vantages["workstation"], timeout=_SECONDS, recorded=False))
     except CannotObserve:
         return {}

@@ -23,9 +23,9 @@ from clusterspec.text import first_line
 
 DETAILS = "progress.log"
 """The file in a run's folder with every line of its progress."""
-_IDLE = {"decision": 0.0, "bootstrap": 0.3, "conformance": 0.4, "disruptive": 0.8}
+_IDLE_FRACTIONS = {"decision": 0.0, "bootstrap": 0.3, "conformance": 0.4, "disruptive": 0.8}
 """Rough shares of waiting for timers in each phase. They matter only until the phase itself has been observed."""
-_ENOUGH = 10
+_MIN_SAMPLES = 10
 """Number of scenarios that must finish before unknown durations can be estimated."""
 
 
@@ -50,25 +50,27 @@ class _Phase:
 def phases(tasks: Sequence[Task], workers: int) -> dict[str, _Phase]:
     """The stage of each phase that has scenarios, in order."""
     forecasts = {
-        name: Forecast({each.id: each for each in tasks if each.phase == name}, workers)
+        name: Forecast({task.id: task for task in tasks if task.phase == name}, workers)
         for name in scenarios.PHASES
     }
     return {
-        name: _Phase(name, each, each.left(), _IDLE[name]) for name, each in forecasts.items() if each.tasks
+        name: _Phase(name, forecast, forecast.left(), _IDLE_FRACTIONS[name])
+        for name, forecast in forecasts.items()
+        if forecast.tasks
     }
 
 
 class Terminal:
     """Shows a run from its first line to its last scenario and its clean-up. Its hooks work while it is open."""
 
-    def __init__(self, config: pytest.Config, selected: Sequence[Selected], meeting: Shared) -> None:
+    def __init__(self, config: pytest.Config, selected: Sequence[Selected], shared_state: Shared) -> None:
         self._config = config
-        self._selected = {each.scenario.node: each for each in selected}
+        self._selected = {entry.scenario.node: entry for entry in selected}
         self._phases = phases(
-            [durations.task_of(config, each) for each in selected], durations.workers(config)
+            [durations.task_of(config, entry) for entry in selected], durations.workers(config)
         )
         self._removal = Span("removing the lab", reference.load().removal)
-        self._read_new_messages = meeting.follow(progress.TOPIC)
+        self._read_new_messages = shared_state.follow(progress.TOPIC)
         self._red: dict[str, str] = {}
         self._verbosity: int = getattr(config.option, "verbose", 0)
         self._exit_stack = contextlib.ExitStack()
@@ -90,13 +92,13 @@ class Terminal:
             colours=getattr(reporter, "hasmarkup", False),
             details=self.details,
             redact=redactor(config).text,
-            poll=self._hear_workers,
+            poll=self._poll_workers,
         )
         if prints and self._verbosity <= 0:
             streams.without_letters(reporter)
         if display.is_live:
             enter(streams.diverted(reporter, display.say))
-        config.stash[progress.SINK] = self._hear
+        config.stash[progress.SINK] = self._show_message
         self._exit_stack.callback(config.stash.__delitem__, progress.SINK)
         self._exit_stack.callback(
             config.pluginmanager.unregister, name=config.pluginmanager.register(self, "clusterspec-terminal")
@@ -107,12 +109,13 @@ class Terminal:
     def _is_guessed(self) -> bool:
         """Whether most durations are unknown, of the run or of a long phase, and too few of them were observed."""
         known = durations.known(self._config)
-        unknown = Counter(each.phase for each in self._selected.values() if each.scenario.id not in known)
+        unknown = Counter(entry.phase for entry in self._selected.values() if entry.scenario.id not in known)
         if unknown.total() > len(self._selected) / 2:
-            return sum(each.forecast.over for each in self._phases.values()) < _ENOUGH
+            return sum(phase.forecast.over for phase in self._phases.values()) < _MIN_SAMPLES
         return any(
-            unknown[name] > max(len(each.forecast.tasks) / 2, _ENOUGH) and each.forecast.over < _ENOUGH
-            for name, each in self._phases.items()
+            unknown[name] > max(len(phase.forecast.tasks) / 2, _MIN_SAMPLES)
+            and phase.forecast.over < _MIN_SAMPLES
+            for name, phase in self._phases.items()
         )
 
     def close(self) -> None:
@@ -161,7 +164,7 @@ class Terminal:
         """Print a failure at once; a scenario ends with its teardown, or with its worker."""
         if (selected := self._selected.get(report.nodeid)) is None:
             return
-        self._hear_workers()
+        self._poll_workers()
         verdict = getattr(report, "verdict", "unknown")
         if report.failed:
             self._red.setdefault(report.nodeid, verdict)
@@ -195,16 +198,16 @@ class Terminal:
         """Clear the running scenarios from the display and show the clean-up stage."""
         with self.display.lock:
             self.display.outlook.guessed = True
-            for each in self.display.status().rows:
-                self.display.ends(each.what)
+            for row in self.display.status().rows:
+                self.display.ends(row.what)
             self.display.stage(Span("cleaning up", 0.0))
 
-    def _hear_workers(self) -> None:
+    def _poll_workers(self) -> None:
         with self.display.lock:
             for record in self._read_new_messages():
-                self._hear(Message(**record))
+                self._show_message(Message(**record))
 
-    def _hear(self, message: Message) -> None:
+    def _show_message(self, message: Message) -> None:
         if message.what:
             self.display.waits(message.what, message.awaited, message.elapsed)
         if message.is_detail and self._verbosity <= 0:
@@ -214,7 +217,9 @@ class Terminal:
 
     def _redact_again(self) -> None:
         """Redact secrets that were learned after they were logged. The log is deleted if one remains."""
-        known = redactor(self._config)
+        run_redactor = redactor(self._config)
         with contextlib.suppress(OSError, store.SecretFound):
             text = self.details.read_text(encoding="utf-8")
-            store.write(self.details, known.text(text), known, lambda: ["the progress of the run"])
+            store.write(
+                self.details, run_redactor.text(text), run_redactor, lambda: ["the progress of the run"]
+            )

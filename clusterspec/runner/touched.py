@@ -15,7 +15,7 @@ from clusterspec.runner.promises import Promises
 from clusterspec.state import atomic
 from clusterspec.websites.promises import ANSWER, CERTIFICATES, LOGINS, RESOLVE
 
-_OF_ALL_WEBSITES = (RESOLVE, ANSWER, CERTIFICATES, LOGINS, "logins-reach-provider")
+_WEBSITE_SCENARIOS = (RESOLVE, ANSWER, CERTIFICATES, LOGINS, "logins-reach-provider")
 """Scenarios about all websites, which can break through a dependency that the graph does not show."""
 
 
@@ -32,17 +32,17 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Deselect scenarios that are unaffected by the change or too slow."""
-    kept = list(items)
+    selected = list(items)
     if files := config.getoption("touched"):
-        kept = _touched(config, kept, files)
+        selected = _select_affected(config, selected, files)
     if seconds := config.getoption("slow_from"):
-        slow = [item for item in scenarios.among(kept) if _is_slow(item, seconds)]
-        kept = [item for item in kept if item not in slow]
+        slow = [item for item in scenarios.among(selected) if _is_slow(item, seconds)]
+        selected = [item for item in selected if item not in slow]
         if file := config.getoption("slow_ones"):
             atomic.write(file, "".join(f"{scenarios.name(item)}\n" for item in slow).encode())
-    if len(kept) < len(items):
-        config.hook.pytest_deselected(items=[item for item in items if item not in kept])
-        items[:] = kept
+    if len(selected) < len(items):
+        config.hook.pytest_deselected(items=[item for item in items if item not in selected])
+        items[:] = selected
 
 
 def _is_slow(item: pytest.Item, seconds: float) -> bool:
@@ -54,7 +54,7 @@ def _is_slow(item: pytest.Item, seconds: float) -> bool:
     return is_shipped and is_long and "smoke" not in scenarios.tags(item)
 
 
-def _touched(config: pytest.Config, items: list[pytest.Item], files: list[Path]) -> list[pytest.Item]:
+def _select_affected(config: pytest.Config, items: list[pytest.Item], files: list[Path]) -> list[pytest.Item]:
     if len(files) != len(("before", "after")):
         raise pytest.UsageError(
             "give --touched twice: the fingerprint before a change, then the one after it"
@@ -63,9 +63,9 @@ def _touched(config: pytest.Config, items: list[pytest.Item], files: list[Path])
         before, after = map(changes.load, files)
     except changes.Unreadable as error:
         raise pytest.UsageError(str(error)) from None
-    written = {item: log.skeleton(item) for item in scenarios.among(items)}
-    promises = Promises(after, flattened(options.inventory(config)), before)
+    records = {item: log.skeleton(item) for item in scenarios.among(items)}
+    dependencies = Promises(after, flattened(options.inventory(config)), before)
     changed = (difference.object for difference in changes.differences(before, after))
-    touched = {scenario.node for scenario in promises.touched(written.values(), changed)}
-    always = _OF_ALL_WEBSITES if config.getoption("with_websites") else ()
-    return [item for item, scenario in written.items() if scenario.node in touched or scenario.id in always]
+    touched = {scenario.node for scenario in dependencies.touched(records.values(), changed)}
+    always = _WEBSITE_SCENARIOS if config.getoption("with_websites") else ()
+    return [item for item, scenario in records.items() if scenario.node in touched or scenario.id in always]

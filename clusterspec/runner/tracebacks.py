@@ -24,12 +24,14 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
     report: pytest.TestReport = yield
     if call.excinfo is not None and scenarios.template(item) is not None:
         files = [Path(str(entry.path)) for entry in call.excinfo.traceback]
-        own = [suite.root for suite in layout.of(item.config) if suite.own]
-        report.__dict__[_IN_THE_DIGEST] = not any(_is_own(file, root) for file in files for root in own)
+        user_roots = [suite.root for suite in layout.of(item.config) if suite.own]
+        report.__dict__[_IN_THE_DIGEST] = not any(
+            _is_user_code(file, root) for file in files for root in user_roots
+        )
     return report
 
 
-def _is_own(file: Path, root: Path) -> bool:
+def _is_user_code(file: Path, root: Path) -> bool:
     """Return whether a file is the user's own code, excluding a virtual environment in the same folder."""
     return file.suffix == ".py" and file.is_relative_to(root) and "site-packages" not in file.parts
 
@@ -38,10 +40,10 @@ def _is_own(file: Path, root: Path) -> bool:
 def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> Generator[None, None, None]:
     """Hide the errors that the digest covers from pytest's summary, unless -v, --tb or -r is given."""
     if config.get_verbosity() <= 0 and config.getoption("tbstyle") == "auto":
-        every = terminalreporter.getreports
+        get_all_reports = terminalreporter.getreports
 
         def not_in_the_digest(name: str) -> list[Any]:
-            return [report for report in every(name) if not getattr(report, _IN_THE_DIGEST, False)]
+            return [report for report in get_all_reports(name) if not getattr(report, _IN_THE_DIGEST, False)]
 
         terminalreporter.getreports = not_in_the_digest
         if config.getoption("reportchars") == _DEFAULT_REPORT_CHARACTERS and not not_in_the_digest("failed"):

@@ -63,14 +63,22 @@ class Outcome:
                 self.verdict, self.reason = Verdict.UNKNOWN, f"its clean-up failed: {described(error)}"
             return
         self.verdict, self.reason = of(error), first_line(described(error))
-        self.broken = not isinstance(error, _FORESEEN)
+        self.broken = not isinstance(error, _EXPECTED_ERRORS)
         if when == "setup" and self.verdict is Verdict.FAIL:
             # The assertion of a fixture is not an observation of the cluster.
             self.verdict = Verdict.UNKNOWN
 
 
-_FORESEEN = (AssertionError, CannotObserve, NotRun, Unsupported, LeftOut, CannotDrill, pytest.fail.Exception)
-_MACHINERY = frozenset({"timeouts.py", "waiting.py"})
+_EXPECTED_ERRORS = (
+    AssertionError,
+    CannotObserve,
+    NotRun,
+    Unsupported,
+    LeftOut,
+    CannotDrill,
+    pytest.fail.Exception,
+)
+_HIDDEN_FILES = frozenset({"timeouts.py", "waiting.py"})
 
 OUTCOME = pytest.StashKey[Outcome]()
 NOT_RUN = pytest.StashKey[str]()
@@ -100,7 +108,7 @@ def described(error: BaseException) -> str:
         return f"{finding.message}\n{error}"
     if isinstance(error, pytest.skip.Exception | pytest.xfail.Exception):
         return f"a step skipped the rest ({error.msg}); only @requires:… and unsupported(…) may"
-    if isinstance(error, _FORESEEN):
+    if isinstance(error, _EXPECTED_ERRORS):
         return str(error) or "an assertion without a message"
     return f"{type(error).__name__}: {error}"
 
@@ -126,7 +134,7 @@ def decide(item: pytest.Item, call: pytest.CallInfo[None], report: pytest.TestRe
     outcome.add(call.when, error)
     skipped = isinstance(error, pytest.skip.Exception | pytest.xfail.Exception)
     if call.when == "call" or error is not None:
-        _colour(item, report, outcome, skipped=skipped)
+        _set_report_outcome(item, report, outcome, skipped=skipped)
     return outcome
 
 
@@ -136,25 +144,27 @@ def shorten_traceback(item: pytest.Item) -> None:
     pytest would print the source of the code that calls each step, which is slow.
     """
     if getattr(item.config.option, "tbstyle", "auto") == "auto":
-        setattr(item, "repr_failure", _brief)  # noqa: B010 - overrides the method for this item only
+        setattr(item, "repr_failure", _format_short_traceback)  # noqa: B010 - overrides the method for this item only
 
 
-def _brief(excinfo: pytest.ExceptionInfo[BaseException]) -> TerminalRepr:
+def _format_short_traceback(excinfo: pytest.ExceptionInfo[BaseException]) -> TerminalRepr:
     return excinfo.getrepr(style="short", tbfilter=_own_frames)
 
 
 def _own_frames(excinfo: pytest.ExceptionInfo[BaseException]) -> Traceback:
     """The traceback without pytest, pytest-bdd and the loop of the waits."""
 
-    def ours(entry: TracebackEntry) -> bool:
+    def is_own_frame(entry: TracebackEntry) -> bool:
         path = Path(str(entry.path))
         installed = "site-packages" in path.parts and not path.is_relative_to(paths.PACKAGE)
-        return not installed and path.name not in _MACHINERY
+        return not installed and path.name not in _HIDDEN_FILES
 
-    return excinfo.traceback.filter(ours) or excinfo.traceback
+    return excinfo.traceback.filter(is_own_frame) or excinfo.traceback
 
 
-def _colour(item: pytest.Item, report: pytest.TestReport, outcome: Outcome, *, skipped: bool) -> None:
+def _set_report_outcome(
+    item: pytest.Item, report: pytest.TestReport, outcome: Outcome, *, skipped: bool
+) -> None:
     verdict, reason = outcome.verdict, outcome.reason
     planned = scenarios.is_planned(item) and not outcome.broken
     report.__dict__["verdict"] = verdict.value  # sent to the xdist controller with the report
@@ -188,19 +198,19 @@ def pytest_report_teststatus(
         if verdict is Verdict.PASS:
             return "planned-passes", "P", ("PLANNED, BUT PASSES", {"yellow": True, "bold": True})
         return "planned", "p", ("PLANNED", {"cyan": True})
-    shown: dict[Verdict, tuple[str, str, str | tuple[str, dict[str, bool]]]] = {
+    statuses: dict[Verdict, tuple[str, str, str | tuple[str, dict[str, bool]]]] = {
         Verdict.UNKNOWN: ("error", "U", ("UNKNOWN", {"red": True})),
         Verdict.NOT_RUN: ("not-run", "N", ("NOT RUN", {"red": True})),
         Verdict.UNSUPPORTED: ("unsupported", "-", ("UNSUPPORTED", {"yellow": True})),
     }
-    return shown.get(verdict)
+    return statuses.get(verdict)
 
 
 @pytest.fixture
 def unsupported() -> Callable[[str], NoReturn]:
     """``unsupported("the platform has no registry")`` ends the scenario as unsupported."""
 
-    def say(reason: str) -> NoReturn:
+    def raise_unsupported(reason: str) -> NoReturn:
         raise Unsupported(reason)
 
-    return say
+    return raise_unsupported
