@@ -1,4 +1,4 @@
-"""The former spelling of ``clusterspec report``.
+"""``python -m reports``, the former name of ``clusterspec report``.
 
 Exit status: 0 green, 1 red, 2 no readable run.
 """

@@ -1,9 +1,9 @@
-"""How long runs are kept, and runs that were recorded elsewhere.
+"""Applies the retention policy to saved runs, and imports runs that were recorded elsewhere.
 
-Of each target the last 400 runs keep their ``results.json``, and so does the last run of each of 400 days: runs that
-follow each other within minutes leave a history all the same. The record, the evidence and the pages stay for the last
-20, and for every run in which a scenario turned red, together with the run in which it was last green. The
-fingerprint stays with these, and for the last 100.
+For each target, ``results.json`` is kept for the last 400 runs and for the last run of each of 400 days, so frequent
+runs still leave a long history. The record, evidence and pages are kept for the last 20 runs, for every run in which
+a scenario started failing, and for the run in which that scenario last passed. The fingerprint is kept for those runs
+and for the last 100.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ _OBSERVED = frozenset({Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN})
 
 
 def thin_out(out: Path, *, verdicts: int = VERDICTS, evidence: int = EVIDENCE) -> None:
-    """Remove what is no longer kept. What cannot be removed is left for the next time."""
+    """Delete the files that are past retention. Files that cannot be deleted are retried next time."""
     for runs in history.consult(out, lambda index: [index.runs(*place) for place in index.places()]):
         gone, thin = _outdated(runs, verdicts, evidence)
         recent = {run.id for run in runs[:FINGERPRINTS]}
@@ -36,7 +36,7 @@ def thin_out(out: Path, *, verdicts: int = VERDICTS, evidence: int = EVIDENCE) -
 
 
 def _outdated(runs: Sequence[Past], verdicts: int, evidence: int) -> tuple[list[str], list[str]]:
-    """The ids of runs, newest first, to be removed, and of those that keep only their verdicts."""
+    """Return the ids of runs to delete, and of runs to reduce to their verdicts. ``runs`` is newest first."""
     last_of_day: dict[str, str] = {}
     for run in runs:
         last_of_day.setdefault(store.day(run.id), run.id)
@@ -49,9 +49,9 @@ def _outdated(runs: Sequence[Past], verdicts: int, evidence: int) -> tuple[list[
 
 
 def turning_points(runs: Iterable[Past]) -> set[str]:
-    """The ids of the runs, given oldest first, in which a scenario turned red or was green for the last time before.
+    """Return the ids of the runs in which a scenario started failing, or last passed before that.
 
-    Runs that were interrupted, or had an injected fault, are no turning points.
+    ``runs`` must be oldest first. Interrupted runs and runs with an injected fault are ignored.
     """
     found: set[str] = set()
     green: dict[str, str] = {}
@@ -111,7 +111,7 @@ def take_in(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]]:
 
 
 def _recorded(places: Iterable[Path]) -> Iterator[Path]:
-    """Folders of runs, those with a record first: the folder ``out`` has a copy of the newest run's documents."""
+    """Yield run folders, those with a full record first, because ``out`` duplicates the newest results."""
     for place in places:
         within = place.parent if place.is_file() else place
         files = {name: [*within.rglob(name)] for name in (store.RUN_FILE, store.RESULTS_FILE)}
@@ -124,7 +124,7 @@ def _recorded(places: Iterable[Path]) -> Iterator[Path]:
 
 
 def _copy(folder: Path, target: Path) -> None:
-    """Copy a run's files under another name, so that a reader never finds a part of them."""
+    """Copy a run to a temporary name and rename it, so that readers never see a partial copy."""
     beside = target.with_name(f".{target.name}")
     shutil.rmtree(beside, ignore_errors=True)
     try:

@@ -1,4 +1,4 @@
-"""Evidence longer than a line, written into the run's folder: redacted and limited in size."""
+"""Stores a scenario's attachments in the run folder, redacted and limited in size."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterspec.reports import store
 from clusterspec.reports.model import Attachment, Scenario
 
 INLINE = 2 * 1024
-"""Characters up to which a text is kept in ``run.json`` itself."""
+"""Maximum length, in characters, of a text that is stored inside ``run.json``."""
 TEXT_LIMIT = 256 * 1024
 BINARY_LIMIT = 4 * 1024 * 1024
 SCENARIO_LIMIT = 16 * 1024 * 1024
@@ -49,7 +49,7 @@ class Evidence:
     def attach(
         self, scenario_id: str, name: str, content: str | bytes, media_type: str = "text/plain"
     ) -> Attachment:
-        """Keep this as evidence of a scenario; the attachment's note says what is missing, and why.
+        """Store the content as evidence of a scenario; the attachment's note says what is missing, and why.
 
         Text is redacted, then truncated to ``TEXT_LIMIT`` characters. Zip files are rewritten with redacted
         texts, PNG files without their text chunks. Any other file is withheld if it is larger than

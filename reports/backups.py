@@ -1,4 +1,4 @@
-"""The section about backups: the rows that the scenario about them has recorded."""
+"""Builds the report's backup table from the observations of the backup scenario."""
 
 from __future__ import annotations
 
@@ -7,15 +7,18 @@ from typing import Any
 from clusterspec.reports.model import Run, Verdict
 
 OBSERVATION = "the claims and databases, with their backups"
-"""Its fact is a list of `health.backups.table.Row`, as JSON."""
+"""Name of the observation whose fact is a JSON list of `health.backups.table.Row`."""
 PROVEN = "the restore is proven"
-"""Of a drill. Its fact has ``data``, each like "PersistentVolumeClaim wiki/data", and ``seconds``."""
+"""Name of a passed restore test's observation.
+
+Its fact has ``seconds`` and ``data``, a list of entries like "PersistentVolumeClaim wiki/data".
+"""
 
 
 def rows(run: Run) -> list[dict[str, Any]]:
-    """Return the rows of a run, the failing ones first; none if it has not run that scenario.
+    """Return the table rows, failing ones first. The list is empty if the backup scenario did not run.
 
-    The drills of the run itself count, also those that have passed after the rows were recorded.
+    Restore tests of this run are included, even if they passed after the rows were recorded.
     """
     steps = (step for scenario in run.scenarios for step in scenario.steps)
     facts = (seen.fact for step in steps for seen in step.observations if seen.what == OBSERVATION)
