@@ -22,10 +22,10 @@ OUT = paths.runs()
 
 def main(arguments: list[str] | None = None) -> int:
     """Run the command; returns its exit status."""
-    given = sys.argv[1:] if arguments is None else arguments
-    if given[:1] and given[0] in commands.COMMANDS:
+    argv = sys.argv[1:] if arguments is None else arguments
+    if argv[:1] and argv[0] in commands.COMMANDS:
         try:
-            print(commands.answer(given, OUT, known_causes))
+            print(commands.answer(argv, OUT, known_causes))
         except (commands.NoAnswer, store.UnreadableRun, OSError) as problem:
             print(problem, file=sys.stderr)
             return 2
@@ -43,7 +43,7 @@ def main(arguments: list[str] | None = None) -> int:
         help="a run's folder, its run.json, or a folder of runs",
     )
     report.add_judging(parser)
-    status = answered(report.judge, parser.parse_args(given))
+    status = answered(report.judge, parser.parse_args(argv))
     return {Status.UNKNOWN: 1, Status.USAGE: 2}.get(Status(status), status)
 
 

@@ -26,25 +26,25 @@ _OBSERVED = frozenset({Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN})
 def thin_out(out: Path, *, verdicts: int = VERDICTS, evidence: int = EVIDENCE) -> None:
     """Delete the files that are past retention. Files that cannot be deleted are retried next time."""
     for runs in history.consult(out, lambda index: [index.runs(*place) for place in index.places()]):
-        gone, thin = _outdated(runs, verdicts, evidence)
+        to_delete, to_reduce = _find_expired(runs, verdicts, evidence)
         recent = {run.id for run in runs[:FINGERPRINTS]}
-        for name in gone:
+        for name in to_delete:
             shutil.rmtree(out / "runs" / name, ignore_errors=True)
-        for name in thin:
+        for name in to_reduce:
             with contextlib.suppress(OSError, store.UnreadableRun):
                 _keep_verdicts(out / "runs" / name, also=[store.FINGERPRINT_FILE] if name in recent else [])
 
 
-def _outdated(runs: Sequence[Past], verdicts: int, evidence: int) -> tuple[list[str], list[str]]:
+def _find_expired(runs: Sequence[Past], verdicts: int, evidence: int) -> tuple[list[str], list[str]]:
     """Return the ids of runs to delete, and of runs to reduce to their verdicts. ``runs`` is newest first."""
     last_of_day: dict[str, str] = {}
     for run in runs:
         last_of_day.setdefault(store.day(run.id), run.id)
-    staying = {*(run.id for run in runs[:verdicts]), *[*last_of_day.values()][:verdicts]}
-    kept = [run for run in runs if run.id in staying]
-    whole = turning_points(reversed(kept))
-    return [run.id for run in runs if run.id not in staying], [
-        run.id for run in kept[evidence:] if run.id not in whole
+    retained_ids = {*(run.id for run in runs[:verdicts]), *[*last_of_day.values()][:verdicts]}
+    retained = [run for run in runs if run.id in retained_ids]
+    keep_in_full = turning_points(reversed(retained))
+    return [run.id for run in runs if run.id not in retained_ids], [
+        run.id for run in retained[evidence:] if run.id not in keep_in_full
     ]
 
 
@@ -53,33 +53,33 @@ def turning_points(runs: Iterable[Past]) -> set[str]:
 
     ``runs`` must be oldest first. Interrupted runs and runs with an injected fault are ignored.
     """
-    found: set[str] = set()
-    green: dict[str, str] = {}
-    red: set[str] = set()
+    run_ids: set[str] = set()
+    last_passed: dict[str, str] = {}
+    failing: set[str] = set()
     for run in runs:
         if not run.finished or run.faults:
             continue
         for name, verdict in run.verdicts.items():
             if verdict is Verdict.PASS:
-                green[name] = run.id
-                red.discard(name)
-            elif verdict in _OBSERVED and name not in red:
-                found |= {run.id, green.get(name, run.id)}
-                red.add(name)
-    return found
+                last_passed[name] = run.id
+                failing.discard(name)
+            elif verdict in _OBSERVED and name not in failing:
+                run_ids |= {run.id, last_passed.get(name, run.id)}
+                failing.add(name)
+    return run_ids
 
 
 def _keep_verdicts(folder: Path, also: Sequence[str]) -> None:
-    if not (others := [each for each in folder.iterdir() if each.name not in {store.RESULTS_FILE, *also}]):
+    if not (others := [path for path in folder.iterdir() if path.name not in {store.RESULTS_FILE, *also}]):
         return
     if not history.is_judged(folder):
         results = json.dumps(history.document(folder), indent=1, ensure_ascii=False)
         atomic.write(folder / store.RESULTS_FILE, results.encode("utf-8", "backslashreplace"))
-    for each in others:
-        if each.is_dir():
-            shutil.rmtree(each, ignore_errors=True)
+    for path in others:
+        if path.is_dir():
+            shutil.rmtree(path, ignore_errors=True)
         else:
-            each.unlink(missing_ok=True)
+            path.unlink(missing_ok=True)
 
 
 def take_in(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]]:
@@ -90,9 +90,9 @@ def take_in(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]]:
     """
     new: list[str] = []
     known: list[str] = []
-    for folder in _recorded(places):
-        found = history.document(folder)
-        name = str(found.get("run_id"))
+    for folder in _find_run_folders(places):
+        document = history.document(folder)
+        name = str(document.get("run_id"))
         try:
             target = store.run_folder(out, name)
         except ValueError as problem:
@@ -100,7 +100,7 @@ def take_in(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]]:
         if name in new or name in known:
             continue
         if target in store.saved(out):
-            if history.document(target).get("cluster") != found.get("cluster"):
+            if history.document(target).get("cluster") != document.get("cluster"):
                 raise store.UnreadableRun(f"{folder} has the id of a run of another cluster, {target}.")
             known.append(name)
             continue
@@ -110,12 +110,12 @@ def take_in(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]]:
     return new, known
 
 
-def _recorded(places: Iterable[Path]) -> Iterator[Path]:
+def _find_run_folders(places: Iterable[Path]) -> Iterator[Path]:
     """Yield run folders, those with a full record first, because ``out`` duplicates the newest results."""
     for place in places:
-        within = place.parent if place.is_file() else place
-        files = {name: [*within.rglob(name)] for name in (store.RUN_FILE, store.RESULTS_FILE)}
-        folders = dict.fromkeys(each.parent for name in files for each in files[name])
+        root = place.parent if place.is_file() else place
+        files = {name: [*root.rglob(name)] for name in (store.RUN_FILE, store.RESULTS_FILE)}
+        folders = dict.fromkeys(path.parent for name in files for path in files[name])
         if not folders:
             raise store.UnreadableRun(
                 f"{place} contains no run: neither {store.RUN_FILE} nor {store.RESULTS_FILE}."
@@ -125,10 +125,10 @@ def _recorded(places: Iterable[Path]) -> Iterator[Path]:
 
 def _copy(folder: Path, target: Path) -> None:
     """Copy a run to a temporary name and rename it, so that readers never see a partial copy."""
-    beside = target.with_name(f".{target.name}")
-    shutil.rmtree(beside, ignore_errors=True)
+    staging = target.with_name(f".{target.name}")
+    shutil.rmtree(staging, ignore_errors=True)
     try:
-        shutil.copytree(folder, beside, ignore=shutil.ignore_patterns("runs", history.FILE))
-        beside.replace(target)
+        shutil.copytree(folder, staging, ignore=shutil.ignore_patterns("runs", history.FILE))
+        staging.replace(target)
     finally:
-        shutil.rmtree(beside, ignore_errors=True)
+        shutil.rmtree(staging, ignore_errors=True)

@@ -57,71 +57,81 @@ class Evidence:
         """
         name = self._redactor.text(name)
         length = len(content) if isinstance(content, bytes) else len(content.encode("utf-8", "replace"))
-        made = Attachment(name=name, media_type=media_type, size=length)
+        attachment = Attachment(name=name, media_type=media_type, size=length)
         if isinstance(content, str) or is_text(media_type):
-            return self._keep_text(made, scenario_id, content)
-        return self._keep_bytes(made, scenario_id, content)
+            return self._keep_text(attachment, scenario_id, content)
+        return self._keep_bytes(attachment, scenario_id, content)
 
-    def _keep_text(self, made: Attachment, scenario_id: str, content: str | bytes) -> Attachment:
-        whole, valid = text.decoded(content) if isinstance(content, bytes) else (content, True)
+    def _keep_text(self, attachment: Attachment, scenario_id: str, content: str | bytes) -> Attachment:
+        full_text, valid = text.decoded(content) if isinstance(content, bytes) else (content, True)
         # Redact before truncating: half a secret is not recognised.
-        kept, cut = text.truncated(_clean(whole, made.media_type, self._redactor), TEXT_LIMIT)
+        stored_text, truncation_note = text.truncated(
+            _redact_text(full_text, attachment.media_type, self._redactor), TEXT_LIMIT
+        )
         notes = [] if valid else ["It is not valid UTF-8; other bytes are written as \\xff."]
-        notes += [cut] if cut else []
-        made = replace(made, note=" ".join(notes))
-        if len(kept) <= INLINE:
-            return replace(made, text=kept)
-        return self._write(made, scenario_id, kept.encode("utf-8", "backslashreplace"))
+        notes += [truncation_note] if truncation_note else []
+        attachment = replace(attachment, note=" ".join(notes))
+        if len(stored_text) <= INLINE:
+            return replace(attachment, text=stored_text)
+        return self._write(attachment, scenario_id, stored_text.encode("utf-8", "backslashreplace"))
 
-    def _keep_bytes(self, made: Attachment, scenario_id: str, content: bytes) -> Attachment:
+    def _keep_bytes(self, attachment: Attachment, scenario_id: str, content: bytes) -> Attachment:
         if len(content) > BINARY_LIMIT:
-            bound = text.size(BINARY_LIMIT)
-            return replace(made, note=f"Not kept: {text.size(len(content))} exceeds the limit of {bound}.")
+            limit = text.size(BINARY_LIMIT)
+            return replace(
+                attachment, note=f"Not kept: {text.size(len(content))} exceeds the limit of {limit}."
+            )
         try:
-            content = redacted(content, made.media_type, self._redactor)
+            content = redacted(content, attachment.media_type, self._redactor)
         except Exception:  # noqa: BLE001 - what cannot be unpacked cannot be checked
-            return replace(made, note="Withheld: it could not be checked for secrets.")
-        made = replace(made, size=len(content))
+            return replace(attachment, note="Withheld: it could not be checked for secrets.")
+        attachment = replace(attachment, size=len(content))
         if names := self._redactor.leaks_packed(content):
-            return replace(made, note=f"Withheld because it contains a secret ({text.listed(list(names))}).")
-        return self._write(made, scenario_id, content)
+            return replace(
+                attachment, note=f"Withheld because it contains a secret ({text.listed(list(names))})."
+            )
+        return self._write(attachment, scenario_id, content)
 
-    def _write(self, made: Attachment, scenario_id: str, content: bytes) -> Attachment:
+    def _write(self, attachment: Attachment, scenario_id: str, content: bytes) -> Attachment:
         spent = self._spent.get(scenario_id, 0) + len(content)
         if spent > SCENARIO_LIMIT:
-            bound = text.size(SCENARIO_LIMIT)
-            return replace(made, note=f"Not kept: the evidence of this scenario has reached {bound}.")
-        path = Path("evidence") / text.slug(scenario_id) / self._file_name(made)
+            limit = text.size(SCENARIO_LIMIT)
+            return replace(attachment, note=f"Not kept: the evidence of this scenario has reached {limit}.")
+        path = Path("evidence") / text.slug(scenario_id) / self._file_name(attachment)
         try:
             store.write(self._folder / path, content, self._redactor, lambda: [scenario_id])
-        except store.SecretFound as found:
+        except store.SecretFound as leak:
             return replace(
-                made, note=f"Withheld because it contains a secret ({text.listed(list(found.names))})."
+                attachment, note=f"Withheld because it contains a secret ({text.listed(list(leak.names))})."
             )
         except OSError as problem:
-            return replace(made, note=f"Not kept: it could not be written ({problem.strerror}).")
+            return replace(attachment, note=f"Not kept: it could not be written ({problem.strerror}).")
         self._spent[scenario_id] = spent
-        return replace(made, path=path.as_posix())
+        return replace(attachment, path=path.as_posix())
 
-    def _file_name(self, made: Attachment) -> str:
-        suffix = _SUFFIX.search(made.name)
+    def _file_name(self, attachment: Attachment) -> str:
+        suffix = _SUFFIX.search(attachment.name)
         ending = (
             suffix[0]
             if suffix
-            else _SUFFIXES.get(made.media_type, ".txt" if is_text(made.media_type) else "")
+            else _SUFFIXES.get(attachment.media_type, ".txt" if is_text(attachment.media_type) else "")
         )
-        return f"{next(self._number):03d}-{text.slug(made.name.removesuffix(ending), 40)}{ending.lower()}"
+        return (
+            f"{next(self._number):03d}-{text.slug(attachment.name.removesuffix(ending), 40)}{ending.lower()}"
+        )
 
 
 def redacted(content: bytes, media_type: str, redactor: Redactor) -> bytes:
     """A text, zip or PNG without secrets; other content unchanged. Raises if an archive cannot be unpacked."""
     if is_text(media_type):
-        return _clean(text.decoded(content)[0], media_type, redactor).encode("utf-8", "backslashreplace")
+        return _redact_text(text.decoded(content)[0], media_type, redactor).encode(
+            "utf-8", "backslashreplace"
+        )
     return redactor.scrubbed(content) or content
 
 
-def _clean(whole: str, media_type: str, redactor: Redactor) -> str:
-    return redactor.document(whole) if "json" in media_type else redactor.text(whole)
+def _redact_text(full_text: str, media_type: str, redactor: Redactor) -> str:
+    return redactor.document(full_text) if "json" in media_type else redactor.text(full_text)
 
 
 def is_text(media_type: str) -> bool:
@@ -144,7 +154,9 @@ def content(folder: Path, attachment: Attachment) -> bytes | None:
 
 def of_scenario(scenario: Scenario) -> list[Attachment]:
     """All attachments of a scenario, those of its steps first."""
-    return [each for step in scenario.steps for each in step.attachments] + list(scenario.attachments)
+    return [attachment for step in scenario.steps for attachment in step.attachments] + list(
+        scenario.attachments
+    )
 
 
 def pretty(media_type: str, shown: str) -> str:

@@ -21,20 +21,25 @@ def rows(run: Run) -> list[dict[str, Any]]:
     Restore tests of this run are included, even if they passed after the rows were recorded.
     """
     steps = (step for scenario in run.scenarios for step in scenario.steps)
-    facts = (seen.fact for step in steps for seen in step.observations if seen.what == OBSERVATION)
-    found: list[dict[str, Any]] = next(facts, None) or []
-    proofs = {
-        data: {"at": seen.at, "seconds": seen.fact["seconds"], "scenario": scenario.id}
+    facts = (
+        observation.fact
+        for step in steps
+        for observation in step.observations
+        if observation.what == OBSERVATION
+    )
+    recorded_rows: list[dict[str, Any]] = next(facts, None) or []
+    restores = {
+        data: {"at": observation.at, "seconds": observation.fact["seconds"], "scenario": scenario.id}
         for scenario in run.scenarios
         if scenario.verdict is Verdict.PASS
-        for seen in scenario.observations
-        if seen.what == PROVEN
-        for data in seen.fact["data"]
+        for observation in scenario.observations
+        if observation.what == PROVEN
+        for data in observation.fact["data"]
     }
-    proven = (
-        {**row, "last_proven_restore": proof}
-        if (proof := proofs.get(f"{row['kind']} {row['namespace']}/{row['name']}"))
+    updated_rows = (
+        {**row, "last_proven_restore": restore}
+        if (restore := restores.get(f"{row['kind']} {row['namespace']}/{row['name']}"))
         else row
-        for row in found
+        for row in recorded_rows
     )
-    return sorted(proven, key=lambda row: row["state"] != "failing")
+    return sorted(updated_rows, key=lambda row: row["state"] != "failing")
