@@ -17,7 +17,7 @@ _REASON_LENGTH = 160
 
 
 def document(found: Digest) -> dict[str, Any]:
-    """Return it as JSON values. A key of an entry is left out if it is empty or false."""
+    """Return the digest as JSON values. Entries omit keys whose values are empty or false."""
     gaps = found.not_judged[:_GAPS_KEPT]
     others = sum(gap.count for gap in found.not_judged[_GAPS_KEPT:])
     return {

@@ -1,4 +1,4 @@
-"""A finding as the record of a run stores it, and back. These are the only conversions."""
+"""Converts between a `Finding` and the `Cause` that stores it in a run record."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _DETAIL_OF_A_WORKLOAD = re.compile(r"(0|[1-9][0-9]*) ready(?:; (.+))?")  # 0 rea
 
 
 def cause_of(finding: Finding, accepted: str = "") -> Cause:
-    """Return a finding as the record has it, in plain strings. accepted: why and until when."""
+    """Convert a finding to its stored form. ``accepted`` is the reason and expiry of its acceptance, if any."""
     rule = finding.rule.reason if finding.rule else finding.reason
     return Cause(
         str(finding.object),
@@ -40,7 +40,7 @@ def cause_of(finding: Finding, accepted: str = "") -> Cause:
 
 
 def finding_of(cause: Cause) -> Finding:
-    """Return the finding that a record has."""
+    """Convert a stored cause back to a finding."""
     return Finding(
         Ref.read(cause.object),
         cause.reason,
@@ -63,7 +63,7 @@ def finding_of(cause: Cause) -> Finding:
 
 
 def hop_of(link: Link) -> Hop:
-    """Return a link as the record has it."""
+    """Convert a link of a dependency path to its stored form."""
     if link.ready is None:
         return Hop(str(link.subject), link.state, str(link.note))
     detail = "; ".join(filter(None, (f"{link.ready} ready", link.note)))
@@ -71,7 +71,7 @@ def hop_of(link: Link) -> Hop:
 
 
 def link_of(hop: Hop) -> Link:
-    """Return the link that a record has."""
+    """Convert a stored hop back to a link of a dependency path."""
     subject = Ref.read(hop.name)
     if hop.ready is not None:
         return Link(subject, hop.state, hop.reason, hop.ready)

@@ -68,7 +68,7 @@ def compare(
 
 
 def of_findings(then: Past, now: Past) -> Compared[Seen]:
-    """The findings of two runs: new, mended, and still there."""
+    """Classify the findings of two runs as new, fixed or still present."""
     return compare_runs(then.findings, now.findings, then.verdicts, now.verdicts)
 
 
@@ -78,7 +78,7 @@ def last_green(history: Sequence[Past]) -> Past | None:
 
 
 def turned(then: Mapping[str, Verdict], now: Mapping[str, Verdict], *, green: bool) -> tuple[str, ...]:
-    """The scenarios that were red then and pass now; if not ``green``, those that passed then and are red now."""
+    """Return the scenarios that went from failing to passing if ``green``, or else the reverse."""
     return tuple(
         name
         for name, verdict in now.items()

@@ -1,4 +1,4 @@
-"""The chapters of the specification: their titles and their order."""
+"""Titles and display order of the specification's categories, which run records call chapters."""
 
 from __future__ import annotations
 
@@ -18,22 +18,22 @@ TITLES = {
     "decisions": "Decisions",
     "planned": "Planned",
 }
-"""The chapters of the roadmap, in order. Others follow before the last one, by name."""
+"""The roadmap's categories in display order. Other categories sort by name, just before "Planned"."""
 _LAST = "planned"
 
 
 def key(chapter: str) -> str:
-    """The chapter of a record in lower case with hyphens."""
+    """Normalise a category name to lower case with hyphens."""
     return chapter.strip().lower().replace(" ", "-") or "other"
 
 
 def title(key: str) -> str:
-    """The chapter's title."""
+    """Return a category's display title."""
     return TITLES.get(key) or key.replace("-", " ").replace("_", " ").capitalize()
 
 
 def place(key: str) -> tuple[int, str]:
-    """Its place in the order."""
+    """Return a category's sort key."""
     known = list(TITLES)
     if key == _LAST:
         return len(known) + 1, ""

@@ -1,4 +1,7 @@
-"""The history as small pictures: a strip of bars for verdicts, a line for durations. Their units are runs."""
+"""Small SVG charts of the run history: bar strips for verdicts and lines for durations.
+
+One unit on the x axis is one run.
+"""
 
 from __future__ import annotations
 
@@ -12,11 +15,11 @@ from clusterspec.reports.model import RED, Run, Scenario, Verdict
 from clusterspec.reports.past import Past
 
 SHOWN = 90
-"""Runs on the page."""
+"""Maximum number of runs in a chart."""
 NARROWEST = 30
-"""Runs for which a strip has space; fewer stand on its right."""
+"""Minimum chart width, in runs. A shorter history is right-aligned."""
 HEIGHT = 10
-"""Of a strip. Red runs fill it, green ones are lower, so that both differ without colours."""
+"""Height of a strip. Failed runs fill it and passed runs are lower, so they differ without colour."""
 _TOPS = {Verdict.PASS: 3.5, **dict.fromkeys(RED, 0.0)}
 _LOW = 8.0
 _MOST = 6
@@ -42,7 +45,7 @@ class Strip:
 
 
 def strip(verdicts: Sequence[Verdict | None]) -> Strip:
-    """The strip of these verdicts; None where a run has none. Neighbours with the same verdict are one line."""
+    """Draw verdicts as a strip. None leaves a gap, and consecutive equal verdicts share one line."""
     width = max(NARROWEST, len(verdicts))
     paths: dict[Verdict, str] = {}
     at = width - len(verdicts)
@@ -61,13 +64,13 @@ def strip(verdicts: Sequence[Verdict | None]) -> Strip:
 
 
 def of_chapters(runs: Sequence[Past]) -> dict[str, Strip]:
-    """The most severe verdict of each chapter in each run, oldest first."""
+    """Return a strip for each category, showing its most severe verdict in each run, oldest first."""
     found = [worst(each) for each in runs[-SHOWN:]]
     return {each: strip([run.get(each) for run in found]) for each in dict.fromkeys(chain(*found))}
 
 
 def worst(run: Past) -> dict[str, Verdict]:
-    """The most severe verdict of each chapter in a run."""
+    """Return the most severe verdict of each category in a run."""
     found: dict[str, Verdict] = {}
     for name, verdict in run.verdicts.items():
         chapter = chapters.key(run.chapters[name])
@@ -77,7 +80,7 @@ def worst(run: Past) -> dict[str, Verdict]:
 
 @dataclass(frozen=True, slots=True)
 class Story:
-    """The history of one scenario: the number of runs in which it has been red until now, and the first one's start."""
+    """One scenario's history. ``reds`` is its current streak of failed runs, which began at ``since``."""
 
     strip: Strip
     tendency: trends.Tendency
@@ -104,10 +107,10 @@ def _story(name: str, now: Past, history: Sequence[Past]) -> Story:
 
 @dataclass(frozen=True, slots=True)
 class Chart:
-    """Seconds in each run as the ``d`` of an SVG path, in a space of ``width`` runs and ``HIGH`` units.
+    """A line chart of seconds per run, as SVG path data in an area of ``width`` runs by ``HIGH`` units.
 
-    ``usually`` is the median. ``limit`` is a time limit, and ``limit_at`` its place; both are empty if there is none or
-    if it is far above the line. ``slower`` if the latest run took much longer than usual.
+    ``usually`` is the median. ``limit`` is the timeout, or 0. ``limit_at`` is its y coordinate, or None if there is
+    no timeout or it is far above the line. ``slower`` is true if the latest run took much longer than usual.
     """
 
     title: str
@@ -123,7 +126,7 @@ class Chart:
 
 HIGH = 30
 _FAR = 3.0
-"""A limit so many times above the longest duration would flatten the line."""
+"""A limit above this multiple of the longest duration is not drawn, because it would flatten the line."""
 
 
 def chart(
@@ -154,7 +157,7 @@ def chart(
 
 
 def durations(run: Run, runs: Sequence[Past]) -> list[tuple[str, list[Chart]]]:
-    """Charts of what took longest in the last of these runs, which is ``run``: by group, with the group's title."""
+    """Return titled groups of charts for the slowest parts of ``run``, which is the last of ``runs``."""
 
     def measured(name: str, title: str, limit: float = 0.0, scenario: Scenario | None = None) -> Chart:
         return chart(title, [each.measured.get(name) for each in runs], limit, scenario)

@@ -21,7 +21,7 @@ _LOOKS = {
     "idle": "unsupported",
     "ok": "pass",
 }
-"""The states of an application, the gravest first, each with the verdict whose colour and icon it has."""
+"""Application states, most severe first, each mapped to the verdict whose colour and icon it uses."""
 _GRAVITY = {state: number for number, state in enumerate(_LOOKS)}
 _ALL_OPEN_UP_TO = 30
 
@@ -69,7 +69,7 @@ def _states(applications: Iterable[Application]) -> list[tuple[str, int]]:
 
 
 def _namespaces(applications: Sequence[Application]) -> list[_Namespace]:
-    """Those with the gravest state come first, and are open."""
+    """Group applications by namespace. The namespaces with the most severe state come first, expanded."""
     by_namespace = defaultdict[str, list[Application]](list)
     for application in sorted(applications, key=lambda application: _gravity(application.state)):
         by_namespace[application.namespace].append(application)

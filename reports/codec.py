@@ -1,4 +1,4 @@
-"""Records of ``reports.model`` to JSON values and back."""
+"""Converts the records of ``reports.model`` to JSON values and back."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ def from_json(kind: type[T], data: object) -> T:
 
 
 def _require_version(document: str | bytes) -> None:
-    """Raise Malformed for a newer run, whose other differences would only hide that cause."""
+    """Raise Malformed if the run has a newer schema, which explains more than a field error would."""
     try:
         version = json.loads(document)[KEY]
         if type(version) is int:

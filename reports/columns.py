@@ -16,12 +16,16 @@ _EMPTY = {"", "-", "?"}
 _BEFORE_A_UNIT = re.compile(r"(?<=\d) (?=(?:s|min|h)\b)")
 _NO_BREAK = "\u00a0"
 _SHARE_OF_NAMES = 0.4
-"""Of the terminal. A longer name in the first column gets a line of its own."""
+"""Fraction of the terminal width for the first column. A longer name gets its own line."""
 
 
 @dataclass(frozen=True, slots=True)
 class Column:
-    """spare: unless 0, a narrow terminal may go without it, the highest first. colours: by the text of a cell."""
+    """A table column.
+
+    A non-zero ``spare`` lets a narrow terminal drop the column, highest value first. ``colours`` maps cell texts to
+    colours.
+    """
 
     heading: str = ""
     spare: int = 0
@@ -30,14 +34,14 @@ class Column:
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """notes: sentences that stand below it."""
+    """A table row, with ``notes`` that are printed below it."""
 
     cells: Sequence[str]
     notes: Sequence[str] = ()
 
 
 def lines(columns: Sequence[Column], rows: Sequence[Row], style: Style) -> list[str]:
-    """Return the table without its empty columns. If it is too wide, spare ones go, and then cells are wrapped."""
+    """Format a table without its empty columns. If it is too wide, drop spare columns, then wrap cells."""
     if not rows:
         return []
     texts = {
@@ -78,7 +82,7 @@ def _excess(widths: Mapping[int, int], style: Style) -> int:
 
 
 def _narrow(widths: dict[int, int], texts: Mapping[int, Sequence[str]], style: Style) -> None:
-    """Take from the widest columns, down to their longest words. A name is never broken."""
+    """Shrink the widest columns until the table fits, but never below their longest word."""
     least = {number: max(map(len, " ".join(texts[number]).split(" "))) for number in widths}
     while _excess(widths, style) and (
         wide := [number for number in widths if widths[number] > least[number]]

@@ -1,4 +1,4 @@
-"""What a command has found, as text: coloured and wrapped on a terminal, plain in a pipe."""
+"""Formats a command's results as text: coloured and wrapped on a terminal, plain in a pipe."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ _STAMP_OF_A_LOG = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class Style:
-    """How a stream shows text. width: 0 for lines of any length. verbose: nothing is cut, and evidence is quoted."""
+    """Output settings for a stream. ``width`` 0 disables wrapping; ``verbose`` shows full text and evidence."""
 
     colours: bool = False
     width: int = 0
@@ -55,7 +55,7 @@ class Style:
 
     @classmethod
     def of(cls, stream: TextIO, *, verbose: bool = False) -> Style:
-        """Return that of a stream, by https://no-color.org."""
+        """Detect the settings for a stream, respecting https://no-color.org."""
         is_terminal = stream.isatty() and os.environ.get("TERM") != "dumb"
         return cls(
             colours=is_terminal and not os.environ.get("NO_COLOR"),
@@ -65,7 +65,7 @@ class Style:
         )
 
     def painted(self, words: str, style: str) -> str:
-        """Return text in a colour. It is cleaned first: nothing from a cluster may steer the terminal."""
+        """Colour a text, after removing control characters so that cluster data cannot control the terminal."""
         words = text.clean(words)
         return f"\x1b[{_STYLES[style]}m{words}\x1b[0m" if self.colours and style and words else words
 
@@ -81,7 +81,7 @@ class Style:
         yield from (self.painted(line, style) for line in wrapper.wrap(words))
 
     def fields(self, texts: Mapping[str, str]) -> Iterator[str]:
-        """Yield each text that is not empty behind its label. They are for reading, so a pipe gets them wrapped too."""
+        """Yield each non-empty text after its label. These are prose, so they are wrapped even in a pipe."""
         prose = replace(self, width=min(self.width or _WIDEST_PROSE, _WIDEST_PROSE))
         indent = max(map(len, texts), default=0) + 2
         for label, words in texts.items():
@@ -100,7 +100,7 @@ class Style:
         yield line
 
     def headline(self, place: str, words: str, colour: str) -> Iterator[str]:
-        """Yield the beginning of an answer."""
+        """Yield the first line of a command's output, wrapped if necessary."""
         first, *further = self.paragraph(words, "", f"{text.clean(place)}: ")
         yield f"{self.painted(place, 'bold')}: {self.painted(first[len(text.clean(place)) + 2 :], colour)}"
         yield from (self.painted(line, colour) for line in further)
@@ -113,12 +113,12 @@ class Style:
             yield f"{indent}{'  ' if step.words else 'Next: '}{self.painted(step.command, 'cyan')}"
 
     def notes(self, notes: Iterable[str]) -> Iterator[str]:
-        """Yield the remarks at the end of an answer."""
+        """Yield the notes at the end of a command's output."""
         for note in notes:
             yield from self.paragraph(f"note: {note}", "", "")
 
     def accepted(self, causes: Iterable[Cause]) -> Iterator[str]:
-        """Yield the findings that the owner accepts."""
+        """Yield a line for each accepted finding."""
         for cause in causes:
             yield from self.paragraph(
                 f"accepted: {cause.object}: {format_reason(cause.reason)} ({cause.accepted})", "dim", ""
@@ -126,7 +126,7 @@ class Style:
 
 
 def lines(found: Digest, style: Style, now: datetime | None = None, *, scenarios: bool = False) -> list[str]:
-    """Return the text. now: from when "since" is counted. scenarios: name those that each cause turns red."""
+    """Format a digest. ``now`` is the reference time; ``scenarios`` lists each cause's failed scenarios."""
     writer = _Writer(style, now or datetime.now(UTC), scenarios=scenarios or style.verbose)
     blocks = [
         [
@@ -149,14 +149,14 @@ def lines(found: Digest, style: Style, now: datetime | None = None, *, scenarios
 
 
 def joined(blocks: Iterable[Iterable[str]]) -> list[str]:
-    """Return the lines of the blocks that have any, with an empty one between them."""
+    """Join the non-empty blocks of lines, with a blank line between them."""
     return [line for block in map(list, blocks) if block for line in ("", *block)][1:]
 
 
 def of_findings(
     problems: Iterable[Finding], warnings: Iterable[Finding], style: Style, now: datetime | None = None
 ) -> list[str]:
-    """Return findings as `lines` shows them, but each of them and uncut, for a command that has no ``-v``."""
+    """Format all findings in full, for a command that has no ``-v``."""
     writer = _Writer(style, now or datetime.now(UTC), scenarios=False, uncut=True)
     return joined(
         writer.entry(Entry(cause_of(finding), ()), kind, colour)
@@ -184,7 +184,7 @@ def since(stamp: str, now: datetime) -> str:
 
 
 def shortened(message: str, limit: int = _MESSAGE_LENGTH) -> str:
-    """Return the beginning of a message, and its end, where a product puts the reason."""
+    """Shorten a message to its beginning and its end, where products usually put the reason."""
     message = " ".join(message.split())
     if len(message) > limit:
         message = _STAMP_OF_A_LOG.sub("", message)
@@ -217,7 +217,7 @@ class _Writer:
         for entry in shown:
             yield [*self.entry(entry, kind, colour), *self._equals(equals[id(entry)])]
         if rest := len(entries) - sum(1 + len(equals[id(entry)]) for entry in shown):
-            yield [self.style.painted(f"{self.marks[kind]} and {rest:,} more, which -v lists", colour)]
+            yield [self.style.painted(f"{self.marks[kind]} and {rest:,} more (use -v to list them)", colour)]
 
     def entry(self, entry: Entry, kind: str, colour: str) -> list[str]:
         return [*self._format_observations(entry), *self._heading(entry, kind, colour), *self._body(entry)]
@@ -231,15 +231,15 @@ class _Writer:
                 f"Failed: {observation if self.uncut else shortened(observation)}", first=""
             )
         if len(observations) > limit:
-            yield f"Failed: {len(observations) - limit:,} more, which -v lists"
+            yield f"Failed: {len(observations) - limit:,} more (use -v to list them)"
 
     def _equals(self, others: Sequence[Entry]) -> Iterator[str]:
         if not others:
             return
         objects = text.listed([entry.cause.object for entry in others], _NAMES_SHOWN + 1)
-        yield from self.style.paragraph(f"Likewise {len(others):,} more: {objects}", "bold")
+        yield from self.style.paragraph(f"Same for {len(others):,} more: {objects}", "bold")
         if hosts := [*dict.fromkeys(host for entry in others for host in entry.cause.affects)]:
-            yield from self.style.paragraph(f"Down by these: {text.listed(hosts, _NAMES_SHOWN + 1)}", "red")
+            yield from self.style.paragraph(f"Also down: {text.listed(hosts, _NAMES_SHOWN + 1)}", "red")
 
     def _heading(self, entry: Entry, kind: str, colour: str) -> Iterator[str]:
         style, cause, mark = self.style, entry.cause, f"{self.marks[kind]} "
@@ -281,7 +281,7 @@ class _Writer:
         if entry.rule_name and not cause.object:
             yield from style.paragraph(f"Rule: {entry.rule_name}", "dim")
         if cause.change:
-            yield from style.paragraph(f"Changed before: {cause.change}", "" if cause.revert else "dim")
+            yield from style.paragraph(f"Preceding change: {cause.change}", "" if cause.revert else "dim")
         if cause.revert:
             yield f"  To revert it: {style.painted(cause.revert, 'cyan')}"
         if self.scenarios and entry.scenarios:
@@ -294,7 +294,7 @@ class _Writer:
         for place in shown:
             yield from self.style.paragraph(place, further="    ")
         if len(places) > len(shown):
-            yield f"  and {len(places) - len(shown):,} more, which -v lists"
+            yield f"  and {len(places) - len(shown):,} more (use -v to list them)"
 
     def _evidence(self, entry: Entry) -> Iterator[str]:
         style, cause = self.style, entry.cause
@@ -309,13 +309,13 @@ class _Writer:
         style = self.style
         gaps = found.not_judged if style.verbose else found.not_judged[:_GAPS_SHOWN]
         for gap in gaps:
-            yield from style.paragraph(f"not judged: {self._gap(gap)}", "", "")
+            yield from style.paragraph(f"not checked: {self._gap(gap)}", "", "")
         if rest := found.not_judged[len(gaps) :]:
-            yield f"not judged: {sum(gap.count for gap in rest):,} more, which -v lists"
+            yield f"not checked: {sum(gap.count for gap in rest):,} more (use -v to list them)"
         accepted = found.accepted if style.verbose else found.accepted[:_ENTRIES_SHOWN]
         yield from style.accepted(accepted)
         if len(found.accepted) > len(accepted):
-            yield f"accepted: {len(found.accepted) - len(accepted):,} more, which -v lists"
+            yield f"accepted: {len(found.accepted) - len(accepted):,} more (use -v to list them)"
         yield from style.notes(found.notes)
 
     def _gap(self, gap: NotJudged) -> str:

@@ -1,7 +1,7 @@
-"""The result of a run in the one order that the terminal, the page, notifications and JSON share.
+"""The digest: a run's result in the order that the terminal, HTML, notifications and JSON all use.
 
-First what is down for users; then each other cause once, the gravest first; what could not be observed; warnings; what
-was not judged; and last the passes.
+Outages that affect users come first, then the other causes by severity, scenarios that could not be observed,
+warnings, unchecked objects, and finally the pass counts.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _COMMAND_AT_THE_END = re.compile(r"(?s)(?P<words>.*?)(?:^|[:.,;]\s+)`(?P<command
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """What to do next: in words, as a command, or both."""
+    """The next step for the user: a description, a command, or both."""
 
     words: str = ""
     command: str = ""
@@ -48,9 +48,10 @@ class Step:
 class Entry:
     """One problem, one warning, or one reason why nothing could be observed.
 
-    cause: without an object if none is known; its message is then what was observed.
-    scenarios: the ids of those that it concerns. root: how they show it, unless it is a warning.
-    is_new: the previous run had other findings that are still there, but not this one.
+    cause: has no object if the cause is unknown; its message is then the observation.
+    scenarios: the ids of the affected scenarios.
+    root: the group of failed scenarios with this cause; None for a warning.
+    is_new: this finding is new since the previous run, while other findings of that run persist.
     """
 
     cause: Cause
@@ -76,12 +77,12 @@ class Entry:
 
     @property
     def step(self) -> Step:
-        """What to do next."""
+        """The remediation, split into a description and a command."""
         return Step.of(self.cause.remediation)
 
     @property
     def places(self) -> list[str]:
-        """The lines of the repository at which its decision is violated, or cannot be judged."""
+        """The repository lines that violate the entry's rule or could not be checked."""
         results = self.root.results if self.root else ()
         findings = (
             finding for result in results for finding in result.scenario.findings if not finding.waived
@@ -102,14 +103,14 @@ class Entry:
 
     @property
     def outage(self) -> str:
-        """What users cannot use: "a.example.org and b.example.org are down"; "" if nothing is known."""
+        """The outage as in "a.example.org and b.example.org are down", or "" if none is known."""
         hosts = list(self.cause.affects)
         return f"{text.listed(hosts, 4)} {'is' if len(hosts) == 1 else 'are'} down" if hosts else ""
 
 
 @dataclass(frozen=True, slots=True)
 class Digest:
-    """A judged run.
+    """The summary of an evaluated run.
 
     Attributes:
         place: the cluster, with its version and the namespace that was checked.
@@ -117,13 +118,13 @@ class Digest:
         problems: the causes of failed scenarios.
         unobserved: why scenarios are unknown, or were not run.
         flaws: why the run as a whole is not green.
-        warnings: what rests on a log or a heuristic alone, and what is broken beside the failures.
-        gaps: the objects, kinds and logs that were not judged, each with its count and reason.
-        unsupported: likewise the scenarios.
-        accepted: the findings that the owner accepts.
+        warnings: findings based only on a log or a heuristic, and problems unrelated to the failures.
+        gaps: the objects, kinds and logs that were not checked, each with its count and reason.
+        unsupported: the scenarios that were not checked, grouped by reason.
+        accepted: the findings that match an ``[[accepted]]`` entry.
         notes: sentences about the run, such as an entry of ``[[accepted]]`` that matches nothing.
         passes: the counts of scenarios, in one line.
-        scope: what a narrowed run has looked at, such as "12 scenarios of smoke"; "" for a whole run or a check.
+        scope: the extent of a partial run, such as "12 scenarios of smoke"; "" for a whole run or a check.
         to_pin: how the pins differ from the specification, and what to do; "" if they do not.
 
     """
@@ -144,12 +145,12 @@ class Digest:
 
     @property
     def not_judged(self) -> tuple[NotJudged, ...]:
-        """The gaps, then the scenarios."""
+        """Everything that was not checked: objects first, then unsupported scenarios."""
         return (*self.gaps, *self.unsupported)
 
     @property
     def headline(self) -> str:
-        """Such as "2 problems, 1 warning"."""
+        """The one-line result, such as "2 problems, 1 warning"."""
         unseen = sum(len(entry.scenarios) for entry in self.unobserved)
         parts = [text.counted(len(self.problems), "problem")] if self.problems else []
         parts += [f"{text.counted(unseen, 'scenario')} could not be decided"] if unseen else []
@@ -160,7 +161,7 @@ class Digest:
 
 
 def digest(run: Run, judged: Judged) -> Digest:
-    """Return the digest of a judged run."""
+    """Build the digest of an evaluated run."""
     found = roots(run, judged)
     compared = judged.changes.findings
     new = {identity(finding) for finding in compared.new if compared.still_there}
@@ -225,14 +226,14 @@ def _entry(root: Root) -> Entry:
 
 
 def _has_failed(entry: Entry) -> bool:
-    """Whether it is a problem: a scenario has failed by it, or it is a confirmed cause of an unknown one."""
+    """Return whether an entry is a problem: it failed a scenario, or is a confirmed cause."""
     results = entry.root.results if entry.root else ()
     confirmed = bool(entry.cause.object) and not entry.cause.suspect
     return confirmed or any(result.verdict is Verdict.FAIL for result in results)
 
 
 def _gravest_first(entry: Entry) -> tuple[bool, ...]:
-    """Within each grade the order of `roots` stays: what explains most comes first."""
+    """Return a severity sort key. Ties keep their order, so causes that explain more scenarios come first."""
     cause = entry.cause
     return not cause.affects, not cause.object, cause.blamed, cause.warning, cause.latent, cause.suspect
 
@@ -252,13 +253,13 @@ def _warnings(judged: Judged, found: Sequence[Root]) -> tuple[Entry, ...]:
 
 
 def _newest_first(entries: Sequence[Entry]) -> tuple[Entry, ...]:
-    """What people have lived with for long is less urgent. An entry without a time counts as the newest."""
+    """Sort entries newest first, since old warnings are less urgent. Undated entries count as newest."""
     newest = max((entry.cause.since for entry in entries), default="")
     return tuple(sorted(entries, key=lambda entry: entry.cause.since or newest, reverse=True))
 
 
 def _gaps(judged: Judged) -> Iterator[NotJudged]:
-    """Several scenarios have the same gaps; of those with one reason, the widest."""
+    """Yield the largest gap for each reason, because several scenarios report the same gaps."""
     widest: dict[str, NotJudged] = {}
     for gap in (gap for result in judged.results for gap in result.scenario.not_judged):
         if gap.why not in widest or widest[gap.why].count < gap.count:
@@ -267,7 +268,10 @@ def _gaps(judged: Judged) -> Iterator[NotJudged]:
 
 
 def unsupported(results: Sequence[Result]) -> Iterator[NotJudged]:
-    """Those that were judged in part are explained by their gaps. Reasons that differ only in a noun are one."""
+    """Group unsupported scenarios by reason, merging reasons that differ only in the missing noun.
+
+    Partly checked scenarios are omitted, because their gaps already explain them.
+    """
     scenarios = [
         result
         for result in results
@@ -303,7 +307,7 @@ def _passes(judged: Judged, left_out: int) -> str:
         for result in judged.results
     )
     others = {
-        "judged in part": in_part,
+        "partly checked": in_part,
         "unsupported": judged.counts[Verdict.UNSUPPORTED] - in_part,
         "planned": judged.counts[Verdict.PLANNED],
         "known to fail": len(judged.known),

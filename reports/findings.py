@@ -1,4 +1,7 @@
-"""Compares two runs by their findings: one scenario covers all workloads, so its verdict hides a further failure."""
+"""Compares the findings of two runs.
+
+Verdicts are not enough: one scenario covers all workloads, so a second failure does not change its verdict.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +16,7 @@ from clusterspec.reports.model import Cause, Verdict
 
 CHANGED = "Changed"
 """The reason of a suspect that is only known to have changed."""
-# What a scenario makes has the id of its run in its name.
+# Objects created by a scenario have the run id in their name.
 _OF_ONE_RUN = re.compile(r"clusterspec-[0-9a-f]{8}(?:-[\w-]+)?")
 _DECIDED = frozenset({Verdict.PASS, Verdict.FAIL})
 
@@ -23,11 +26,11 @@ class Named(Protocol):
 
     @property
     def object(self) -> object:
-        """What is broken."""
+        """The broken object."""
 
     @property
     def reason(self) -> str:
-        """Why, in one word."""
+        """The one-word failure reason."""
         ...
 
 
@@ -36,9 +39,9 @@ T = TypeVar("T", bound=Named)
 
 @dataclass(frozen=True)
 class Compared(Generic[T]):
-    """Findings by what has become of them.
+    """Findings classified as new, fixed (``mended``), still present or unknown.
 
-    unknown: those of either run that the other could not have had, since it has not decided their scenarios.
+    A finding is ``unknown`` if only one run has it and the other run has no result for its scenarios.
     """
 
     new: tuple[T, ...] = ()
@@ -49,7 +52,7 @@ class Compared(Generic[T]):
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """A finding of a run, and the ids of the scenarios that fail by it."""
+    """A finding of a run, with the ids of the scenarios that it fails."""
 
     object: str
     reason: str
@@ -60,12 +63,12 @@ class Seen:
 
 
 def identity(finding: Named) -> tuple[str, str]:
-    """Return what is equal for one finding in two runs."""
+    """Return the key that identifies a finding across runs."""
     return _OF_ONE_RUN.sub("clusterspec-*", str(finding.object)), finding.reason
 
 
 def identities(finding: Named) -> set[tuple[str, str]]:
-    """Return those by which an earlier run may have it: in that release, its rule may have had another reason."""
+    """Return all keys of a finding, including its rule's names in earlier releases."""
     subject, reason = identity(finding)
     return {(subject, name) for name in (reason, *former_reasons(reason))}
 
@@ -76,7 +79,7 @@ def is_among(finding: Named, earlier: Iterable[Named]) -> bool:
 
 
 def compare_findings(before: Iterable[T], after: Iterable[T]) -> Compared[T]:
-    """Sort the findings of two looks at the same objects by object and reason."""
+    """Classify the findings of two snapshots, matching them by object and reason."""
     old, new = ({identity(finding): finding for finding in side} for side in (before, after))
     old = {_renamed(key, new): finding for key, finding in old.items()}
     return Compared(
@@ -92,13 +95,13 @@ def _renamed(old: tuple[str, str], new: Mapping[tuple[str, str], Named]) -> tupl
 
 
 def of_results(results: Iterable[Result]) -> tuple[Seen, ...]:
-    """Return the findings of a judged run: the confirmed causes of its failures that the owner does not accept."""
+    """Return a run's findings: the causes of its failures that are confirmed and not accepted."""
     failed = (result.scenario for result in results if result.verdict is Verdict.FAIL)
     return _each_once((scenario.id, cause) for scenario in failed for cause in scenario.diagnosis)
 
 
 def of_document(scenarios: Iterable[Mapping[str, Any]]) -> tuple[Seen, ...]:
-    """Return the same of the scenarios in a ``results.json``; one of an early release has none."""
+    """Return the findings of the scenarios in a ``results.json``. Early releases stored none."""
     return _each_once(
         (
             str(scenario["id"]),
@@ -119,7 +122,8 @@ def of_document(scenarios: Iterable[Mapping[str, Any]]) -> tuple[Seen, ...]:
 def _each_once(causes: Iterable[tuple[str, Cause]]) -> tuple[Seen, ...]:
     scenarios: dict[tuple[str, str], dict[str, None]] = {}
     for scenario, cause in causes:
-        # What a step only blames is none: a run that traces the same failure further, or less far, has mended nothing.
+        # Ignore objects that a step merely blames. Otherwise tracing the same failure to a different depth would look
+        # like a fix.
         if not (cause.suspect or cause.blamed or cause.accepted):
             scenarios.setdefault(identity(cause), {})[scenario] = None
     return tuple(Seen(*key, tuple(ids)) for key, ids in scenarios.items())
@@ -128,7 +132,7 @@ def _each_once(causes: Iterable[tuple[str, Cause]]) -> tuple[Seen, ...]:
 def compare_runs(
     before: Iterable[Seen], after: Iterable[Seen], then: Mapping[str, Verdict], now: Mapping[str, Verdict]
 ) -> Compared[Seen]:
-    """Sort the findings of two runs with these verdicts. One is new or mended only if both runs have looked for it."""
+    """Classify the findings of two runs. A finding is new or fixed only if both runs checked for it."""
     before, after = tuple(before), tuple(after)
     found = compare_findings(before, after)
     new = [finding for finding in found.new if would_have_shown(finding, before, then)]
@@ -138,7 +142,7 @@ def compare_runs(
 
 
 def would_have_shown(finding: Seen, others: Iterable[Seen], verdicts: Mapping[str, Verdict]) -> bool:
-    """Whether a run with these findings and verdicts has looked for it. A failure without a known cause may hide it."""
+    """Return whether a run would have reported this finding. An unexplained failure may hide it."""
     explained = {scenario for other in others for scenario in other.scenarios}
     return any(
         verdicts.get(scenario) in _DECIDED and (verdicts[scenario] is Verdict.PASS or scenario in explained)
@@ -147,7 +151,7 @@ def would_have_shown(finding: Seen, others: Iterable[Seen], verdicts: Mapping[st
 
 
 def document(found: Compared[Seen]) -> dict[str, list[dict[str, object]]]:
-    """Return them as JSON values."""
+    """Return a comparison as JSON values."""
     return {
         name: [
             {"object": finding.object, "reason": finding.reason, "scenarios": list(finding.scenarios)}

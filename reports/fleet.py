@@ -16,17 +16,17 @@ from clusterspec.reports.past import Past
 
 PAGE = "fleet.html"
 _SILENT = timedelta(hours=26)
-"""A cluster whose last run is so much older than the newest of all is silent."""
+"""A cluster is marked as silent if its last run is this much older than the newest run of any cluster."""
 _CAUSES = 8
-"""Causes above the table."""
+"""Maximum number of causes listed above the table."""
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
     """A cluster and its last finished run.
 
-    ``red`` are its red chapters, ``cause`` what explains most red scenarios. ``page`` is the path of the run's page,
-    "" if there is none.
+    ``every`` counts passed and failed scenarios. ``red`` lists the failing categories, and ``cause`` explains the
+    most failures. ``page`` is the path of the run's report, or "".
     """
 
     run: Past
@@ -40,7 +40,7 @@ class Row:
 
     @property
     def fine(self) -> bool:
-        """Whether it is green and was tested like the others."""
+        """Whether the cluster's last run passed and is recent."""
         return self.run.green and not self.silent
 
 

@@ -1,4 +1,4 @@
-"""Many findings at a glance: a count for each reason, equal findings as one, and no reason behind another's crowd."""
+"""Condenses long lists of findings: counts them by reason, groups similar ones, and samples each reason."""
 
 from __future__ import annotations
 
@@ -9,19 +9,19 @@ from collections.abc import Sequence
 from clusterspec.reports.digest import Entry
 
 MANY = 10
-"""From so many entries on, they are counted and folded."""
+"""Minimum number of entries for counting and grouping to apply."""
 _NO_REASON = "other"
 _NAME = re.compile(r"[\w.-]*\w")
 _DIGITS = re.compile(r"\d+")
 
 
 def counts(entries: Sequence[Entry]) -> dict[str, int]:
-    """Return how many entries have each reason, the most frequent first; nothing for a few."""
+    """Count the entries by reason, most frequent first. Short lists yield no counts."""
     return dict(Counter(map(_reason, entries)).most_common()) if len(entries) >= MANY else {}
 
 
 def folded(entries: Sequence[Entry]) -> list[list[Entry]]:
-    """Return the groups of entries that differ only in their objects, in the order of their first ones."""
+    """Group entries that differ only in their object, in order of first appearance."""
     groups: dict[object, list[Entry]] = {}
     for number, entry in enumerate(entries):
         has_details = entry.places or (entry.cause.suspect and entry.observations)
@@ -31,7 +31,7 @@ def folded(entries: Sequence[Entry]) -> list[list[Entry]]:
 
 
 def varied(entries: Sequence[Entry], most: int) -> list[Entry]:
-    """Return at most so many, in their order. Each reason gets its first one before any gets its second."""
+    """Select up to ``most`` entries, taking one of each reason in turn. The order is preserved."""
     seen = Counter[str]()
     turns: list[tuple[int, int]] = []
     for number, entry in enumerate(entries):
@@ -45,7 +45,7 @@ def _reason(entry: Entry) -> str:
 
 
 def _likeness(entry: Entry) -> object:
-    """All that is printed of it, without its time, its counts, and the names of its own namespace and object."""
+    """Return a grouping key: the entry's text without its time, numbers, namespace and object name."""
     cause = entry.cause
     kind, _, place = cause.object.partition(" ")
     namespace, _, name = place.rpartition("/")

@@ -1,7 +1,7 @@
-"""The index of the saved runs, ``out/history.sqlite``: one row for each ``results.json``.
+"""The index of saved runs, ``out/history.sqlite``, with one row for each ``results.json``.
 
-It holds nothing that those files do not have. If it is deleted, broken or of an older version, it is made anew; if it
-cannot be written or is of a newer version, it is made in memory.
+The index is only a cache. It is rebuilt if it is missing, corrupt or outdated, and built in memory if it is read-only
+or from a newer release.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ T = TypeVar("T")
 FILE = "history.sqlite"
 _VERSION = 3
 _LAST = "~"
-"""Sorts after every id of a run."""
+"""A string that sorts after every run id."""
 _BUSY = 10.0
 """Seconds to wait for another process that writes the index."""
 _TABLES = """
@@ -60,7 +60,7 @@ class _Specification:
 
 
 def consult(out: Path, question: Callable[[History], T], *, before: str = _LAST) -> T:
-    """The answer of the index to a question, after it has taken in the runs with a lower id than ``before``."""
+    """Index the runs with an id lower than ``before``, then return ``question(index)``."""
     file = out / FILE
     if (out / "runs").is_dir():
         try:
@@ -72,7 +72,7 @@ def consult(out: Path, question: Callable[[History], T], *, before: str = _LAST)
             LookupError,
             TypeError,
             ValueError,
-        ):  # broken: the next run makes it anew
+        ):  # corrupt: the next run rebuilds it
             with contextlib.suppress(OSError):
                 file.unlink()
     return _answer(History(out, ":memory:"), question, before)
@@ -85,30 +85,30 @@ def _answer(index: History, question: Callable[[History], T], before: str) -> T:
 
 
 class History:
-    """The judged runs in ``out``, indexed in a file of SQLite. Methods raise ``sqlite3.Error``."""
+    """An SQLite index of the evaluated runs in ``out``. Methods raise ``sqlite3.Error``."""
 
     def __init__(self, out: Path, file: str) -> None:
         self._out = out
-        self._rows = _prepared(file)
+        self._database = _prepared(file)
         self._specification = cache(self._read_specification)
         self._text = cache(self._read_text)
         self._key = cache(self._write_text)
 
     def close(self) -> None:
         """Write what was added, and close the file."""
-        self._rows.commit()
-        self._rows.close()
+        self._database.commit()
+        self._database.close()
 
     def refresh(self, *, before: str = _LAST) -> None:
-        """Take in every run with a lower id whose results have changed, and forget those that are gone."""
-        known = dict(self._rows.execute("select id, stamp from runs where id < ?", (before,)))
+        """Index new and changed runs with an id lower than ``before``, and drop deleted runs."""
+        known = dict(self._database.execute("select id, stamp from runs where id < ?", (before,)))
         saved = {each.name: each for each in store.saved(self._out) if each.name < before}
         changed = {name: stamp for name, each in saved.items() if known.get(name) != (stamp := _stamp(each))}
-        with self._rows:
+        with self._database:
             gone = (known.keys() - saved) | (known.keys() & changed)
-            self._rows.executemany("delete from runs where id = ?", ((name,) for name in gone))
+            self._database.executemany("delete from runs where id = ?", ((name,) for name in gone))
             if gone:
-                self._rows.execute(_UNUSED_TEXTS)
+                self._database.execute(_UNUSED_TEXTS)
             for name, stamp in changed.items():
                 with contextlib.suppress(store.UnreadableRun):
                     self.add(summary(saved[name]), stamp)
@@ -139,19 +139,19 @@ class History:
         }
         row = {name: text.clean(value) if isinstance(value, str) else value for name, value in row.items()}
         places = ", ".join(f":{name}" for name in row)
-        self._rows.execute(f"insert or replace into runs ({', '.join(row)}) values ({places})", row)  # noqa: S608 - names
+        self._database.execute(f"insert or replace into runs ({', '.join(row)}) values ({places})", row)  # noqa: S608 - names
 
     def runs(self, cluster: str, target: str, *, before: str = _LAST, limit: int = -1) -> list[Past]:
         """The runs of a target with a lower id than ``before``, newest first."""
-        found = self._rows.execute(
+        found = self._database.execute(
             "select * from runs where cluster = ? and target = ? and id < ? order by id desc limit ?",
             (text.clean(cluster), text.clean(target), before, limit),
         )
         return [self._past(row) for row in found]
 
     def latest(self, *, finished: bool = False) -> list[Past]:
-        """The newest run of each target, newest first; if wanted, the newest that finished without injected faults."""
-        found = self._rows.execute(
+        """Return each target's newest run, newest first. ``finished`` skips unfinished runs and fault runs."""
+        found = self._database.execute(
             "select * from runs where id in (select max(id) from runs where not ? or (finished and faults = '[]') "
             "group by cluster, target) order by id desc",
             (finished,),
@@ -161,7 +161,7 @@ class History:
     def verdicts(self) -> dict[tuple[str, str], list[Verdict]]:
         """The verdict of each finished run by cluster and target, oldest first."""
         found: dict[tuple[str, str], list[Verdict]] = {}
-        for row in self._rows.execute(
+        for row in self._database.execute(
             "select cluster, target, verdict from runs where finished and faults = '[]' order by id"
         ):
             found.setdefault((row["cluster"], row["target"]), []).append(Verdict(row["verdict"]))
@@ -169,7 +169,7 @@ class History:
 
     def places(self) -> list[tuple[str, str]]:
         """The clusters with their targets."""
-        return list(map(tuple, self._rows.execute("select distinct cluster, target from runs order by 1, 2")))
+        return list(map(tuple, self._database.execute("select distinct cluster, target from runs order by 1, 2")))
 
     def _past(self, row: sqlite3.Row) -> Past:
         scenarios = self._specification(row["specification"])
@@ -200,11 +200,11 @@ class History:
 
     def _write_text(self, content: str) -> int:
         """The key of a text that many runs have in common."""
-        self._rows.execute("insert or ignore into texts (content) values (?)", (content,))
-        return self._rows.execute("select key from texts where content = ?", (content,)).fetchone()["key"]
+        self._database.execute("insert or ignore into texts (content) values (?)", (content,))
+        return self._database.execute("select key from texts where content = ?", (content,)).fetchone()["key"]
 
     def _read_text(self, key: int) -> Any:
-        row = self._rows.execute("select content from texts where key = ?", (key,)).fetchone()
+        row = self._database.execute("select content from texts where key = ?", (key,)).fetchone()
         return json.loads(row["content"])
 
     def _read_specification(self, key: int) -> _Specification:
@@ -217,7 +217,7 @@ class History:
 
 
 def summary(folder: Path) -> Past:
-    """What the history needs of a saved run. Raises ``store.UnreadableRun``."""
+    """Load the summary of a saved run. Raises ``store.UnreadableRun``."""
     try:
         found = past(document(folder))
     except (LookupError, TypeError, ValueError, AttributeError) as problem:  # of another shape
@@ -228,7 +228,7 @@ def summary(folder: Path) -> Past:
 
 
 def whole(out: Path, run: Past) -> Past:
-    """A run of the index with its objects, which only its folder has; as it is if that cannot be read."""
+    """Reload an indexed run with its objects, which the index omits. If that fails, return it unchanged."""
     try:
         return summary(store.run_folder(out, run.id))
     except store.UnreadableRun:
@@ -236,7 +236,7 @@ def whole(out: Path, run: Past) -> Past:
 
 
 def document(folder: Path) -> Mapping[str, Any]:
-    """The ``results.json`` of a saved run; judged now if the record is newer, as after a kill.
+    """The ``results.json`` of a saved run; evaluated again if the record is newer, as after a kill.
 
     Raises ``store.UnreadableRun``.
     """
@@ -276,7 +276,7 @@ def _prepared(file: str) -> sqlite3.Connection:
             rows.execute("begin immediate")
             version = rows.execute("pragma user_version").fetchone()[0]
             if version > _VERSION:
-                raise sqlite3.OperationalError("the index is that of a newer release")  # noqa: TRY301
+                raise sqlite3.OperationalError("the index was written by a newer release")  # noqa: TRY301
             if version != _VERSION:
                 for name in ("runs", "texts"):
                     rows.execute(f"drop table if exists {name}")

@@ -38,7 +38,7 @@ SHOWN_ORDER = (
 
 
 def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
-    """The page. Evidence is read from ``folder`` and redacted again."""
+    """Render the report page. Evidence is read from ``folder`` and redacted again."""
     if run.kind == CHECK and run.selection == HEALTH:
         return check_page.render(run, judged)
     runs = (*judged.changes.runs, past(results.results(run, judged)))

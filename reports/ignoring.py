@@ -10,14 +10,14 @@ from pathlib import Path
 _FILE = ".gitignore"
 _EVERYTHING = "# Written by clusterspec: saved runs quote the logs and objects of a cluster.\n*\n"
 _WITHOUT_A_RUN = (".pytest_cache", "samples/logins")
-"""What a command leaves in the folder although it saves no run."""
+"""Paths that a command can leave in the folder even if it saves no run."""
 _GIT_SECONDS = 10
 _NOT_IGNORED = 1
 
 
 def make(out: Path) -> None:
-    """Create the folder of saved runs so that it ignores itself. One that the user has made stays as it is."""
-    # Whoever writes there next reports a folder that cannot be written.
+    """Create the folder of saved runs with a ``.gitignore``. A folder that the user created is left alone."""
+    # An unwritable folder is reported by the next code that writes to it.
     with suppress(OSError):
         if not out.exists() or _is_left_over(out):
             out.mkdir(parents=True, exist_ok=True)
@@ -25,8 +25,8 @@ def make(out: Path) -> None:
 
 
 def warnings(out: Path) -> tuple[str, ...]:
-    """Return a sentence if `git add` would take the runs. A `.gitignore` in the folder is the user's decision."""
-    # A hook of Git has these set for its own folder.
+    """Return a warning if Git would track the saved runs, unless the folder has its own ``.gitignore``."""
+    # Inside a Git hook, GIT_* variables point to the hook's repository.
     environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
     command = ["git", "-c", "core.fsmonitor=false", "-C", str(out), "check-ignore", "-q", "runs/any"]
     with suppress(OSError, subprocess.SubprocessError):
@@ -39,7 +39,7 @@ def warnings(out: Path) -> tuple[str, ...]:
             return (
                 (
                     f"Git does not ignore {out}, and the runs there quote the cluster's logs. "
-                    "Add it to .gitignore, or name a new folder by --run-dir."
+                    "Add it to .gitignore, or choose a new folder with --run-dir."
                 ),
             )
     return ()

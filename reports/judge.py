@@ -1,4 +1,4 @@
-"""Judges the record of a run: pure functions.
+"""Evaluates a run record and decides whether the run passes (green) or fails (red). All functions are pure.
 
 A run is red if:
 
@@ -43,10 +43,7 @@ TIERS = ("smoke", "readonly", "next-node")
 
 @dataclass(frozen=True, slots=True)
 class Failure:
-    """One red scenario, or several that are red for the same reason.
-
-    ``since`` says how long.
-    """
+    """One failed scenario, or several with the same reason. ``since`` says how long they have been failing."""
 
     verdict: Verdict
     reason: str
@@ -68,7 +65,7 @@ class KnownCause:
 
 @dataclass(frozen=True, slots=True)
 class Judged:
-    """The judgement of one run.
+    """The evaluation of one run.
 
     ``run_reasons`` are reasons that belong to no single scenario; ``why_red`` has these and the number of red
     scenarios. ``known`` are known failures, which ``counts`` leaves out. ``unsupported`` is capability → names of
@@ -96,12 +93,12 @@ class Judged:
 
     @property
     def exit_code(self) -> int:
-        """The exit status of a process that ends with this judgement."""
+        """The process exit status for this result."""
         return 1 if self.red else 0
 
 
 def judge(run: Run, history: Sequence[Past] = ()) -> Judged:
-    """Judge a run. ``history`` is of the same cluster and target, newest first."""
+    """Evaluate a run. ``history`` holds earlier runs of the same cluster and target, newest first."""
     results = tuple(_as_known(judge_scenario(each), run.pins.get(each.id)) for each in run.scenarios)
     known = tuple(each for each in results if each.known)
     counts = dict.fromkeys(Verdict, 0) | Counter(each.verdict for each in results if not each.known)
@@ -141,7 +138,7 @@ def is_planned(tags: Iterable[str]) -> bool:
 
 
 def is_accepted(scenario: Scenario) -> bool:
-    """Whether the failure has a confirmed cause, and the owner accepts all its causes."""
+    """Return whether the failure has a confirmed cause and all its causes are accepted."""
     causes = scenario.diagnosis
     return any(not cause.suspect for cause in causes) and all(cause.accepted for cause in causes)
 
@@ -181,7 +178,7 @@ def judge_scenario(scenario: Scenario) -> Result:
 
 
 def _as_known(found: Result, pin: Pin | None) -> Result:
-    """The same, marked as known if it fails by the incident in its pin, or only by causes that are accepted."""
+    """Mark a failure as known if its cause is the pinned known issue, or if all its causes are accepted."""
     if found.verdict is Verdict.FAIL and is_accepted(found.scenario):
         return replace(found, known=True)
     if pin is None or pin.expected != pins.KNOWN_FAILURE or found.verdict is not Verdict.FAIL:
@@ -200,7 +197,7 @@ def _contradiction(scenario: Scenario) -> str:
                 return f"It was recorded as passed, but the step “{step.text}” is {step.verdict.value}."
         tags = {_bare(each) for each in scenario.tags}
         if "readonly" in tags and (more := requested.beyond_reading(scenario.rights, tags)):
-            return f"It has the tag @readonly, but needed the right to {text.listed(more)}."
+            return f"It has the tag @readonly, but needed permission to {text.listed(more)}."
     if scenario.verdict is Verdict.PLANNED and not is_planned(scenario.tags):
         return "It was recorded as planned, but does not have the tag @planned."
     if scenario.verdict is Verdict.UNSUPPORTED and not scenario.reason and not _capabilities(scenario):
@@ -240,13 +237,13 @@ def _of_the_run(
     ]
     different, notes = ([], []) if run.kind == CHECK else pins.compare(run, results)
     notes += [
-        f"{each.scenario.id} fails only by what is accepted: it is neither green nor red."
+        f"{each.scenario.id} fails only because of accepted findings: it is neither green nor red."
         for each in results
         if each.known and is_accepted(each.scenario)
     ]
     notes += (*run.notes, *_unmatched(run))
     if run.faults:
-        notes.append(f"Injected for this run: {text.listed(list(run.faults))}. It is no part of the history.")
+        notes.append(f"Injected for this run: {text.listed(list(run.faults))}. The run is excluded from the history.")
     if run.selection and run.kind != CHECK:
         notes.append(f"This run was narrowed ({run.selection}); the rest was not checked.")
     return reasons + different, notes
@@ -270,7 +267,7 @@ def _unmatched(run: Run) -> Iterator[str]:
 
 def _unfinished(run: Run) -> list[str]:
     if run.interrupted:
-        # A refusal has its advice in a line of its own.
+        # A refusal's message has its advice on a separate line.
         why, _, advice = run.interrupted.partition("\n  to do: ")
         next_step = f" Next: {text.sentence(advice)}" if advice else ""
         return [f"The run was interrupted: {text.sentence(why)}{next_step}"]

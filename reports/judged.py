@@ -1,4 +1,4 @@
-"""A judged scenario, as the judge and the comparison with pins see it."""
+"""The result of one scenario, shared by the run evaluation and the comparison with the pins file."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ from clusterspec.reports.model import RED, Scenario, Verdict
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """One judged scenario. ``expected``, ``observed`` and ``vantage`` are of its first red step.
+    """One evaluated scenario. ``expected``, ``observed`` and ``vantage`` come from its first failed step.
 
-    ``known``: it fails by the incident that is pinned, or only by what the owner accepts.
+    ``known`` is true if its cause is the pinned known issue, or if all its causes are accepted.
     """
 
     scenario: Scenario
@@ -25,5 +25,5 @@ class Result:
 
     @property
     def red(self) -> bool:
-        """Whether it makes the run red."""
+        """Whether this result fails the run."""
         return self.verdict in RED and not self.known

@@ -1,4 +1,4 @@
-"""``junit.xml``: the judgement for CI servers.
+"""``junit.xml``: the run's results for CI servers.
 
 JUnit has four outcomes for six verdicts: ``fail`` is a failure, ``unknown`` and ``not-run`` are errors,
 ``planned`` and ``unsupported`` are skipped, with the reason. Each reason that makes the run red as a whole is a

@@ -1,4 +1,4 @@
-"""Keeps the documents of a run current while it goes on, in a thread beside the one that deals the scenarios."""
+"""Updates the report files of a run in progress, from a background thread of the controller."""
 
 from __future__ import annotations
 
@@ -16,17 +16,17 @@ from clusterspec.reports.recorder import Recorder
 from clusterspec.state import atomic
 
 _SHARE = 0.01
-"""The page takes at most this share of one processor, unless it would then seem to be of a run that has stopped."""
+"""Maximum fraction of one CPU for the page. It is exceeded if the run would otherwise appear stopped."""
 _SLOWEST = unfinished.SILENCE / 4
 _OTHERS_EVERY = 60.0
 _OTHERS_SHARE = 0.005
-"""Likewise the other documents, which matter before the end only if the run is killed."""
+"""The CPU fraction for the other report files, which matter before the end only if the run is killed."""
 
 
 class LivePage:
-    """Writes the documents of a recorder that does not refresh them itself, from ``start`` until ``stop``.
+    """Periodically writes a recorder's report files, from ``start`` until ``stop``.
 
-    The page is written also if nothing has happened: its age is all that tells a reader of a kill.
+    The page is rewritten even if nothing has changed, because only its age tells a reader that the run was killed.
     """
 
     def __init__(
@@ -41,7 +41,7 @@ class LivePage:
         self._thread = threading.Thread(target=self._keep_current, name="page", daemon=True)
 
     def start(self) -> None:
-        """Replace all documents of the run before, and go on in a thread."""
+        """Replace the previous run's report files and start the background thread."""
         earlier = self._recorder.refresh_all_but_the_page().changes.runs
         self._last = next(
             (each for each in reversed(earlier) if each.finished and self._has_page(each)), None
@@ -56,7 +56,7 @@ class LivePage:
             self._thread.join()
 
     def write(self) -> bool:
-        """Write the page now; returns whether it has the run. No failure costs a verdict: the end reports its own."""
+        """Write the page now, and return whether it shows the run. Errors here never affect the verdict."""
         with self._writing:
             if self._stopped.is_set():
                 return False
@@ -65,7 +65,7 @@ class LivePage:
                 page = _bytes(unfinished.render(run, self._now(), self.bootstrap, self._last))
                 secrets = redactor.leaks(page, recurs=False)
                 why = f"it contains a secret ({text.listed(list(secrets))})" if secrets else ""
-            except Exception as problem:  # noqa: BLE001 - the reader must still learn that the run lives
+            except Exception as problem:  # noqa: BLE001 - the reader must still learn that the run is active
                 page, why = b"", f"of an error ({type(problem).__name__})"
             try:
                 self._place(self._withheld(run, why) if why else page)
@@ -87,7 +87,7 @@ class LivePage:
             atomic.write(place / publish.PAGE, placed)
 
     def _remove(self) -> None:
-        """An older page may be of another run, or have a secret that is known by now."""
+        """Delete the page: an older version may show another run or a secret that has since become known."""
         for place in publish.places(self._recorder.out, self._recorder.folder):
             with contextlib.suppress(OSError):
                 (place / publish.PAGE).unlink()
@@ -105,18 +105,18 @@ class LivePage:
                 others_at = time.monotonic() + max(_OTHERS_EVERY, took / _OTHERS_SHARE)
 
     def _refresh_others(self) -> None:
-        with contextlib.suppress(Exception):  # the page must go on, and the end reports its own
+        with contextlib.suppress(Exception):  # the final write reports any error that persists
             self._recorder.refresh_all_but_the_page()
 
     def _state(self) -> tuple[int, int]:
-        """Changes with each verdict, and with each secret."""
+        """Return a value that changes with each new verdict or secret."""
         return sum(
             map(unfinished.is_decided, self._recorder.run.scenarios)
         ), self._recorder.redactor.generation
 
 
 def _cost(work: Callable[[], object]) -> float:
-    """Do the work, and return its processor seconds."""
+    """Call a function and return the CPU seconds that it used."""
     begun = time.thread_time()
     work()
     return time.thread_time() - begun

@@ -1,4 +1,4 @@
-"""Joins runs that each had a part of the scenarios into one run, as if one process had recorded all events."""
+"""Merges the shards of a run into one run, as if a single process had recorded all events."""
 
 from __future__ import annotations
 
@@ -15,12 +15,11 @@ from clusterspec.state import atomic
 
 
 def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: Iterable[Path] = ()) -> Run:
-    """Write the runs in these folders as one run of ``out``, with its documents, and return it.
+    """Merge the runs in several folders, save the result and its reports in ``out``, and return it.
 
-    parts: for each folder the options that were to select its scenarios. selection: those that select all of them.
-    broken_off: folders of runs that were ended from outside and then repeated; a failure that such a run has observed
-    counts all the same. The result has the id of the first part, so that a second merge replaces the first.
-    Raises ``store.UnreadableRun``.
+    ``parts`` maps each folder to the options that should have selected its scenarios, and ``selection`` selects all
+    of them. ``broken_off`` lists shards that were killed and then repeated; failures that they observed still count.
+    The result takes the id of the first shard, so merging again replaces it. Raises ``store.UnreadableRun``.
     """
     runs = {folder: store.load(folder) for folder in parts}
     kept = {each.id: (folder, each) for folder, run in runs.items() for each in run.scenarios}
@@ -30,7 +29,7 @@ def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: I
             for each in store.load(folder).scenarios
             if each.verdict is Verdict.FAIL and each.id in kept
         }
-    # A part that was narrowed by more is a reason why the whole is red.
+    # If a shard ran with a narrower selection than intended, the merged run reports that selection.
     more = [run.selection for folder, run in runs.items() if run.selection not in {"", parts[folder]}]
     merged = _joined([*runs.values()], tuple(each for _, each in kept.values()), (*more, selection)[0])
     into = store.run_folder(out, merged.id)

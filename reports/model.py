@@ -96,10 +96,10 @@ class Attachment:
 
 @dataclass(frozen=True, slots=True)
 class Violation:
-    """A place in the owner's repository that violates a decision, or where the decision cannot be checked.
+    """A place in the user's repository that violates a rule, or where the rule cannot be checked.
 
-    ``file`` is relative to the repository; ``level`` is ``violation`` or ``unknown``. ``waived`` is the reason of
-    its waiver, ``""`` without one. ``aspect`` is the requirement of the rule, if the rule has several.
+    ``file`` is relative to the repository. ``level`` is ``violation`` or ``unknown``. ``waived`` is the reason given
+    in its waiver, or ``""``. ``aspect`` names the violated requirement if the rule has several.
     """
 
     rule: str
@@ -148,30 +148,30 @@ class Cause:
     affects: tuple[str, ...] = ()
     path: tuple[Hop, ...] = ()
     warning: bool = False
-    """It rests on a log or a heuristic alone."""
+    """Whether the finding is based only on a log or a heuristic."""
     latent: bool = False
-    """It does no harm yet, but will at the next start, renewal or drain."""
+    """Whether the finding is harmless until the next restart, renewal or drain."""
     since: str = ""
     effects: tuple[str, ...] = ()
-    """The other objects that fail because of it."""
+    """The other objects that fail as a result."""
     accepted: str = ""
-    """Why and until when the owner accepts it."""
+    """The reason and expiry of the matching ``[[accepted]]`` entry."""
     commit: str = ""
-    """The whole id of the commit that made ``change``, if that is known."""
+    """The full hash of the commit that made ``change``, if known."""
     revert: str = ""
-    """The command that takes ``change`` back."""
+    """The command that reverts ``change``."""
     rule: str = ""
     """The name of its rule, if ``reason`` is the product's own word or the slug of a known issue."""
     symptom: str = ""
-    """How the request failed that was traced to it: ``tls``, ``http``, ``timeout`` or ``dns``."""
+    """How the traced request failed: ``tls``, ``http``, ``timeout`` or ``dns``."""
     hosts: tuple[str, ...] = ()
-    """The only websites that it concerns, whether or not they are down."""
+    """The websites that the finding is limited to, whether or not they are down."""
     blamed: bool = False
-    """It is only what the failed step has seen: nothing deeper was confirmed."""
+    """Whether this is only the failed step's own observation, with no confirmed root cause."""
 
     @property
     def name(self) -> str:
-        """Its name in ``Scenario.causes``."""
+        """The name under which ``Scenario.causes`` lists this cause."""
         return self.slug or self.reason
 
     @property
@@ -209,12 +209,12 @@ class Step:
     observations: tuple[Observation, ...] = ()
     attachments: tuple[Attachment, ...] = ()
     blamed: Cause | None = None
-    """What the step itself holds to be wrong (`findings.blame`)."""
+    """The object that the step itself reports as broken (`findings.blame`)."""
 
 
 @dataclass(frozen=True, slots=True)
 class NotJudged:
-    """What a scenario could not judge. ``what`` begins with the count: "3 logs". ``names`` are some of them."""
+    """Something that a scenario could not check. ``what`` includes the count, and ``names`` are examples."""
 
     count: int
     what: str
@@ -265,27 +265,27 @@ class Scenario:
     broken: bool = False
     rights: tuple[str, ...] = ()
     diagnosis: tuple[Cause, ...] = ()
-    """Why it is red; ``causes`` has their slugs, or else their reasons."""
+    """The causes of the failure. ``causes`` has their slugs, or else their reasons."""
     also_broken: tuple[Cause, ...] = ()
-    """What else was wrong at that time, off the path of this failure."""
+    """Problems that existed at the same time but are unrelated to this failure."""
     warnings: tuple[Cause, ...] = ()
-    """What it has found, and what does not make it red."""
+    """Findings that do not fail the scenario."""
     not_judged: tuple[NotJudged, ...] = ()
     accepted: tuple[Cause, ...] = ()
-    """What it has found, and the owner accepts."""
+    """Findings that match an ``[[accepted]]`` entry."""
     matched: tuple[str, ...] = ()
-    """The entries of ``Run.acceptances`` that have matched something that it found."""
+    """The entries of ``Run.acceptances`` that matched a finding of this scenario."""
     tls_failed_at: tuple[str, ...] = ()
-    """If its step has failed at a TLS handshake, the hosts that the step names."""
+    """The hosts named by the failed step, if it failed in a TLS handshake."""
 
 
 @dataclass(frozen=True, slots=True)
 class Application:
-    """A website or a workload, as the objects show it.
+    """The state of a website or a workload, derived from cluster objects.
 
-    ``kind`` is ``Website`` or that of the workload. ``state`` is ``down``, ``failing``, ``warning``, ``accepted``,
-    ``starting``, ``unknown``, ``idle`` or ``ok``. ``object`` and ``reason`` are those of the cause, to which ``path``
-    leads.
+    ``kind`` is ``Website`` or the workload's kind. ``state`` is ``down``, ``failing``, ``warning``, ``accepted``,
+    ``starting``, ``unknown``, ``idle`` or ``ok``. ``object`` and ``reason`` identify the root cause, and ``path``
+    leads to it.
     """
 
     kind: str
@@ -327,7 +327,7 @@ class StandIn:
 
 @dataclass(frozen=True, slots=True)
 class Incident:
-    """A known cause: its symptom, the cause and the cure; ``reproduce`` is the command that has it in the lab."""
+    """A known issue: its symptom, cause and remediation, and the command that reproduces it in the lab."""
 
     slug: str
     symptom: str = ""
@@ -384,7 +384,7 @@ class Pin:
 
 @dataclass(frozen=True, slots=True)
 class Roles:
-    """How the scenarios of a line count; one may have several roles. docs/roadmap.md explains each."""
+    """The roles of a roadmap line's scenarios (see docs/roadmap.md). A scenario may have several."""
 
     required: tuple[str, ...] = ()
     either: tuple[tuple[str, ...], ...] = ()
@@ -394,7 +394,7 @@ class Roles:
 
     @property
     def scenarios(self) -> tuple[str, ...]:
-        """All of them, each once."""
+        """The scenarios of all roles, without duplicates."""
         offered = (each for alternative in self.either for each in alternative)
         optional = (*self.where_supported, *self.conventions, *self.supporting)
         return tuple(dict.fromkeys((*self.required, *offered, *optional)))
@@ -412,11 +412,11 @@ class Product:
 
 @dataclass(frozen=True, slots=True)
 class RoadmapLine:
-    """One line of a roadmap. ``note`` says what its scenarios leave open.
+    """One line of a roadmap. ``note`` says what its scenarios do not cover.
 
-    ``scenarios`` are the ids of all that decide it, selected or not; ``planned`` those that are not built yet.
-    Without ``roles``, all are required. ``parts`` are what it is about, in the words of `StandIn.stands_for`; None
-    if the roadmap does not say. ``products``, if any, decide what it was tested against.
+    ``scenarios`` are the ids of all its scenarios, selected or not, and ``planned`` are the ones not built yet.
+    Without ``roles``, all are required. ``parts`` names the components involved, as in `StandIn.stands_for`, or is
+    None if the roadmap does not say. ``products``, if any, determine what the line was tested against.
     """
 
     section: str
@@ -431,7 +431,7 @@ class RoadmapLine:
 
 @dataclass(frozen=True, slots=True)
 class Roadmap:
-    """The owner's roadmap as it was when the run began. ``conventions``: whether the inventory has them."""
+    """The roadmap at the start of the run. ``conventions``: whether platform-specific checks are enabled."""
 
     title: str
     lines: tuple[RoadmapLine, ...] = ()
@@ -444,17 +444,19 @@ class Roadmap:
 class Run:
     """Everything that one run recorded.
 
-    ``left_out`` is the number of scenarios of the specification that were not selected, ``selection`` the options
-    that narrowed the run (``-m conformance``), ``""`` for a full run. ``finished`` is
-    ``""`` until the run ends; a killed run never has it. ``interrupted`` is the reason if it ended early.
-    ``problems`` are sentences about the suite itself (a feature without a test). ``pins`` are by scenario id;
-    empty if nothing is pinned. ``facts`` are displayed as they are; a name that ends in ``_bytes`` or
-    ``_seconds`` is displayed in that unit. ``versions`` and ``settings``, the keys of the inventory with their
-    values, are compared with the last green run, and so are ``objects``, the last change of each object of the cluster.
-    ``faults`` were injected for the whole run, so it says nothing about
-    the history of the target. ``limits`` are sentences about what a green run does not prove. ``weak_secrets``
-    names secrets that are too short for the final scan (``redaction.redactor``). ``rights`` are as in a scenario:
-    what attaching to an existing cluster needed.
+    selection: the options that restricted the run, such as ``-m conformance``; ``""`` for a full run.
+    left_out: the number of scenarios that were not selected.
+    finished: ``""`` until the run ends, so a killed run never has it.
+    interrupted: the reason why the run ended early.
+    problems: errors in the suite itself, such as a feature without a test.
+    pins: the expected results by scenario id.
+    facts: values to display. A name that ends in ``_bytes`` or ``_seconds`` is formatted in that unit.
+    versions, settings, objects: component versions, the flattened inventory, and each cluster object's last change.
+        All three are compared with the last green run.
+    faults: the faults injected for the whole run. Such a run is excluded from the target's history.
+    limits: the limitations of a green result.
+    weak_secrets: the names of secrets that are too short for the final scan (``redaction.redactor``).
+    rights: the API permissions used to attach to an existing cluster, formatted as in `Scenario`.
     """
 
     id: str
@@ -489,16 +491,16 @@ class Run:
     decisions: tuple[Decision, ...] = ()
     graphs: tuple[Graph, ...] = ()
     expected: Mapping[str, int] = field(default_factory=dict[str, int])
-    """Only in a run from before there were pins: the least number of scenarios of each profile."""
+    """The minimum number of scenarios per profile. Set only in runs that predate the pins file."""
     roadmap: Roadmap | None = None
     acceptances: tuple[str, ...] = ()
     """The tables ``[[accepted]]``, each as "Deployment shop/*: CrashLoopBackOff"."""
     notes: tuple[str, ...] = ()
-    """What the reader must know of how it was run, such as rules that are switched off."""
+    """Notes for the reader about the run's configuration, such as disabled rules."""
     kind: str = ""
-    """`CHECK`, or "" for a run with an inventory, which is held to its pins."""
+    """`CHECK`, or "" for a run with an inventory, which is compared with its pins file."""
     namespace: str = ""
-    """The only one that a check has looked at."""
+    """The namespace that a check was limited to, if any."""
     applications: tuple[Application, ...] = ()
     unpinned: tuple[str, ...] = ()
     """The ids of the scenarios, of any profile, that are newer than the pins."""

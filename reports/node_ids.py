@@ -1,4 +1,4 @@
-"""Runs that name their scenarios by pytest's node ids, read under the ids of today, so that they join the history."""
+"""Translates the pytest node ids in early releases' runs to current scenario ids, for the history."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.reports.model import Run
 
 @cache
 def ids() -> Mapping[str, str]:
-    """The id of each scenario, by the node id under which such runs have recorded it."""
+    """Return the current scenario id for each legacy node id."""
     lines = Path(__file__).with_suffix(".tsv").read_text(encoding="utf-8").splitlines()
     return {node: name for node, _, name in (line.partition("\t") for line in lines)}
 
@@ -23,7 +23,7 @@ def _today(name: str) -> str:
 
 
 def run(found: Run) -> Run:
-    """The record with the ids of today."""
+    """Return a run record with current scenario ids."""
     scenarios = tuple(
         each if _today(each.id) == each.id else replace(each, id=_today(each.id), node=each.id)
         for each in found.scenarios
@@ -32,7 +32,7 @@ def run(found: Run) -> Run:
 
 
 def results(found: Any) -> Any:
-    """Parsed ``results.json``, or a part of it, with the ids of today wherever it names a scenario."""
+    """Recursively replace legacy node ids in a parsed ``results.json``."""
     if isinstance(found, dict):
         return {key: results(each) for key, each in found.items()}  # pyright: ignore[reportUnknownVariableType]
     if isinstance(found, list):

@@ -16,7 +16,7 @@ from clusterspec import text
 from clusterspec.reports import console, folding, view
 
 MOST_ENTRIES = 200
-"""Problems, and likewise warnings, on one page."""
+"""Maximum number of problems, and of warnings, on one page."""
 _TEMPLATES = Path(__file__).with_name("templates")
 
 
@@ -27,22 +27,22 @@ def template(name: str) -> Template:
 
 @cache
 def file(name: str) -> Markup:
-    """A file of this package, such as a style, as it is."""
+    """Return a static file from the templates folder, unescaped."""
     return Markup((_TEMPLATES / name).read_text("utf-8"))  # noqa: S704 - without data
 
 
 def style(*names: str) -> Markup:
-    """The styles of these names as one."""
+    """Concatenate the named stylesheets."""
     return Markup("").join(file(f"{name}.css") for name in names)
 
 
 def script(*names: str) -> Markup:
-    """The scripts of these names as one."""
+    """Concatenate the named scripts."""
     return Markup("").join(file(f"{name}.js") for name in names)
 
 
 def hash_of(code: str) -> str:
-    """The SHA-256 by which a page's policy permits this script."""
+    """Return a script's SHA-256 hash for the page's Content-Security-Policy."""
     return base64.b64encode(hashlib.sha256(code.encode()).digest()).decode("ascii")
 
 

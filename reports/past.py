@@ -1,4 +1,4 @@
-"""Earlier runs: what the history needs of each ``results.json``."""
+"""Summaries of earlier runs, parsed from their ``results.json`` for the history."""
 
 from __future__ import annotations
 
@@ -13,10 +13,11 @@ from clusterspec.reports.model import Verdict
 
 @dataclass(frozen=True, slots=True)
 class Past:
-    """An earlier run, as it was judged.
+    """The summary of an earlier, evaluated run.
 
-    Mappings are by scenario id. ``causes`` has only red scenarios whose cause is known. ``measured`` are seconds by
-    name: builds, their units, and what scenarios waited for. ``objects`` is empty in the index (`history.whole`).
+    Per-scenario mappings are keyed by scenario id. ``causes`` has only failed scenarios with a known cause.
+    ``measured`` has the seconds taken by builds, their units and scenarios' waits. ``objects`` is empty if the
+    summary comes from the index.
     """
 
     id: str
@@ -46,7 +47,7 @@ class Past:
         return self.verdict is Verdict.PASS
 
     def comparable(self, selection: str) -> bool:
-        """Whether it says something about the history of a run with this selection."""
+        """Return whether this run belongs in the history of a run with the given selection."""
         return not self.faults and self.selection in {"", selection}
 
 

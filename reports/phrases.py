@@ -19,26 +19,26 @@ from clusterspec.reports.model import Scenario, Step, Verdict
 from clusterspec.suites import FEATURES
 
 ABOUT_NODES = frozenset({"nodes", "workers", "control-planes", "probe"})
-"""The needs of the scenarios whose record names the nodes that were left out."""
+"""The ``@needs:`` values of scenarios that record which nodes they skipped."""
 AWAY = "optional, and away"
-"""The reason that it gives for them."""
+"""The reason that is recorded for a skipped optional node."""
 EVERY_FEATURE = "steps"
-"""The table whose phrases are those of all steps."""
+"""The table in ``phrases.toml`` that applies to the steps of every feature."""
 
 _ON_THE_PLATFORM = "on the roadmap's platform, "
 _NAME = re.compile(r"\{([^{}]+)\}")
 _KEY = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
-"""A key of the inventory that a feature itself names."""
+"""Matches an inventory key written directly in a feature, such as {cluster.domain}."""
 _LIMIT = re.compile(
     r"\Aexpected: .*?, within ([\d.]+) s(?:, and then for \S+ s)?\nlast observed: ", re.DOTALL
 )
-"""A wait that fails leaves its limit only in its error."""
+"""Extracts the timeout of a failed wait, which is recorded only in its error message."""
 _SECONDS = re.compile(r"\d+(?:\.\d+)?s")
 _REDACTED = "[redacted"
 _ROLES = {"worker": "worker", "controlplane": "control-plane node"}
 _ORDINALS = ("first", "second", "third", "fourth", "fifth", "sixth", "seventh", "eighth", "ninth", "tenth")
 _LISTED = 12
-"""Items of a list in one sentence; the head of the page has all nodes and planned websites."""
+"""Maximum list length in a step. The page header lists all nodes and planned websites."""
 
 
 class Words(NamedTuple):
@@ -75,15 +75,15 @@ class Values:
         self._of_all_nodes = _of_nodes(self.nodes)
 
     def feature(self, scenario: Scenario) -> Sentence:
-        """The title of its feature."""
+        """Return the title of a scenario's feature with this cluster's values."""
         return _with_phrases(scenario.feature, _phrases_of(scenario), self._lookup(self._of_all_nodes))
 
     def title(self, scenario: Scenario) -> Sentence:
-        """Its title. What every feature says alike, such as "the API VIP", is left to the steps."""
+        """Return a scenario's title with values. Common phrases such as "the API VIP" are filled only in steps."""
         return _with_phrases(scenario.name, _phrases_of(scenario), self._lookup(self._nodes_of(scenario)))
 
     def step(self, scenario: Scenario, step: Step) -> Sentence:
-        """A step; nothing for one that checks nothing on this cluster."""
+        """Return a step's text with values, or nothing if the step does not apply to this cluster."""
         written, shipped = step.text, scenario.feature_file in _shipped()
         if shipped and self._settings and written.startswith(_ON_THE_PLATFORM):
             if not self.conventions:
@@ -97,7 +97,7 @@ class Values:
 
     @property
     def conventions(self) -> bool:
-        """As `Inventory.conventions`."""
+        """Whether platform-specific checks are enabled, as in `Inventory.conventions`."""
         stated = self._settings.get("cluster.conventions")
         return "node.services" in self._settings if stated is None else stated == "true"
 
@@ -119,7 +119,7 @@ class Values:
         return list(found.values())
 
     def _nodes_of(self, scenario: Scenario) -> Mapping[str, str | None]:
-        """A scenario does without the optional nodes that are away, but only some record which these were."""
+        """Return a scenario's node placeholders, or none if it may have skipped optional nodes unrecorded."""
         if self._settings.get("cluster.optional_nodes", "[]") == "[]":
             return self._of_all_nodes
         needs = {tag.removeprefix("needs:").partition("=")[0] for tag in scenario.tags if "needs:" in tag}
@@ -145,14 +145,14 @@ def limits(step: Step) -> list[str]:
 
 @cache
 def table() -> dict[str, list[tuple[re.Pattern[str], str]]]:
-    """The phrases of each feature, with what is said in their place."""
+    """Load each feature's phrase patterns and their replacement templates."""
     written = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
     return {name: [(re.compile(key), said) for key, said in each.items()] for name, each in written.items()}
 
 
 @cache
 def _shipped() -> dict[str, str]:
-    """The names of the shipped features by their files. A user's own steps may mean anything by the same words."""
+    """Map shipped feature files to their names. Users' features are excluded: their phrases may differ."""
     folder = paths.PACKAGE / FEATURES
     files = (file.relative_to(folder).as_posix() for file in folder.rglob("*.feature"))
     return {f"{FEATURES}/{file}": file.removesuffix(".feature") for file in files}
@@ -175,7 +175,7 @@ def _with_phrases(written: str, phrases: Sequence[tuple[re.Pattern[str], str]], 
 def _replaced(
     sentence: Sentence, phrase: re.Pattern[str], by: Callable[[re.Match[str]], Sentence | None]
 ) -> Sentence:
-    """The sentence with other words for a phrase, wherever there are any. A value is never searched."""
+    """Replace each match of a phrase that has a replacement. Values that were filled in are not searched."""
     parts: list[Words] = []
     for words in sentence:
         rest = 0
@@ -188,7 +188,7 @@ def _replaced(
 
 
 def _filled(said: str, value: Lookup) -> Sentence | None:
-    """The words with the values of the names in braces; None unless all are known."""
+    """Fill in a template's ``{name}`` placeholders. Return None unless all their values are known."""
     parts: list[Words] = []
     for place, part in enumerate(_NAME.split(said)):
         if place % 2 == 0:
@@ -234,7 +234,7 @@ def _listed(items: list[str]) -> str | None:
 
 
 def _said(setting: str) -> str:
-    """A value of the inventory as a sentence has it."""
+    """Format an inventory value for use in a sentence."""
     if _SECONDS.fullmatch(setting):
         return _span(float(setting[:-1]))
     try:
@@ -245,7 +245,7 @@ def _said(setting: str) -> str:
 
 
 def _span(seconds: float) -> str:
-    """A time in the largest unit that says it exactly; `text.duration` rounds."""
+    """Format seconds in the largest unit that is exact, unlike `text.duration`, which rounds."""
     for size, unit in ((86400, "days"), (3600, "h"), (60, "min")):
         if seconds > size and seconds % size == 0:
             return f"{seconds // size:.0f} {unit}"

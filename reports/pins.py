@@ -1,4 +1,4 @@
-"""Compares a run with its pins."""
+"""Compares a run with its expected results (the pins file)."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def compare(run: Run, results: Sequence[Result]) -> tuple[list[str], list[str]]:
     recorded = {each.scenario.id for each in results}
     lost = sorted(name for name, pin in run.pins.items() if _expects(run, pin) and name not in recorded)
     reasons = [f"{_many(lost, 'pinned scenario')} not recorded: {_all(lost)}."] if lost else []
-    # A run that does not know its new scenarios is of an earlier release, and keeps its verdict.
+    # Earlier releases did not record `unpinned` and failed such runs. Their saved runs keep that verdict.
     if unpinned := sorted(recorded - {*run.pins, *run.unpinned}):
         reasons.append(
             f"{_many(unpinned, 'scenario')} not pinned: {_all(unpinned)}. Run `clusterspec report pin`."
@@ -72,7 +72,7 @@ def to_renew(run: Run) -> str:
 
 
 def outdated(run: Run, results: Sequence[Result]) -> Iterable[str]:
-    """Sentences with the names of these scenarios."""
+    """Yield notes that name the scenarios without a pin and the pins without a scenario."""
     recorded = {each.scenario.id for each in results}
     if waiting := [name for name in run.unpinned if name not in recorded]:
         yield f"Not pinned, and not run: {_all(waiting)}."
@@ -83,9 +83,10 @@ def outdated(run: Run, results: Sequence[Result]) -> Iterable[str]:
 
 
 def is_excused(run: Run, found: Result) -> bool:
-    """Whether it is pinned to run, and unsupported all the same without making the run red.
+    """Return whether a scenario that is pinned to run may be unsupported without failing the run.
 
-    `smoke` has the scenarios of a check, and like a check it names what the cluster lacks or the role refuses.
+    The `smoke` profile includes the scenarios of `clusterspec check`. Like that command, it only reports what the
+    cluster lacks or RBAC forbids.
     """
     scenario, pin = found.scenario, run.pins.get(found.scenario.id)
     return (
@@ -98,7 +99,7 @@ def is_excused(run: Run, found: Result) -> bool:
 
 
 def _too_few(run: Run, results: Sequence[Result]) -> list[str]:
-    """The same for a run that has only numbers. A planned scenario counts only as that."""
+    """Check a legacy run that expects only a count per profile. Planned scenarios count only as planned."""
     tags = [each.scenario.tags for each in results]
     found = Counter(tag for each in tags for tag in ((PLANNED,) if PLANNED in each else each))
     return [
@@ -109,7 +110,7 @@ def _too_few(run: Run, results: Sequence[Result]) -> list[str]:
 
 
 def _regressions(found: Result, pin: Pin) -> Iterable[str]:
-    """Reasons why the run is red: less than was pinned, or a known failure that passes."""
+    """Yield mismatches that fail the run: a required scenario did not run, or a known failure passes."""
     name = found.scenario.id
     if pin.expected in {RUN, KNOWN_FAILURE}:
         if found.verdict is Verdict.UNSUPPORTED:
@@ -121,7 +122,7 @@ def _regressions(found: Result, pin: Pin) -> Iterable[str]:
 
 
 def _notes(found: Result, pin: Pin) -> Iterable[str]:
-    """More than was pinned, and known failures."""
+    """Yield mismatches that do not fail the run, and notes about known failures."""
     name = found.scenario.id
     is_ruled_out = pin.expected == UNSUPPORTED and pin.why != NOT_RUN_YET
     if is_ruled_out and found.verdict not in {Verdict.UNSUPPORTED, Verdict.NOT_RUN}:
@@ -131,7 +132,7 @@ def _notes(found: Result, pin: Pin) -> Iterable[str]:
     if pin.expected == KNOWN_FAILURE and found.red:
         yield f"{name} is red, but its cause is not the known failure {pin.why}"
     if found.known and pin.expected == KNOWN_FAILURE:
-        yield f"{name} fails by its known cause {pin.why}: it is neither green nor red"
+        yield f"{name} fails because of the known issue {pin.why}: it is neither green nor red"
 
 
 def _many(names: Sequence[str], noun: str) -> str:

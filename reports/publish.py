@@ -1,4 +1,4 @@
-"""Judges a run and writes its documents: into its own folder, and into ``out`` if it is the newest run."""
+"""Evaluates a run and writes its report files to the run's folder and, for the newest run, to ``out``."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ Renderer = Callable[[Run, Judged, Path, Redactor], str]
 
 PAGE = "index.html"
 _FORMER = "cucumber.json"
-"""A document that is no longer written. That of an earlier run must not lie beside the results of this one."""
+"""A file that earlier releases wrote. It is deleted so that it is not mistaken for this run's result."""
 PYTEST_PAGE = html.PYTEST_PAGE
 DOCUMENTS: dict[str, Renderer] = {
     PAGE: html.render,
@@ -45,10 +45,10 @@ DOCUMENTS: dict[str, Renderer] = {
 def publish(
     out: Path, folder: Path, run: Run, redactor: Redactor, *, with_page: bool = True
 ) -> tuple[tuple[str, ...], Judged]:
-    """Write every document of a run; that of a run that goes on has a page of its own (``reports.live``).
+    """Write all report files of a run. For a run in progress, ``reports.live`` writes the page instead.
 
-    Returns sentences about documents that could not be written, and the judgement. An older version of such a
-    document is removed, so that it is not read as this run's; the page gives the reason.
+    Returns error messages for files that could not be written, and the run's evaluation. An older version of such a
+    file is deleted so that it is not mistaken for this run's. The page is replaced with one that gives the reason.
     """
     judged = judge(run, history(out, run))
     _, *copies = every = places(out, folder)
@@ -63,7 +63,7 @@ def publish(
             document = render(run, judged, folder, redactor).encode("utf-8", "backslashreplace")
             store.write(folder / name, document, redactor, lambda: _sources(run, folder, redactor))
             if name == PAGE:
-                # The page of pytest stays in the folder of its run, beside the evidence.
+                # The pytest-html page stays in the run's folder, next to the evidence that it links to.
                 link, moved = f'href="{PYTEST_PAGE}"', f'href="runs/{folder.name}/{PYTEST_PAGE}"'
                 document = document.replace(link.encode(), moved.encode())
             for place in copies:
@@ -84,7 +84,7 @@ def places(out: Path, folder: Path) -> list[Path]:
 
 
 def history(out: Path, run: Run) -> list[Past]:
-    """The judged earlier runs of the same cluster and target, newest first, without those with injected faults."""
+    """Return earlier runs of the same cluster and target, newest first, except runs with injected faults."""
 
     def earlier(index: History) -> list[Past]:
         found = index.runs(run.cluster, run.target, before=run.id)

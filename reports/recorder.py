@@ -35,7 +35,7 @@ FACT_LIMIT = 64 * 1024
 """Bytes of one fact in the record, as JSON."""
 _REFRESH_EVERY = 60.0
 _REFRESH_SHARE = 0.02
-"""During the run the page is refreshed at most every so many seconds, and takes at most this share of the time."""
+"""Minimum seconds between page refreshes, and the maximum fraction of run time that they may take."""
 _SPARED = frozenset({"path", "media_type"})
 
 
@@ -101,9 +101,9 @@ class Recorder:
             return self._snapshot()
 
     def redacted(self) -> Run:
-        """The record so far, also without the secrets that have become known since the last event.
+        """Return a copy of the record that also redacts secrets learned since the last event.
 
-        The record itself stays as it is: a secret that arrived between redaction and scan would cost a verdict.
+        The stored record is not modified: a secret learned between redaction and scan would invalidate a verdict.
         """
         with self._lock:
             run, since = self._snapshot(), self._scanned
@@ -120,11 +120,11 @@ class Recorder:
         return replace(own, scenarios=scenarios)
 
     def refresh_all_but_the_page(self) -> Judged:
-        """Write the other documents of the run as it is now. Events do not wait for it."""
+        """Write all report files except the page, without blocking new events."""
         record = self._run
         _, judged = publish.publish(self.out, self.folder, self.redacted(), self.redactor, with_page=False)
         if self._run is not record:
-            # Results that are newer than the record would count as those of all its events.
+            # An event arrived meanwhile. Backdate results.json so that it is not considered up to date.
             with contextlib.suppress(OSError):
                 earlier = (self.folder / store.RUN_FILE).stat().st_mtime_ns - 1
                 os.utime(self.folder / store.RESULTS_FILE, ns=(earlier, earlier))
@@ -173,7 +173,7 @@ class Recorder:
             self._refresh()
 
     def scenarios_explained(self, scenarios: Iterable[Scenario]) -> None:
-        """Replace the records of scenarios that have finished by ones with more of their causes."""
+        """Replace the records of finished scenarios with versions that have more detail about their causes."""
         with self._lock:
             self._keep([scenario for scenario in scenarios if scenario != self._scenarios.get(scenario.id)])
             self._save()
@@ -197,13 +197,13 @@ class Recorder:
             self._save()
 
     def update(self, change: Callable[[Run], Run]) -> None:
-        """Change the run's own fields (identity, versions, stand-ins), but not its scenarios."""
+        """Change the run's own fields (identity, versions, substitutes), but not its scenarios."""
         with self._lock:
             self._run = self._safe(change(self._started()))
             self._save()
 
     def run_finished(self, interrupted: str = "") -> Judged:
-        """End the record, write all documents and judge. ``interrupted`` is the reason if the run ended early.
+        """End the record, evaluate it, write the reports. ``interrupted`` is the reason if the run ended early.
 
         A document in which a known secret is found is withheld; the record says so, and the run is red.
         """
@@ -224,7 +224,7 @@ class Recorder:
     def whole_run(self, run: Run) -> tuple[Judged, bool]:
         """Record a run that has ended already, and write its documents. Return also whether they were written.
 
-        A folder that cannot be written costs the report, not the verdict; the run then has a note.
+        If the folder is not writable, the run is still evaluated and gets a note about the missing report.
         """
         with self._lock:
             run = self._kept_from_git(run)
@@ -238,7 +238,7 @@ class Recorder:
                 archive.thin_out(self.out)
             except (OSError, SecretFound) as error:
                 why = error.strerror if isinstance(error, OSError) and error.strerror else error
-                problems = (f"No report was written to {self.out}: {why}. --run-dir names another folder.",)
+                problems = (f"No report was written to {self.out}: {why}. Choose another folder with --run-dir.",)
             else:
                 if not problems:
                     return judged, True
@@ -331,7 +331,7 @@ class Recorder:
         """The run without its scenarios. A field is encoded again after a change, and scanned again for a new secret.
 
         Raises:
-            SecretFound: a field has one.
+            SecretFound: a field contains a secret.
 
         """
         run, generation = replace(self._started(), phases=tuple(self._phases)), self.redactor.generation
@@ -351,7 +351,7 @@ class Recorder:
             yield name, encoded
 
     def _scan_again(self) -> None:
-        """Redact and scan again what may hold a secret that has become known since."""
+        """Redact and rescan the parts of the record that may contain a newly registered secret."""
         since, self._scanned = self._scanned, self.redactor.generation
         run = replace(self._started(), phases=tuple(self._phases))
         if any(

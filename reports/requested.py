@@ -1,4 +1,4 @@
-"""The rights that the requests of a scenario needed, as its record has them, and the role of each."""
+"""Parses the API permissions recorded for a scenario and maps each to the RBAC role that grants it."""
 
 from __future__ import annotations
 
@@ -16,13 +16,17 @@ ROLES = {
 }
 """The ClusterRoles, each with what it permits; ``SECRETS`` is a Role in each namespace."""
 EVERY_KIND = "list *.*"
-"""In `deploy/rbac`, for all lists of a scenario that has asked which kinds there are."""
+"""In `deploy/rbac`, stands for all list permissions of a scenario that uses API discovery."""
 _READING = frozenset({"get", "list", "watch"})
 
 
 @dataclass(frozen=True, slots=True)
 class Right:
-    """One right, as RBAC has it. resource: "pods/exec", or a path; credential: the inventory's name of a Secret."""
+    """One RBAC permission.
+
+    ``resource`` is a resource such as "pods/exec", or a non-resource URL. ``credential`` is the inventory's name for
+    a Secret.
+    """
 
     verb: str
     group: str
@@ -31,7 +35,7 @@ class Right:
 
     @classmethod
     def of(cls, text: str) -> Right:
-        """Read one from the record of a run."""
+        """Parse a permission from a run record, such as ``get deployments.apps in *``."""
         verb, _, rest = text.partition(" ")
         name, _, place = rest.partition(" in ")
         if name.startswith("/"):
@@ -42,7 +46,7 @@ class Right:
 
     @property
     def role(self) -> str:
-        """The role that grants it."""
+        """The name of the role that grants this permission."""
         inner = "" if self.resource.startswith("/") else self.resource.partition("/")[2]
         if f"clusterspec-{inner}" in ROLES:
             return f"clusterspec-{inner}"
@@ -54,14 +58,14 @@ class Right:
 
 
 def optional(tags: Iterable[str]) -> frozenset[str]:
-    """The rights without which a scenario is judged all the same. tags: the scenario's, without "@".
+    """Return the permissions that a scenario with these tags (without "@") can do without.
 
-    One with the tag `health` or `next-node` may list every kind, but judges only those that its role allows.
+    A `health` or `next-node` scenario tries to list every kind, but checks only the kinds that its role allows.
     """
     return frozenset() if {"health", "next-node"}.isdisjoint(tags) else frozenset({EVERY_KIND})
 
 
 def beyond_reading(rights: Iterable[str], tags: Iterable[str] = ()) -> list[str]:
-    """Those rights that a scenario with these tags needs, and that the profile `readonly` does not have."""
+    """Return the permissions that a scenario requires and the `readonly` profile does not grant."""
     spared = optional(tags)
     return [each for each in rights if each not in spared and Right.of(each).role not in {READ, SECRETS}]

@@ -1,4 +1,4 @@
-"""``results.json``: the judgement for programs. Its schema is ``results.schema.json`` beside this module."""
+"""Renders ``results.json``, the machine-readable result of a run. Its schema is ``results.schema.json``."""
 
 from __future__ import annotations
 
@@ -106,10 +106,10 @@ def results(run: Run, judged: Judged) -> dict[str, Any]:
 
 
 def measures(scenario: Scenario) -> Iterator[tuple[str, float, float]]:
-    """What the scenario waited for, the seconds until it was observed, and the time limit (0: none).
+    """Yield the name, the seconds waited and the timeout (0 if none) of each wait in a scenario.
 
-    A wait with a limit has the words of its step, since those of the observation may contain a name that is made anew
-    in each run.
+    A wait with a timeout is named after its step, because the observation's text may contain a name that differs in
+    every run.
     """
     for step in scenario.steps:
         limited = [each for each in step.observations if each.within]

@@ -1,7 +1,7 @@
-"""Judges each line of the roadmap by its scenarios: pure functions.
+"""Evaluates each roadmap line from the results of its scenarios. All functions are pure.
 
-A line holds only if it has a promise, and every scenario that counts was observed to pass. A red one always counts.
-A pass against a canned response proves nothing.
+A line holds only if it has at least one requirement and every scenario that counts for it passed. A failed scenario
+always counts. A pass against a canned response proves nothing.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from clusterspec.reports.substitutes import Basis, Environment, Provenance, coun
 
 
 class State(Enum):
-    """What a run says about a line. Of the states of the scenarios that count, it has the first here."""
+    """The state of a roadmap line, worst first. A line takes the worst state of its counting scenarios."""
 
     FAILS = "fails"
     PLANNED = "planned"
@@ -29,7 +29,7 @@ class State(Enum):
 
     @property
     def look(self) -> str:
-        """The verdict whose icon and colour it has."""
+        """The verdict whose icon and colour represent this state."""
         return _LOOKS[self].value
 
 
@@ -54,44 +54,44 @@ class Part:
     word: str
     result: Result | None = None
     counts: bool = True
-    """False for one that the line does without here, such as another alternative."""
+    """False if the line does not need this scenario on this cluster, such as an unused alternative."""
 
     @property
     def red(self) -> bool:
-        """Whether it fails, is unknown or was not run."""
+        """Whether the scenario failed, is unknown or was not run."""
         return self.result is not None and self.result.verdict.red
 
     @property
     def waited(self) -> float:
-        """The seconds that it waited for what its last step expects; 0 if it did not."""
+        """Seconds that the scenario's last step waited, or 0."""
         steps = self.result.scenario.steps[-1:] if self.result else ()
         return max((each.waited for step in steps for each in step.observations), default=0.0)
 
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A judged line; its parts are in the order of their states, those that count first."""
+    """An evaluated roadmap line. Its parts are sorted by state, with the counting ones first."""
 
     written: RoadmapLine
     state: State
     parts: tuple[Part, ...]
     provenance: Provenance | None = None
-    """None unless its scenarios passed or failed."""
+    """The products that the line was tested against; None unless its scenarios passed or failed."""
 
     @property
     def summary(self) -> str:
-        """Its scenarios by verdict: "1 fail, 4 pass"."""
+        """The number of scenarios with each verdict, such as "1 fail, 4 pass"."""
         counts = Counter(each.word if each.counts else NOT_NEEDED for each in self.parts)
         return ", ".join(f"{number} {word}" for word, number in counts.items()) or "no scenario"
 
     @property
     def red(self) -> bool:
-        """Whether one of its scenarios is."""
+        """Whether any of the line's scenarios is red."""
         return any(each.red for each in self.parts)
 
     @property
     def compares(self) -> bool:
-        """Whether several of its alternatives hold, so that their times help to choose."""
+        """Whether several alternatives hold, in which case the report compares their timings."""
         holding = {each.id for each in self.parts if each.state is State.HOLDS}
         return sum(map(holding.issuperset, self.written.roles.either if self.written.roles else ())) > 1
 
@@ -110,7 +110,7 @@ class Section:
 
 
 def lines(run: Run, judged: Judged) -> tuple[Line, ...]:
-    """The judged lines of the run's roadmap; none if it has no roadmap."""
+    """Evaluate all lines of the run's roadmap, if it has one."""
     if run.roadmap is None:
         return ()
     found = {each.scenario.id: each for each in judged.results}
@@ -130,14 +130,18 @@ def promised(run: Run) -> set[str]:
 def line(
     written: RoadmapLine, found: Mapping[str, Result], pinned: Collection[str], *, conventions: bool
 ) -> Line:
-    """Judge a line by these results. pinned: as `promised`. conventions: whether the inventory has them."""
+    """Evaluate one line.
+
+    ``pinned`` holds the ids of scenarios that are pinned to run. ``conventions`` says whether platform-specific
+    checks are enabled.
+    """
     roles = written.roles or Roles(written.scenarios)
     parts = {name: _part(name, found.get(name), planned=name in written.planned) for name in roles.scenarios}
     promises = set(_promises(roles, parts))
     added = {name for name in roles.conventions if conventions or _was_tried(parts[name])}
-    # A run is red by these, so no line may look green beside them.
+    # These scenarios fail the run, so their line must not appear to hold.
     wrong = {name for name, each in parts.items() if each.red or (name in pinned and _is_unsupported(each))}
-    # Without a promise, all that is unsupported counts: silence makes no line hold.
+    # Without a requirement, unsupported scenarios count too, so that an untested line cannot hold.
     passing = {name for name in roles.supporting if parts[name].state is State.HOLDS}
     counting = (
         promises | added | wrong | passing if promises else wrong | {*replace(roles, supporting=()).scenarios}
@@ -210,7 +214,7 @@ def document(run: Run, judged: Judged) -> dict[str, Any] | None:
 
 
 def _promises(roles: Roles, parts: Mapping[str, Part]) -> Iterator[str]:
-    """The ids of the promises that count: the required, the alternative that is nearest to hold, and the supported."""
+    """Yield the ids of a line's requirements: required, best alternative, and optional but supported."""
     yield from roles.required
     yield from max(
         roles.either, key=lambda names: min(_PROGRESS[parts[name].state] for name in names), default=()

@@ -1,4 +1,4 @@
-"""Groups red scenarios by the cause that they have in common: pure functions over a judged run."""
+"""Groups the failed scenarios of an evaluated run by root cause. All functions are pure."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ SUSPECT = "suspect"
 UNKNOWN = "unknown"
 _CAUSE = "cause"
 _Key = tuple[str, ...]
-"""What the scenarios of one root have in common."""
+"""The key by which scenarios are grouped under one root cause."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,12 +48,12 @@ class Root:
 
     @property
     def advice_label(self) -> str:
-        """The words before its advice."""
+        """The label that introduces the advice."""
         return "To check" if self.certainty == SUSPECT else "To do"
 
     @property
     def affects(self) -> tuple[str, ...]:
-        """What users cannot use because of it."""
+        """The hosts that are down for users because of this cause."""
         return self.cause.affects if self.cause else ()
 
     @property
@@ -88,10 +88,10 @@ class Root:
 
 
 def roots(run: Run, judged: Judged) -> tuple[Root, ...]:
-    """Every red scenario under each of its causes.
+    """Group the failed scenarios under each of their causes.
 
-    First come the causes that users notice, then the other known ones; among these, those that explain most.
-    Causes that are one failure are one root, in the place of the first of them.
+    Causes that affect users come first, then other known causes, each ordered by the number of scenarios explained.
+    Causes that describe the same failure are merged at the position of the first.
     """
     incidents = {incident.slug: incident for incident in run.incidents}
     since = {result.scenario.id: failure.since for failure in judged.failures for result in failure.results}
@@ -125,7 +125,7 @@ def _explains_blame(root: Root, other: Root) -> bool:
 
 
 def _absorbed(found: Sequence[Root], explains: Callable[[Root, Root], bool]) -> list[Root]:
-    """Return the roots without those that another one explains; their scenarios become its consequences."""
+    """Merge each root into another root that explains it. Its scenarios become that root's consequences."""
     places: list[Root | None] = list(found)
     for index in range(len(places)):
         other = places[index]
@@ -141,7 +141,7 @@ def _with_consequences(root: Root, other: Root) -> Root:
     further = (result for result in other.results if result.scenario.id not in known)
     cause = root.cause
     if cause and other.cause and not other.cause.suspect:
-        cause = replace(cause, evidence=(*cause.evidence, f"With it: {other.cause.statement}"))
+        cause = replace(cause, evidence=(*cause.evidence, f"Related: {other.cause.statement}"))
         if other.cause.slug and not other.affects:
             # A known issue beside the fault, such as an edited Secret, says how it came about.
             cause = replace(cause, change=cause.change or other.cause.statement)
@@ -149,7 +149,7 @@ def _with_consequences(root: Root, other: Root) -> Root:
 
 
 def _of_all_nodes(found: Sequence[Root], nodes: frozenset[str]) -> list[Root]:
-    """Return the roots with one for each failure that every node has."""
+    """Merge the roots of a failure that occurs on every node into one."""
     alike: dict[object, dict[str, Root]] = {}
     for root in found:
         if failure := same_failure.failure_of_a_node(root.cause):
@@ -168,8 +168,8 @@ def _as_one(first: Root, others: Sequence[Root]) -> Root:
     own, *causes = (root.cause for root in every if root.cause)
     cause = replace(
         own,
-        message=f"all {len(every)} nodes fail as this one does: {own.message}",
-        evidence=(*own.evidence, *(f"Likewise: {cause.statement}" for cause in causes)),
+        message=f"all {len(every)} nodes fail in the same way: {own.message}",
+        evidence=(*own.evidence, *(f"Also affected: {cause.statement}" for cause in causes)),
         affects=tuple(dict.fromkeys(host for root in every for host in root.affects)),
     )
     shown = {result.scenario.id: result for root in every for result in root.shown}
@@ -184,8 +184,8 @@ def _as_one(first: Root, others: Sequence[Root]) -> Root:
 
 
 def _by_diagnosis(red: Sequence[Result]) -> tuple[dict[_Key, list[Result]], dict[_Key, list[Cause]]]:
-    """Return the scenarios that have each cause, and that cause as each of them has it."""
-    # A known issue has no reason of its own, unless another scenario has traced it. Of one object it is one root.
+    """Return the scenarios of each cause, and each scenario's own record of that cause."""
+    # If another scenario traced a known issue to a specific reason on the same object, group both under it.
     traced_reasons = {
         (cause.slug, cause.object): cause.reason
         for result in red
@@ -207,9 +207,9 @@ def _by_diagnosis(red: Sequence[Result]) -> tuple[dict[_Key, list[Result]], dict
 
 
 def also_broken(judged: Judged, found: Iterable[Root]) -> tuple[Cause, ...]:
-    """What else was wrong when scenarios failed, and explains none of them."""
+    """Return the problems that were seen during failures but explain none of them."""
     causes = (cause for result in judged.results if result.red for cause in result.scenario.diagnosis)
-    # Those that have become part of another root count too.
+    # Also exclude causes that were merged into another root.
     named = {
         cause.object for cause in (*causes, *(root.cause for root in found)) if cause and not cause.blamed
     }
@@ -229,14 +229,14 @@ def _only_blames(scenario: Scenario) -> bool:
 
 
 def _merged(causes: Sequence[Cause]) -> Cause | None:
-    """One cause as several scenarios found it: the most certain, with the longest path, and all that it affects."""
+    """Merge several records of one cause: keep the most certain and detailed, with all affected hosts."""
     if not causes:
         return None
     best = min(
         causes, key=lambda cause: (cause.blamed, cause.suspect, -len(cause.path), -len(cause.evidence))
     )
     others = list(dict.fromkeys(cause.object for cause in causes if cause.object != best.object))
-    likewise = [f"Likewise: {text.listed(others)}"] if others else []
+    likewise = [f"Also affected: {text.listed(others)}"] if others else []
     return replace(
         best,
         evidence=(*best.evidence, *likewise),
@@ -245,12 +245,12 @@ def _merged(causes: Sequence[Cause]) -> Cause | None:
 
 
 def _for_users(host: str) -> str:
-    """No user knows a host that a scenario has made."""
+    """Replace a scenario's temporary hostname, which means nothing to users, with a description."""
     return "new websites" if "-clusterspec-" in host else host
 
 
 def own_reasons(judged: Judged, found: Iterable[Root]) -> tuple[str, ...]:
-    """The reasons of the run as a whole, without the clean-ups that are counted under a root."""
+    """Return the run-level failure reasons, except failed clean-ups that are already shown under a root."""
     counted = Counter(
         text.sentence(clean_up_failed(result.scenario))
         for root in found
@@ -277,7 +277,7 @@ def _root(
     slug = cause.name if cause else _cause(first.scenario)
     incident = (known.get(slug) or Incident(slug)) if slug else None
     if cause and incident:
-        # The cure of a known issue may restore or delete something, so it is no advice for a suspect.
+        # A known issue's remediation may restore or delete data, so never suggest it for a mere suspect.
         cure = cause.remediation or ("" if cause.suspect else incident.cure)
         incident = replace(incident, cause=cause.headline, cure=cure)
     title = (
@@ -303,7 +303,7 @@ def _cause(scenario: Scenario) -> str:
 
 
 def _key(result: Result) -> tuple[str, ...]:
-    """What scenarios of one root have in common; a failure without a known cause is alone."""
+    """Return a result's grouping key. A failure without a known cause forms its own group."""
     if slug := _cause(result.scenario):
         return _CAUSE, slug
     if result.verdict is Verdict.FAIL:
@@ -323,7 +323,7 @@ def _unseen(fact: Any) -> tuple[str, str] | None:
 
 def _again(run: Run, scenario: Scenario) -> str:
     if run.command.startswith(("clusterspec check", "clusterspec decisions")):
-        return run.command  # they have no inventory that could be named
+        return run.command  # these commands run without an inventory
     if run.target == "repository":
         return shlex.join(["clusterspec", "decisions"])
     inventory = () if run.target == "lab" or not run.inventory else (f"--inventory={run.inventory}",)

@@ -1,4 +1,4 @@
-"""Which causes are one failure, although their objects or their reasons differ."""
+"""Recognises causes that describe the same failure although their objects or reasons differ."""
 
 from __future__ import annotations
 
@@ -30,7 +30,10 @@ def follows_from_tls(fault: Cause, cause: Cause | None, scenarios: Sequence[Scen
 
 
 def _failed_only_at(hosts: Collection[str], scenario: Scenario) -> bool:
-    """A step's words have names of files too, so only those in the domains of these hosts count."""
+    """Return whether a scenario's TLS errors concern only these hosts.
+
+    Names outside the hosts' domains are ignored, because a step's text may also contain file names.
+    """
     domains = set(map(_domain, hosts))
     named = {name for name in scenario.tls_failed_at if _domain(name) in domains}
     return bool(named) and named <= {*hosts}
@@ -47,7 +50,7 @@ def nodes_of(run: Run) -> frozenset[str]:
 
 
 def failure_of_a_node(cause: Cause | None) -> tuple[str, tuple[str, bool]] | None:
-    """Return the node of a cause, and what is equal if another node fails in the same way."""
+    """Return a cause's node name and a key for comparing failures across nodes, or None for other kinds."""
     if cause is None or (subject := Ref.read(cause.object)).kind != "Node":
         return None
     return subject.name, (cause.reason, cause.suspect)

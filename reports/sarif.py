@@ -1,4 +1,4 @@
-"""SARIF 2.1.0: the findings of decisions in the repository, for tools that display them beside the code.
+"""SARIF 2.1.0: the findings of repository checks, for tools that display them beside the code.
 
 A violation is an error, a check that was not possible a warning. GitHub ignores that a result is suppressed, so the
 files of ``--sarif`` leave out what is waived.
@@ -76,7 +76,7 @@ def write(file: Path, written: Mapping[str, Any]) -> None:
 
 
 def _notifications(found: Iterable[Violation], unjudged: Mapping[str, str]) -> Iterator[dict[str, Any]]:
-    """What could not be judged: without these, no result would mean that all holds."""
+    """Yield warnings about unchecked files and rules, so that an empty result does not imply success."""
     for each in found:
         if each.rule == "unread" and not each.waived:
             yield {

@@ -27,7 +27,7 @@ _FACTS = {
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A step. limits: how long an outcome was waited for, if its sentence does not say."""
+    """A step with this cluster's values. ``limits`` are its timeouts, unless its text states them."""
 
     step: Step
     sentence: Sentence
@@ -36,7 +36,7 @@ class Line:
 
 @dataclass(frozen=True, slots=True)
 class Promise:
-    """A scenario."""
+    """A scenario with its result and this cluster's values."""
 
     result: Result
     title: Sentence
@@ -74,7 +74,7 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:  
 
 
 def _place(result: Result) -> tuple[tuple[int, str], str, str, int, str]:
-    """As in the files; the record has the order in which the scenarios were started."""
+    """Return a key that sorts scenarios in file order. The record has them in execution order."""
     each = result.scenario
     return chapters.place(chapters.key(each.chapter)), each.feature_file, each.feature, each.line, each.id
 
@@ -88,7 +88,7 @@ def _features(results: Sequence[Result], values: Values) -> Iterator[Feature]:
 
 
 def _lines(scenario: Scenario, values: Values) -> Iterator[Line]:
-    # A wait promises something only for the outcome of an action; any other is patience with a slow answer.
+    # A timeout is a requirement only in a Then that follows a When. Other timeouts just tolerate slow responses.
     keyword, acted = "", False
     for step in scenario.steps:
         keyword = step.keyword if step.keyword in {"Given", "When", "Then"} else keyword

@@ -1,6 +1,6 @@
 """``status.html`` and ``badge.svg``: whether the platform works, for readers without access to the reports.
 
-Both have no evidence, no names of scenarios and no addresses. While a run goes on, they show the one before it.
+Neither contains evidence, scenario names or addresses. During a run, they show the previous run.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ _LETTER = 6.2
 
 @dataclass(frozen=True, slots=True)
 class Chapter:
-    """A chapter, its most severe verdict in the latest run, and its history."""
+    """A category, its most severe verdict in the latest run, and its history."""
 
     title: str
     verdict: Verdict
@@ -33,7 +33,7 @@ class Chapter:
 
     @property
     def share(self) -> float:
-        """The part of the runs in which it worked, in percent; rounded down, so that 100 means all."""
+        """The percentage of runs in which the category passed, rounded down so that 100 means all."""
         return 1000 * (self.strip.runs - self.strip.reds) // self.strip.runs / 10
 
 
@@ -62,14 +62,14 @@ def badge(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
 
 
 def _complete(run: Run, judged: Judged) -> Sequence[Past]:
-    """The finished runs, oldest first: those of the whole specification, if there are any."""
+    """Return the finished runs, oldest first. Partial runs are used only if there is no full run."""
     every = (*judged.changes.runs, past(results.results(run, judged)))
     finished = [each for each in every if each.finished and not each.faults]
     return ([each for each in finished if not each.selection] or finished)[-charts.SHOWN :]
 
 
 def _chapters(runs: Sequence[Past]) -> list[Chapter]:
-    """The chapters that the latest run has tested, in order."""
+    """Return the categories that the latest run tested, in display order."""
     strips = charts.of_chapters(runs)
     now = charts.worst(runs[-1]) if runs else {}
     return [

@@ -9,7 +9,7 @@
     out/runs/<run id>/index.html results.json …              the documents of that run
     out/history.sqlite                                       the index of all results.json
 
-Of older runs only ``results.json`` is left (``reports.archive``).
+Older runs keep only ``results.json`` (``reports.archive``).
 
 Run ids sort by time.
 """
@@ -71,7 +71,7 @@ def write(path: Path, content: str | bytes, redactor: Redactor, where: Callable[
 
 
 def unwritten(problem: OSError) -> str:
-    """The one sentence about a disk that is full, read-only or gone."""
+    """Return the error message for a disk that is full, read-only or missing."""
     return f"The record could not be written: {problem.strerror or problem}."
 
 
@@ -101,7 +101,7 @@ def find(path: Path) -> Path:
     if newest := next(iter(folders(path)), None):
         return newest
     if (path / RESULTS_FILE).is_file():
-        raise UnreadableRun(f"Of {path.name} only the verdicts are left, in {path / RESULTS_FILE}.")
+        raise UnreadableRun(f"The record of run {path.name} was pruned; only the verdicts are left, in {path / RESULTS_FILE}.")
     known = [folder.name for folder in folders(path.parent)][:5]
     hint = f"saved runs: {', '.join(known)}" if known else "no run is saved there"
     raise UnreadableRun(f"{path} is neither a run's folder nor a folder with runs ({hint}).")
@@ -118,12 +118,12 @@ def has_newer(out: Path, run_id: str) -> bool:
 
 
 def saved(out: Path) -> list[Path]:
-    """Folders of all saved runs, newest first; of older ones only the verdicts are left."""
+    """Return the folders of all saved runs, newest first, including runs pruned to their verdicts."""
     return [each for each in _runs(out) if (each / RUN_FILE).is_file() or (each / RESULTS_FILE).is_file()]
 
 
 def unrecorded(out: Path) -> str:
-    """The id of a run that was killed before it began its record, after the newest recorded one; "" if none was."""
+    """Return the id of the newest run if it was killed before it wrote a record, or else ""."""
     newest = next(iter(_runs(out)), None)
     return newest.name if newest and newest not in saved(out)[:1] else ""
 

@@ -21,7 +21,7 @@ _CANNED_PREFIXES = ("a web server with one answer of ", "a program that writes t
 
 
 class Basis(Enum):
-    """What a line was tested against, strongest first."""
+    """The kind of product that a roadmap line was tested against, strongest evidence first."""
 
     NAMED = "the named product"
     OTHER = "another real product"
@@ -66,7 +66,7 @@ class Environment:
 
 @dataclass(frozen=True, slots=True)
 class Provenance:
-    """What a line was tested against. ``observed`` has entries such as "Gitea: image gitea/gitea"."""
+    """The products behind a line's result. ``observed`` has entries such as "Gitea: image gitea/gitea"."""
 
     basis: Basis
     substitutes: tuple[StandIn, ...] = ()

@@ -13,13 +13,13 @@ from clusterspec.reports.roots import Root
 _MARKS = {"ok": "", "broken": " [BROKEN]", "affected": " [fails]", "unknown": " [?]"}
 _SHOWN = 10
 _QUOTED = 3
-"""Pieces of evidence, and the last lines of each."""
+"""Maximum number of evidence quotes, and of trailing lines in each."""
 _LONGEST = 600
 _OBSERVATION_LENGTH = 160
 
 
 def down(found: Sequence[Root]) -> str:
-    """What users cannot use, in a sentence; "" if nothing is known to be down."""
+    """Return a sentence that lists the hosts that are down for users, or "" if there are none."""
     hosts = list(dict.fromkeys(host for root in found for host in root.affects))
     return f"Down for users: {text.listed(hosts)}." if hosts else ""
 
@@ -30,7 +30,7 @@ def sentence(root: Root) -> str:
     failures = _format_observations(root)
     if root.cause is None:
         return " ".join((*failures, f"{root.title}{many}"))
-    change = root.cause.change and f"Changed before: {text.sentence(root.cause.change)}"
+    change = root.cause.change and f"Preceding change: {text.sentence(root.cause.change)}"
     advice = root.incident.cure if root.incident else ""
     cure = advice and f"{root.advice_label}: {text.sentence(advice)}"
     revert = root.cause.revert and f"To revert it: `{root.cause.revert}`."
@@ -42,13 +42,13 @@ def sentence(root: Root) -> str:
 
 
 def remarks(found: Digest) -> Iterator[str]:
-    """The first warnings, and what was not judged, a line each for a notification."""
+    """Yield notification lines for the first warnings and for everything that was not checked."""
     for entry in found.warnings[:_SHOWN]:
         yield f"warning: {shortened(entry.cause.headline)}"
     if len(found.warnings) > _SHOWN:
-        yield f"warning: {len(found.warnings) - _SHOWN:,} more, which the report has"
+        yield f"warning: {len(found.warnings) - _SHOWN:,} more in the report"
     for gap in found.gaps:
-        yield f"not judged: {gap}"
+        yield f"not checked: {gap}"
 
 
 def lines(found: Sequence[Root], others: Sequence[Cause] = (), most: int = _SHOWN) -> Iterator[str]:
@@ -58,8 +58,8 @@ def lines(found: Sequence[Root], others: Sequence[Cause] = (), most: int = _SHOW
         said += [*_format_observations(root), _heading(root)]
         said += [f"  {label + ':':<9} {_cut(value)}" for label, value in _details(root) if value]
     if found[most:]:
-        said += [f"and {len(found) - most:,} more, which the report has"]
-    said += [f"also broken, but no cause of these: {_cut(each.headline)}" for each in others[:most]]
+        said += [f"and {len(found) - most:,} more in the report"]
+    said += [f"also broken, but unrelated: {_cut(each.headline)}" for each in others[:most]]
     return map(text.clean, said)
 
 
@@ -83,7 +83,7 @@ def _details(root: Root) -> Iterator[tuple[str, str]]:
             "path",
             " > ".join(f"{hop.name}{_MARKS.get(hop.state, '')}" for hop in cause.path if cause.path[1:]),
         )
-        # What only repeats the message is left to the page.
+        # Skip evidence that only repeats the message.
         for each in [one for one in cause.evidence if not one.endswith(cause.message or "\n")][:_QUOTED]:
             first, *rest = each.splitlines() or [""]
             yield from (("evidence", line) for line in (first, *rest[-_QUOTED:]))

@@ -1,4 +1,4 @@
-"""Answers for the terminal: what changed between two runs, and why a scenario is red."""
+"""Formats the difference between two runs, and the failure history of a scenario, for the terminal."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _OF_A_CAUSE = 5
 def compared(
     then: Past, now: Past, incidents: Mapping[str, Incident], objects: Sequence[str] | None = None
 ) -> str:
-    """The differences between two runs. objects: those of their fingerprints, if both have one."""
+    """Format the differences between two runs. ``objects`` is the diff of their fingerprints, if available."""
     names = {**then.names, **now.names}
 
     def named(ids: Iterable[str]) -> list[str]:
@@ -39,8 +39,8 @@ def compared(
     findings = changes.of_findings(then, now)
     parts = {
         "New findings": [*map(str, findings.new)],
-        "Mended findings": [*map(str, findings.mended)],
-        "Findings that only one run has looked for": [*map(str, findings.unknown)],
+        "Fixed findings": [*map(str, findings.mended)],
+        "Findings that only one run checked for": [*map(str, findings.unknown)],
         "Broke": [*_by_cause({each: now.causes.get(each, "") for each in broke}, names, incidents)],
         "Recovered": named(changes.turned(then.verdicts, now.verdicts, green=True)),
         "New scenarios": named(each for each in now.verdicts if each not in then.verdicts),
@@ -64,7 +64,7 @@ def compared(
 def _by_cause(
     causes: Mapping[str, str], names: Mapping[str, str], incidents: Mapping[str, Incident]
 ) -> Iterator[str]:
-    """The scenarios under their causes, those that explain most first."""
+    """List scenarios under their causes, starting with the cause that explains the most."""
     groups: dict[str, list[str]] = {}
     for name, cause in causes.items():
         groups.setdefault(cause, []).append(f"{names[name]}  [{name}]")
@@ -107,7 +107,7 @@ def _slower(then: Mapping[str, float], now: Mapping[str, float], titles: Mapping
 
 
 def _state(scenario: str, runs: Sequence[Past]) -> str:
-    """Its verdict in the latest run, and since when it is red or when it was red last."""
+    """Describe a scenario's latest verdict, and when it started failing or last failed."""
     seen = [each for each in runs if scenario in each.verdicts]
     now = seen[0].verdicts[scenario]
     if now in RED:
@@ -123,7 +123,7 @@ def _state(scenario: str, runs: Sequence[Past]) -> str:
 
 
 def _history(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
-    """Its verdicts, oldest first, with the date of the first one in each line."""
+    """Yield a scenario's verdicts as lines of symbols, oldest first, each line with its start date."""
     shown = [each for each in runs if scenario in each.verdicts][: _LINE * _LINES][::-1]
     for at in range(0, len(shown), _LINE):
         line = shown[at : at + _LINE]
@@ -133,7 +133,7 @@ def _history(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
 
 
 def _last_red(scenario: str, results: Mapping[str, Any], incidents: Mapping[str, Incident]) -> Iterator[str]:
-    """What was expected and observed in its latest red run, the cause, the cure, and the command that reproduces it."""
+    """Describe a scenario's latest failure: expected and observed values, cause, fix and rerun command."""
     found = next((each for each in results["scenarios"] if each["id"] == scenario), None)
     root = next(
         (each for each in results["roots"] if scenario in (*each["shown"], *each["consequences"])), None
@@ -150,7 +150,7 @@ def _last_red(scenario: str, results: Mapping[str, Any], incidents: Mapping[str,
         "Observed": found["observed"] or found["reason"],
         "From": found["vantage"],
         "Suspect" if suspect else "Cause": title,
-        "To check" if suspect else "Cure": cause.get("remediation") or ("" if suspect else known.cure),
+        "To check" if suspect else "Fix": cause.get("remediation") or ("" if suspect else known.cure),
         "Changed": cause.get("change"),
         "Revert": cause.get("revert"),
         "Reproduce": root["reproduce"],
@@ -159,7 +159,7 @@ def _last_red(scenario: str, results: Mapping[str, Any], incidents: Mapping[str,
 
 
 def _findings(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
-    """Since when each finding of its latest run has been there, if it has several."""
+    """If a scenario's latest run has several findings, say how long each has been present."""
     seen = [run for run in runs if run.verdicts.get(scenario) in {Verdict.PASS, Verdict.FAIL}]
     own = [[finding for finding in run.findings if scenario in finding.scenarios] for run in seen]
     if own and len(own[0]) > 1:

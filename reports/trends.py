@@ -1,4 +1,4 @@
-"""What the history says about a scenario: since when it is red, and whether it regressed or is flapping."""
+"""Analyses a scenario's history: how long it has been failing, and whether it regressed or is flapping."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from clusterspec.reports.model import RED, Verdict
 from clusterspec.reports.past import Past
 
 RECENT, BEFORE = 14, 30
-"""The latest runs, and those before them with which they are compared."""
+"""The number of recent runs, and the number of earlier runs that they are compared with."""
 CERTAIN = 0.01
-"""Below this probability, the difference between the two is not by chance."""
+"""The significance level: a lower p-value means that the failure rate has changed."""
 _MUCH, _SECONDS = 1.5, 2.0
-"""Slower means so many times the usual duration, and so many seconds more."""
+"""A duration counts as slower if it exceeds the usual one by both this factor and this many seconds."""
 REGRESSED, FLAPPING = "regressed", "flapping"
 
 
@@ -44,7 +44,7 @@ class Tendency:
 
 
 def tendency(reds: Sequence[bool]) -> Tendency:
-    """Judge whether a scenario was red in each run, oldest first; fewer than ``RECENT`` runs say nothing."""
+    """Classify a series of failure flags, oldest first. At least ``RECENT`` runs are needed."""
     if len(reds) < RECENT:
         return Tendency()
     recent, before = reds[-RECENT:], reds[-RECENT - BEFORE : -RECENT]
@@ -58,7 +58,7 @@ def tendency(reds: Sequence[bool]) -> Tendency:
 
 
 def fisher(red: int, green: int, red_before: int, green_before: int) -> float:
-    """Fisher's exact test, two-sided: the probability of a difference at least as unlikely, if there is none."""
+    """Return the two-sided p-value of Fisher's exact test."""
     runs, reds, every = red + green, red + red_before, red + green + red_before + green_before
 
     def ways(count: int) -> int:

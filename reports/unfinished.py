@@ -1,7 +1,7 @@
-"""``index.html`` of a run that has not ended: what is decided so far, what runs, and what waits.
+"""Renders ``index.html`` for a run in progress, with its finished, running and waiting scenarios.
 
-It is written every few seconds, so it has no history and no evidence, and the steps only of the first red scenarios.
-Its anchors are those of the final page.
+The page is rewritten every few seconds, so it omits history and evidence and shows steps only for the first failures.
+It uses the same anchors as the final page.
 """
 
 from __future__ import annotations
@@ -21,13 +21,13 @@ from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED
 SMOKE = "smoke"
 RUNNING, WAITING, KNOWN = "running", "waiting", "known"
 EVERY = 5.0
-"""Seconds between two versions of the page, at least, and between two reloads."""
+"""Minimum seconds between page updates, and between browser reloads."""
 SILENCE = 60.0
-"""A page that is so many seconds old is of a run that has stopped."""
+"""If the page is this many seconds old, the run is considered stopped."""
 _UNDECIDED = {UNFINISHED: RUNNING, NOT_REACHED: WAITING}
 _STATES = (*(verdict.value for verdict in html.SHOWN_ORDER), KNOWN, RUNNING, WAITING)
 _IN_DETAIL = 12
-"""So many causes are shown, and the steps of so many red scenarios."""
+"""Maximum number of causes, and of failed scenarios with steps, on the page."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +55,7 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """The scenarios of a chapter, of a profile, or of the run."""
+    """The scenarios of a category, a profile or the whole run."""
 
     title: str
     rows: Sequence[Row]
@@ -79,7 +79,7 @@ class Group:
 
     @property
     def state(self) -> str:
-        """That of the whole: red at once, but a pass only when all are decided, and one of them has passed."""
+        """The group's state: red on the first failure, but pass only once all have finished and one has passed."""
         counts = self.counts
         red = {row.state for row in self.rows if row.red}
         if red:
@@ -90,7 +90,7 @@ class Group:
 
 
 def is_decided(scenario: Scenario) -> bool:
-    """Whether the record has its verdict, and not the one that stands in case the run is killed."""
+    """Return whether a scenario has its final verdict rather than the placeholder for a killed run."""
     return scenario.reason not in _UNDECIDED
 
 
@@ -124,7 +124,7 @@ def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Pa
 
 
 def withheld(run: Run, now: datetime, why: str) -> str:
-    """The page without any text of the run, but with the reason for that."""
+    """Render a page that shows only why the run's content is withheld."""
     return pages.template("unfinished.html").render(**_frame(run, now), red=False, withheld=why)
 
 

@@ -25,15 +25,15 @@ _IMAGES = frozenset({"image/png", "image/jpeg", "image/gif", "image/webp", "imag
 _PAGE_BUDGET = 3 * 1024 * 1024
 """Bytes of evidence that one page embeds; the rest stays in the run's folder, and the page says so."""
 _OF_A_RED = 8 * 1024
-"""Of these, the bytes that each red scenario needs for its steps."""
+"""Bytes of that budget reserved for the steps of each failed scenario."""
 _TEXT = 6000
-"""Characters of one text on the page."""
+"""Maximum characters of one text on the page."""
 _VALUE = 400
-"""Characters of one observation."""
+"""Maximum characters of one observation."""
 _OPEN_UP_TO = 150
-"""Scenarios up to which all features are expanded."""
+"""All features start expanded if the run has at most this many scenarios."""
 _RED_OPEN_UP_TO = 12
-"""Red scenarios up to which all of them are expanded."""
+"""Failed scenarios start expanded if there are at most this many."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +61,7 @@ class ObservationView:
 
 @dataclass(frozen=True, slots=True)
 class StepView:
-    """A step."""
+    """A step, formatted for the page."""
 
     keyword: str
     text: str
@@ -95,7 +95,7 @@ class ScenarioView:
 
     @property
     def reason(self) -> str:
-        """Its reason, unless that only repeats what was observed."""
+        """The scenario's failure reason, unless it only repeats the observation."""
         reason = self.result.reason
         return "" if self.result.observed.startswith(reason.rstrip(".…") or "-") else reason
 
@@ -116,7 +116,7 @@ class FeatureView:
 
 @dataclass(frozen=True, slots=True)
 class ChapterView:
-    """A chapter of the specification. ``strip`` is its history, None in the first run."""
+    """A category of the specification. ``strip`` is its history, or None in the first run."""
 
     anchor: str
     title: str
@@ -126,12 +126,12 @@ class ChapterView:
 
     @property
     def total(self) -> int:
-        """Scenarios in the chapter."""
+        """Scenarios in the category."""
         return sum(self.counts.values())
 
     @property
     def red(self) -> int:
-        """Red scenarios in the chapter."""
+        """Red scenarios in the category."""
         return sum(self.counts[verdict] for verdict in RED)
 
 
@@ -145,7 +145,7 @@ class AttachmentReader:
         self._shown: dict[bytes, str] = {}
 
     def show(self, attachment: Attachment) -> AttachmentView:
-        """What the page displays of an attachment."""
+        """Read an attachment and return its view, charging its size to the page's budget."""
         name, note = attachment.name, attachment.note
         found = attachments.content(self._folder, attachment)
         size = text.size(attachment.size) if attachment.size else ""
@@ -188,7 +188,7 @@ def chapters(
     strips: Mapping[str, Strip],
     stories: Mapping[str, Story],
 ) -> tuple[ChapterView, ...]:
-    """All scenarios, by chapter and feature, in the roadmap's order, with the history of each that has one."""
+    """Group all scenarios by category and feature, in the roadmap's order, with their histories."""
     reds = sum(each.red for each in judged.results)
     reader = AttachmentReader(folder, redactor, reds)
     small = len(judged.results) <= _OPEN_UP_TO and reds <= _RED_OPEN_UP_TO
@@ -212,12 +212,12 @@ def chapters(
 
 
 def chapter_of(scenario: Scenario) -> str:
-    """The title of its chapter."""
+    """Return the title of a scenario's category."""
     return names.title(names.key(scenario.chapter))
 
 
 def empty_chapters(shown: Sequence[ChapterView]) -> list[str]:
-    """Titles of the roadmap's chapters without a recorded scenario."""
+    """Titles of the roadmap's categories without a recorded scenario."""
     titles = {chapter.title for chapter in shown}
     return [title for title in names.TITLES.values() if title not in titles]
 
@@ -228,7 +228,7 @@ def anchor_of(scenario: Scenario) -> str:
 
 
 def anchor_of_chapter(key: str) -> str:
-    """The anchor of a chapter."""
+    """The anchor of a category."""
     return f"chapter-{text.slug(key)}"
 
 

@@ -1,7 +1,7 @@
-"""``roadmap.html``: each line of the roadmap on every cluster, and on every variant of the lab.
+"""Renders ``roadmap.html``: the state of each roadmap line in every place (a cluster or lab variant).
 
-In each place a scenario has the result of the newest run that has it, so a narrowed run neither hides a red result nor
-takes a green one away.
+In each place, a scenario's result comes from the newest run that includes it. A partial run therefore neither hides a
+failure nor discards a pass.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ class Source:
 
     @property
     def commit(self) -> str:
-        """That of the specification, which for a lab is also that of the platform; else its release."""
+        """The specification's commit, or else its release. For a lab this also identifies the platform."""
         return self.run.versions.get("specification", "").rpartition("+")[2] or "an unknown commit"
 
 
@@ -58,14 +58,14 @@ class Place:
     pinned: set[str] = field(default_factory=set[str])
 
     def add(self, source: Source) -> None:
-        """Take from an older run what no newer one has."""
+        """Add an older run's results for the scenarios that no newer run includes."""
         run = source.run
         self.roadmap = self.roadmap or run.roadmap
         promised = roadmap.promised(run)
         kept = replace(source, run=replace(run, scenarios=(), pins={}, roadmap=None))
         # A rebuild that only shows its plan ends early too.
         is_whole = bool(run.finished) and not run.interrupted
-        # Of a scenario that was recorded twice, the red record is taken.
+        # If a scenario was recorded twice, use the failed record.
         for result in sorted(map(judge_scenario, run.scenarios), key=lambda each: not each.red):
             name = result.scenario.id
             is_not_reached = not is_whole and result.scenario.verdict is Verdict.NOT_RUN
@@ -76,7 +76,7 @@ class Place:
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """A line in one place, with the runs that decide it there, and the stand-ins that it is about."""
+    """A line's result in one place, with the runs that determine it and the substitutes involved."""
 
     place: str
     line: Line
@@ -97,7 +97,7 @@ class Outcome:
 
     @property
     def commits(self) -> tuple[str, ...]:
-        """Those of its runs, newest first."""
+        """The commits of the contributing runs, newest first."""
         return tuple(dict.fromkeys(each.commit for each in self.sources))
 
 
@@ -110,7 +110,7 @@ class Row:
 
     @property
     def state(self) -> str:
-        """Red if it is red anywhere; otherwise the best that it is anywhere."""
+        """Red if the line is red in any place, or else its best state in any place."""
         found = {each.state for each in self.outcomes}
         return next((state for state in (RED, *LOOKS) if state in found), State.NOT_COVERED.value)
 
@@ -227,7 +227,7 @@ def document(whole: Whole) -> dict[str, Any]:
 
 
 def _outcome(newest: RoadmapLine, place: Place) -> Iterator[Outcome]:
-    """The line as the place's own roadmap has it. Another roadmap's ids can make it red there, but never green."""
+    """Evaluate a line using the place's own roadmap. The newest roadmap can fail it there, never pass it."""
     conventions = place.roadmap is None or place.roadmap.conventions
 
     def judged(written: RoadmapLine) -> Line:
@@ -239,7 +239,7 @@ def _outcome(newest: RoadmapLine, place: Place) -> Iterator[Outcome]:
         if (each.section, each.text) == (newest.section, newest.text)
     ]
     red = [each for each in (*own, judged(newest)) if each.red]
-    # Of two lines with one text, the other one's result must not be shown.
+    # If two lines have the same text, do not show one line's result for the other.
     same = [each for each in own if each.written == newest]
     for line in (red or same or (own if len(own) == 1 else []))[:1]:
         sources = _newest_first(place.sources[each.id] for each in line.parts if each.counts and each.result)
