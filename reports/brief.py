@@ -16,33 +16,33 @@ _GAPS_KEPT = 8
 _REASON_LENGTH = 160
 
 
-def document(found: Digest) -> dict[str, Any]:
+def document(run_digest: Digest) -> dict[str, Any]:
     """Return the digest as JSON values. Entries omit keys whose values are empty or false."""
-    gaps = found.not_judged[:_GAPS_KEPT]
-    others = sum(gap.count for gap in found.not_judged[_GAPS_KEPT:])
+    gaps = run_digest.not_judged[:_GAPS_KEPT]
+    omitted_count = sum(gap.count for gap in run_digest.not_judged[_GAPS_KEPT:])
     return {
         "schema": VERSION,
-        "cluster": found.place,
-        "verdict": found.colour,
-        "headline": found.headline,
-        **({"reasons": reasons} if (reasons := folding.counts(found.problems)) else {}),
-        "problems": [_entry(entry) for entry in found.problems],
+        "cluster": run_digest.place,
+        "verdict": run_digest.colour,
+        "headline": run_digest.headline,
+        **({"reasons": reasons} if (reasons := folding.counts(run_digest.problems)) else {}),
+        "problems": [_encode_entry(entry) for entry in run_digest.problems],
         "undecided": [
-            *map(_entry, found.unobserved),
-            *({"message": shortened(flaw)} for flaw in found.flaws),
+            *map(_encode_entry, run_digest.unobserved),
+            *({"message": shortened(flaw)} for flaw in run_digest.flaws),
         ],
-        "warnings": [_entry(entry) for entry in found.warnings],
+        "warnings": [_encode_entry(entry) for entry in run_digest.warnings],
         "not_judged": [
             *(f"{gap.what}: {shortened(gap.why, _REASON_LENGTH)}" for gap in gaps),
-            *([f"{others:,} more"] if others else ()),
+            *([f"{omitted_count:,} more"] if omitted_count else ()),
         ],
-        "accepted": len(found.accepted),
-        "notes": [shortened(note) for note in found.notes],
-        "passes": found.passes,
+        "accepted": len(run_digest.accepted),
+        "notes": [shortened(note) for note in run_digest.notes],
+        "passes": run_digest.passes,
     }
 
 
-def _entry(entry: Entry) -> dict[str, Any]:
+def _encode_entry(entry: Entry) -> dict[str, Any]:
     cause = entry.cause
     observations = entry.observations if cause.suspect else entry.observations[:_NAMES_KEPT]
     fields = {

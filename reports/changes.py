@@ -38,7 +38,7 @@ class Changes:
 
 
 def compare(
-    run: Run, verdicts: Mapping[str, Verdict], history: Sequence[Past], found: Sequence[Seen] = ()
+    run: Run, verdicts: Mapping[str, Verdict], history: Sequence[Past], current_findings: Sequence[Seen] = ()
 ) -> Changes:
     """Compare a run's verdicts (by scenario id) and findings with its history, newest first."""
     runs = tuple(reversed(history))
@@ -46,7 +46,9 @@ def compare(
     since = last_green(history)
     previous = next((past for past in history if past.finished), None)
     findings = (
-        compare_runs(previous.findings, found, previous.verdicts, verdicts) if previous else Compared[Seen]()
+        compare_runs(previous.findings, current_findings, previous.verdicts, verdicts)
+        if previous
+        else Compared[Seen]()
     )
     if since is None:
         return Changes(recovered=recovered, runs=runs, findings=findings)
@@ -74,7 +76,7 @@ def of_findings(then: Past, now: Past) -> Compared[Seen]:
 
 def last_green(history: Sequence[Past]) -> Past | None:
     """The newest full run that was green; the history is newest first."""
-    return next((each for each in history if each.green and not each.selection), None)
+    return next((past for past in history if past.green and not past.selection), None)
 
 
 def turned(then: Mapping[str, Verdict], now: Mapping[str, Verdict], *, green: bool) -> tuple[str, ...]:
@@ -82,8 +84,12 @@ def turned(then: Mapping[str, Verdict], now: Mapping[str, Verdict], *, green: bo
     return tuple(
         name
         for name, verdict in now.items()
-        if (was := then.get(name)) is not None
-        and ((was in RED and verdict is Verdict.PASS) if green else (was is Verdict.PASS and verdict in RED))
+        if (previous := then.get(name)) is not None
+        and (
+            (previous in RED and verdict is Verdict.PASS)
+            if green
+            else (previous is Verdict.PASS and verdict in RED)
+        )
     )
 
 
@@ -105,4 +111,8 @@ def edited(then: Mapping[str, str], now: Mapping[str, str]) -> tuple[str, ...]:
         name: f"{name}: {'changed' if name in then else 'new'}{f', {edit}' if edit else ''}"
         for name, edit in now.items()
     }
-    return tuple(each for name, each in sorted({**edits, **gone}.items()) if then.get(name) != now.get(name))
+    return tuple(
+        description
+        for name, description in sorted({**edits, **gone}.items())
+        if then.get(name) != now.get(name)
+    )

@@ -34,7 +34,7 @@ def title(key: str) -> str:
 
 def place(key: str) -> tuple[int, str]:
     """Return a category's sort key."""
-    known = list(TITLES)
+    order = list(TITLES)
     if key == _LAST:
-        return len(known) + 1, ""
-    return (known.index(key), "") if key in TITLES else (len(known), key)
+        return len(order) + 1, ""
+    return (order.index(key), "") if key in TITLES else (len(order), key)

@@ -22,7 +22,7 @@ HEIGHT = 10
 """Height of a strip. Failed runs fill it and passed runs are lower, so they differ without colour."""
 _TOPS = {Verdict.PASS: 3.5, **dict.fromkeys(RED, 0.0)}
 _LOW = 8.0
-_MOST = 6
+_MAX_CHARTS = 6
 """Charts in one group."""
 _SEVERITY = (
     Verdict.FAIL,
@@ -48,34 +48,37 @@ def strip(verdicts: Sequence[Verdict | None]) -> Strip:
     """Draw verdicts as a strip. None leaves a gap, and consecutive equal verdicts share one line."""
     width = max(NARROWEST, len(verdicts))
     paths: dict[Verdict, str] = {}
-    at = width - len(verdicts)
-    for verdict, same in groupby(verdicts):
-        length = len(list(same))
+    x = width - len(verdicts)
+    for verdict, group in groupby(verdicts):
+        length = len(list(group))
         if verdict is not None:
             middle = (_TOPS.get(verdict, _LOW) + HEIGHT) / 2
-            paths[verdict] = f"{paths.get(verdict, '')}M{at} {middle:g}h{length}"
-        at += length
+            paths[verdict] = f"{paths.get(verdict, '')}M{x} {middle:g}h{length}"
+        x += length
     return Strip(
         width,
         tuple((verdict.value, path) for verdict, path in paths.items()),
-        sum(each in RED for each in verdicts),
-        sum(each is not None for each in verdicts),
+        sum(run_verdict in RED for run_verdict in verdicts),
+        sum(run_verdict is not None for run_verdict in verdicts),
     )
 
 
 def of_chapters(runs: Sequence[Past]) -> dict[str, Strip]:
     """Return a strip for each category, showing its most severe verdict in each run, oldest first."""
-    found = [worst(each) for each in runs[-SHOWN:]]
-    return {each: strip([run.get(each) for run in found]) for each in dict.fromkeys(chain(*found))}
+    worst_per_run = [worst(past) for past in runs[-SHOWN:]]
+    return {
+        category: strip([run.get(category) for run in worst_per_run])
+        for category in dict.fromkeys(chain(*worst_per_run))
+    }
 
 
 def worst(run: Past) -> dict[str, Verdict]:
     """Return the most severe verdict of each category in a run."""
-    found: dict[str, Verdict] = {}
+    by_category: dict[str, Verdict] = {}
     for name, verdict in run.verdicts.items():
         chapter = chapters.key(run.chapters[name])
-        found[chapter] = min(found.get(chapter, verdict), verdict, key=_SEVERITY.index)
-    return found
+        by_category[chapter] = min(by_category.get(chapter, verdict), verdict, key=_SEVERITY.index)
+    return by_category
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,14 +94,14 @@ class Story:
 def stories(runs: Sequence[Past]) -> dict[str, Story]:
     """The history of each scenario of the last run, by id. ``runs`` are oldest first; nothing if there is only one."""
     *history, now = runs
-    return {name: _story(name, now, history) for name in now.verdicts} if history else {}
+    return {name: _build_story(name, now, history) for name in now.verdicts} if history else {}
 
 
-def _story(name: str, now: Past, history: Sequence[Past]) -> Story:
+def _build_story(name: str, now: Past, history: Sequence[Past]) -> Story:
     shown = (*history[1 - SHOWN :], now)
     reds = [now, *trends.streak(name, history[::-1])] if now.verdicts[name] in RED else []
     return Story(
-        strip=strip([each.verdicts.get(name) for each in shown]),
+        strip=strip([past.verdicts.get(name) for past in shown]),
         tendency=trends.tendency_of(name, shown),
         reds=len(reds),
         since=reds[-1].started if reds else "",
@@ -125,7 +128,7 @@ class Chart:
 
 
 HIGH = 30
-_FAR = 3.0
+_MAX_LIMIT_RATIO = 3.0
 """A limit above this multiple of the longest duration is not drawn, because it would flatten the line."""
 
 
@@ -133,15 +136,15 @@ def chart(
     title: str, durations: Sequence[float | None], limit: float = 0.0, scenario: Scenario | None = None
 ) -> Chart:
     """The chart of durations in seconds, oldest first; None where a run has none, except in the last one."""
-    known = [each for each in durations if each is not None]
+    known = [duration for duration in durations if duration is not None]
     usually, now = statistics.median(known), known[-1]
-    near = bool(limit) and limit <= max(known) * _FAR
-    top = max(*known, limit if near else 0.0, 0.001) * 1.05
+    shows_limit = bool(limit) and limit <= max(known) * _MAX_LIMIT_RATIO
+    top = max(*known, limit if shows_limit else 0.0, 0.001) * 1.05
     width = max(NARROWEST, len(durations))
     path, drawn = "", False
-    for at, seconds in enumerate(durations, width - len(durations)):
+    for x, seconds in enumerate(durations, width - len(durations)):
         if seconds is not None:
-            path += f"{'L' if drawn else 'M'}{at + 0.5:g} {HIGH * (1 - seconds / top):.3g}"
+            path += f"{'L' if drawn else 'M'}{x + 0.5:g} {HIGH * (1 - seconds / top):.3g}"
         drawn = seconds is not None
     return Chart(
         title=title,
@@ -149,7 +152,7 @@ def chart(
         seconds=now,
         usually=usually,
         limit=limit,
-        limit_at=HIGH * (1 - limit / top) if near else None,
+        limit_at=HIGH * (1 - limit / top) if shows_limit else None,
         path=path,
         width=width,
         slower=trends.is_slower(usually, now),
@@ -159,38 +162,52 @@ def chart(
 def durations(run: Run, runs: Sequence[Past]) -> list[tuple[str, list[Chart]]]:
     """Return titled groups of charts for the slowest parts of ``run``, which is the last of ``runs``."""
 
-    def measured(name: str, title: str, limit: float = 0.0, scenario: Scenario | None = None) -> Chart:
-        return chart(title, [each.measured.get(name) for each in runs], limit, scenario)
+    def chart_measurement(
+        name: str, title: str, limit: float = 0.0, scenario: Scenario | None = None
+    ) -> Chart:
+        return chart(title, [past.measured.get(name) for past in runs], limit, scenario)
 
     builds = timeline.builds(run.phases)
-    first = sorted(
-        (each for each in run.phases if builds and each.build == builds[0].name),
-        key=lambda each: -each.seconds,
+    first_build_phases = sorted(
+        (phase for phase in run.phases if builds and phase.build == builds[0].name),
+        key=lambda phase: -phase.seconds,
     )
-    passed = [each for each in run.scenarios if each.verdict is Verdict.PASS]
-    slowest = sorted(passed, key=lambda each: -each.seconds)[:_MOST]
-    waits = [(each, *measure) for each in passed for measure in results.measures(each)]
-    limited = sorted((each for each in waits if each[3]), key=lambda each: -each[2] / each[3])
-    free = sorted((each for each in waits if not each[3]), key=lambda each: -each[2])
+    passed = [scenario for scenario in run.scenarios if scenario.verdict is Verdict.PASS]
+    slowest = sorted(passed, key=lambda scenario: -scenario.seconds)[:_MAX_CHARTS]
+    waits = [(scenario, *measure) for scenario in passed for measure in results.measures(scenario)]
+    limited = sorted((wait for wait in waits if wait[3]), key=lambda wait: -wait[2] / wait[3])
+    unlimited = sorted((wait for wait in waits if not wait[3]), key=lambda wait: -wait[2])
     groups = [
         (
             "Builds",
             [
-                *(measured(each.name, each.name.capitalize()) for each in builds),
-                *(measured(f"{each.build}: {each.unit}", each.unit) for each in first[:_MOST]),
+                *(chart_measurement(build.name, build.name.capitalize()) for build in builds),
+                *(
+                    chart_measurement(f"{phase.build}: {phase.unit}", phase.unit)
+                    for phase in first_build_phases[:_MAX_CHARTS]
+                ),
             ],
         ),
         (
             "Slowest scenarios",
             [
-                chart(each.name, [run.durations.get(each.id) for run in runs], scenario=each)
-                for each in slowest
+                chart(scenario.name, [run.durations.get(scenario.id) for run in runs], scenario=scenario)
+                for scenario in slowest
             ],
         ),
         (
             "Waits nearest to their time limit",
-            [measured(f"{each.id}: {what}", what, within, each) for each, what, _, within in limited[:_MOST]],
+            [
+                chart_measurement(f"{scenario.id}: {what}", what, within, scenario)
+                for scenario, what, _, within in limited[:_MAX_CHARTS]
+            ],
         ),
-        ("Sign-ins", [measured(f"{each.id}: {what}", what, 0.0, each) for each, what, _, _ in free[:_MOST]]),
+        (
+            "Sign-ins",
+            [
+                chart_measurement(f"{scenario.id}: {what}", what, 0.0, scenario)
+                for scenario, what, _, _ in unlimited[:_MAX_CHARTS]
+            ],
+        ),
     ]
     return [(title, charts) for title, charts in groups if charts]

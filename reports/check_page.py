@@ -11,7 +11,7 @@ from clusterspec.reports.digest import Digest, digest
 from clusterspec.reports.judge import Judged
 from clusterspec.reports.model import Application, Run
 
-_LOOKS = {
+_VERDICT_STYLES = {
     "down": "fail",
     "failing": "fail",
     "warning": "unknown",
@@ -22,7 +22,7 @@ _LOOKS = {
     "ok": "pass",
 }
 """Application states, most severe first, each mapped to the verdict whose colour and icon it uses."""
-_GRAVITY = {state: number for number, state in enumerate(_LOOKS)}
+_SEVERITY = {state: number for number, state in enumerate(_VERDICT_STYLES)}
 _ALL_OPEN_UP_TO = 30
 
 
@@ -36,46 +36,51 @@ class _Namespace:
 
 def render(run: Run, judged: Judged) -> str:
     """Return the page."""
-    found = digest(run, judged)
+    run_digest = digest(run, judged)
     return pages.template("check.html").render(
         run=run,
         judged=judged,
-        digest=found,
-        down=[*dict.fromkeys(host for entry in found.problems for host in entry.cause.affects)],
-        anchors=_anchors(found),
-        looks=defaultdict(lambda: "unsupported", _LOOKS),
-        states=_states(run.applications),
-        groups=_namespaces(run.applications),
+        digest=run_digest,
+        down=[*dict.fromkeys(host for entry in run_digest.problems for host in entry.cause.affects)],
+        anchors=_build_anchors(run_digest),
+        looks=defaultdict(lambda: "unsupported", _VERDICT_STYLES),
+        states=_count_states(run.applications),
+        groups=_group_by_namespace(run.applications),
         data=backups.rows(run),
         style=pages.style("shared", "style", "causes", "digest"),
     )
 
 
-def _anchors(found: Digest) -> dict[tuple[str, str], str]:
+def _build_anchors(run_digest: Digest) -> dict[tuple[str, str], str]:
     return {
         (entry.cause.object, entry.cause.reason): f"{section}-{number}"
-        for section, entries in (("warnings", found.warnings), ("problems", found.problems))
+        for section, entries in (("warnings", run_digest.warnings), ("problems", run_digest.problems))
         for number, entry in enumerate(folding.varied(entries, pages.MOST_ENTRIES), start=1)
     }
 
 
-def _gravity(state: str) -> int:
-    return _GRAVITY.get(state, len(_GRAVITY))
+def _rank_severity(state: str) -> int:
+    return _SEVERITY.get(state, len(_SEVERITY))
 
 
-def _states(applications: Iterable[Application]) -> list[tuple[str, int]]:
+def _count_states(applications: Iterable[Application]) -> list[tuple[str, int]]:
     counts = Counter(application.state for application in applications)
-    return sorted(counts.items(), key=lambda item: _gravity(item[0]))
+    return sorted(counts.items(), key=lambda item: _rank_severity(item[0]))
 
 
-def _namespaces(applications: Sequence[Application]) -> list[_Namespace]:
+def _group_by_namespace(applications: Sequence[Application]) -> list[_Namespace]:
     """Group applications by namespace. The namespaces with the most severe state come first, expanded."""
     by_namespace = defaultdict[str, list[Application]](list)
-    for application in sorted(applications, key=lambda application: _gravity(application.state)):
+    for application in sorted(applications, key=lambda application: _rank_severity(application.state)):
         by_namespace[application.namespace].append(application)
-    few = len(applications) <= _ALL_OPEN_UP_TO
+    expand_all = len(applications) <= _ALL_OPEN_UP_TO
     groups = (
-        _Namespace(name, tuple(own), _states(own), open=few or _gravity(own[0].state) <= _GRAVITY["warning"])
-        for name, own in by_namespace.items()
+        _Namespace(
+            name,
+            tuple(members),
+            _count_states(members),
+            open=expand_all or _rank_severity(members[0].state) <= _SEVERITY["warning"],
+        )
+        for name, members in by_namespace.items()
     )
-    return sorted(groups, key=lambda group: (_gravity(group.states[0][0]), group.namespace))
+    return sorted(groups, key=lambda group: (_rank_severity(group.states[0][0]), group.namespace))

@@ -47,7 +47,7 @@ def from_json(kind: type[T], data: object) -> T:
     A missing field takes its default and an unknown field is ignored, so that a newer run of the same schema
     stays readable. Raises ``Malformed`` for anything else.
     """
-    document = data if isinstance(data, bytes) else _document(data)
+    document = data if isinstance(data, bytes) else _serialize(data)
     try:
         result: T = _adapter(kind).validate_json(document, strict=True)
     except ValidationError as error:
@@ -73,10 +73,10 @@ def _require_version(document: str | bytes) -> None:
         return
 
 
-def _document(data: object) -> str:
+def _serialize(data: object) -> str:
     # pydantic refuses lone surrogates, which stand for undecodable bytes in the output of programs.
     document = json.dumps(data, ensure_ascii=False, allow_nan=False)
-    return _SURROGATE.sub(lambda found: f"\\\\u{ord(found[0]):x}", document)
+    return _SURROGATE.sub(lambda match: f"\\\\u{ord(match[0]):x}", document)
 
 
 @cache
@@ -109,8 +109,9 @@ def _map(value: Any, change: Callable[[str], str], facts: Callable[[Any], Any], 
     if isinstance(value, tuple):
         return tuple(_map(item, change, facts, spare) for item in value)  # pyright: ignore[reportUnknownVariableType]
     changed = {
-        name: facts(to_json(held)) if name == "fact" else _map(held, change, facts, spare)
+        name: facts(to_json(field_value)) if name == "fact" else _map(field_value, change, facts, spare)
         for name in value.__dataclass_fields__
-        if (held := getattr(value, name)) is not None and not (name in spare and isinstance(held, str))
+        if (field_value := getattr(value, name)) is not None
+        and not (name in spare and isinstance(field_value, str))
     }
     return dataclasses.replace(value, **changed)

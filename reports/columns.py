@@ -45,52 +45,54 @@ def lines(columns: Sequence[Column], rows: Sequence[Row], style: Style) -> list[
     if not rows:
         return []
     texts = {
-        number: [column.heading, *(_cell(row.cells[number]) for row in rows)]
+        number: [column.heading, *(_normalize_cell(row.cells[number]) for row in rows)]
         for number, column in enumerate(columns)
     }
     widths = {number: max(map(len, cells)) for number, cells in texts.items() if not {*cells[1:]} <= _EMPTY}
-    if _excess(widths, style):
+    if _measure_overflow(widths, style):
         lengths = map(len, texts[min(widths)])
         widths[min(widths)] = max(
             length for length in (1, *lengths) if length <= style.width * _SHARE_OF_NAMES
         )
     spare = sorted((number for number in widths if columns[number].spare), key=lambda n: columns[n].spare)
     dropped: list[int] = []
-    while spare and _excess(widths, style):
+    while spare and _measure_overflow(widths, style):
         dropped.append(spare.pop())
         del widths[dropped[-1]]
-    _narrow(widths, texts, style)
-    found: list[str] = []
+    _shrink_columns(widths, texts, style)
+    output: list[str] = []
     if any(column.heading for column in columns):
-        found += _row([(texts[number][0], width, "bold") for number, width in widths.items()], style)
-    for place, row in enumerate(rows, 1):
-        cells = ((texts[number][place], width, columns[number]) for number, width in widths.items())
-        found += _row([(cell, width, column.colours.get(cell, "")) for cell, width, column in cells], style)
-        found += (line for note in row.notes for line in style.paragraph(note, "dim", further="    "))
+        output += _format_row([(texts[number][0], width, "bold") for number, width in widths.items()], style)
+    for row_index, row in enumerate(rows, 1):
+        cells = ((texts[number][row_index], width, columns[number]) for number, width in widths.items())
+        output += _format_row(
+            [(cell, width, column.colours.get(cell, "")) for cell, width, column in cells], style
+        )
+        output += (line for note in row.notes for line in style.paragraph(note, "dim", further="    "))
     if dropped:
         headings = [columns[number].heading.lower() for number in sorted(dropped)]
-        found += style.paragraph(f"A wider terminal also shows {text.listed(headings)}.", "dim", "")
-    return found
+        output += style.paragraph(f"A wider terminal also shows {text.listed(headings)}.", "dim", "")
+    return output
 
 
-def _cell(words: str) -> str:
+def _normalize_cell(words: str) -> str:
     return _BEFORE_A_UNIT.sub(_NO_BREAK, " ".join(text.clean(words).split()))
 
 
-def _excess(widths: Mapping[int, int], style: Style) -> int:
+def _measure_overflow(widths: Mapping[int, int], style: Style) -> int:
     return max(0, sum(widths.values()) + len(_GAP) * (len(widths) - 1) - style.width) if style.width else 0
 
 
-def _narrow(widths: dict[int, int], texts: Mapping[int, Sequence[str]], style: Style) -> None:
+def _shrink_columns(widths: dict[int, int], texts: Mapping[int, Sequence[str]], style: Style) -> None:
     """Shrink the widest columns until the table fits, but never below their longest word."""
-    least = {number: max(map(len, " ".join(texts[number]).split(" "))) for number in widths}
-    while _excess(widths, style) and (
-        wide := [number for number in widths if widths[number] > least[number]]
+    min_widths = {number: max(map(len, " ".join(texts[number]).split(" "))) for number in widths}
+    while _measure_overflow(widths, style) and (
+        wide := [number for number in widths if widths[number] > min_widths[number]]
     ):
         widths[max(wide, key=widths.__getitem__)] -= 1
 
 
-def _row(cells: Sequence[tuple[str, int, str]], style: Style) -> Iterator[str]:
+def _format_row(cells: Sequence[tuple[str, int, str]], style: Style) -> Iterator[str]:
     """Yield the lines of one row. cells: each with its width and its colour."""
     wrapped = [
         textwrap.wrap(cell, max(width, 1), break_long_words=False, break_on_hyphens=False)

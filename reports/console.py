@@ -35,10 +35,10 @@ _ENTRIES_SHOWN = 20
 _GAPS_SHOWN = 8
 _NAMES_SHOWN = 3
 _MESSAGE_LENGTH = 280
-_NARROWEST = 40
+_MIN_WIDTH = 40
 _WIDEST_PROSE = 100
 # time="2026-01-02T03:04:05Z", [2026/01/02 03:04:05], E0102 03:04:05.123456 1 scraper.go:147]
-_STAMP_OF_A_LOG = re.compile(
+_LOG_TIMESTAMP = re.compile(
     r"(?:(?<=: )|\b(?:time|ts)=)[\[\"]?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z| UTC)?[\]\"]? "
     r"|\b[EWIF]\d{4} [\d:.]+ \d+ \S+\] "
 )
@@ -59,7 +59,7 @@ class Style:
         is_terminal = stream.isatty() and os.environ.get("TERM") != "dumb"
         return cls(
             colours=is_terminal and not os.environ.get("NO_COLOR"),
-            width=max(shutil.get_terminal_size().columns, _NARROWEST) if is_terminal else 0,
+            width=max(shutil.get_terminal_size().columns, _MIN_WIDTH) if is_terminal else 0,
             unicode=(stream.encoding or "utf-8").lower().startswith("utf"),
             verbose=verbose,
         )
@@ -125,25 +125,27 @@ class Style:
             )
 
 
-def lines(found: Digest, style: Style, now: datetime | None = None, *, scenarios: bool = False) -> list[str]:
+def lines(
+    run_digest: Digest, style: Style, now: datetime | None = None, *, scenarios: bool = False
+) -> list[str]:
     """Format a digest. ``now`` is the reference time; ``scenarios`` lists each cause's failed scenarios."""
     writer = _Writer(style, now or datetime.now(UTC), scenarios=scenarios or style.verbose)
     blocks = [
         [
-            *style.headline(found.place, found.headline, _colour(found)),
-            *writer.counts(found.problems, "problem", "red"),
-            *writer.counts(found.warnings, "warning", "yellow"),
+            *style.headline(run_digest.place, run_digest.headline, _choose_colour(run_digest)),
+            *writer.counts(run_digest.problems, "problem", "red"),
+            *writer.counts(run_digest.warnings, "warning", "yellow"),
         ],
-        *writer.entries(found.problems, "problem", "red"),
-        *writer.entries(found.unobserved, "unobserved", "yellow"),
+        *writer.entries(run_digest.problems, "problem", "red"),
+        *writer.entries(run_digest.unobserved, "unobserved", "yellow"),
         [
             line
-            for flaw in found.flaws
+            for flaw in run_digest.flaws
             for line in style.paragraph(flaw, "red", f"{writer.marks['problem']} ")
         ],
-        *writer.entries(found.warnings, "warning", "yellow"),
-        [*writer.remarks(found)],
-        [*style.paragraph(f"{found.colour}: {found.passes}", found.colour, "")],
+        *writer.entries(run_digest.warnings, "warning", "yellow"),
+        [*writer.remarks(run_digest)],
+        [*style.paragraph(f"{run_digest.colour}: {run_digest.passes}", run_digest.colour, "")],
     ]
     return joined(blocks)
 
@@ -170,8 +172,8 @@ def of_problem(entry: Entry) -> list[str]:
     return next(_Writer(Style(), datetime.now(UTC), scenarios=False).entries([entry], "problem", "red"))
 
 
-def _colour(found: Digest) -> str:
-    return "yellow" if found.colour == "green" and found.warnings else found.colour
+def _choose_colour(run_digest: Digest) -> str:
+    return "yellow" if run_digest.colour == "green" and run_digest.warnings else run_digest.colour
 
 
 def since(stamp: str, now: datetime) -> str:
@@ -187,7 +189,7 @@ def shortened(message: str, limit: int = _MESSAGE_LENGTH) -> str:
     """Shorten a message to its beginning and its end, where products usually put the reason."""
     message = " ".join(message.split())
     if len(message) > limit:
-        message = _STAMP_OF_A_LOG.sub("", message)
+        message = _LOG_TIMESTAMP.sub("", message)
     if len(message) <= limit:
         return message
     beginning = message[: limit // 2].rpartition(" ")[0] or message[: limit // 2]
@@ -210,17 +212,21 @@ class _Writer:
 
     def entries(self, entries: Sequence[Entry], kind: str, colour: str) -> Iterator[list[str]]:
         groups = [[entry] for entry in entries] if self.style.verbose else folding.folded(entries)
-        equals = {id(first): others for first, *others in groups}
+        duplicates = {id(first): others for first, *others in groups}
         shown = folding.varied(
             [first for first, *_ in groups], len(groups) if self.style.verbose else _ENTRIES_SHOWN
         )
         for entry in shown:
-            yield [*self.entry(entry, kind, colour), *self._equals(equals[id(entry)])]
-        if rest := len(entries) - sum(1 + len(equals[id(entry)]) for entry in shown):
+            yield [*self.entry(entry, kind, colour), *self._format_duplicates(duplicates[id(entry)])]
+        if rest := len(entries) - sum(1 + len(duplicates[id(entry)]) for entry in shown):
             yield [self.style.painted(f"{self.marks[kind]} and {rest:,} more (use -v to list them)", colour)]
 
     def entry(self, entry: Entry, kind: str, colour: str) -> list[str]:
-        return [*self._format_observations(entry), *self._heading(entry, kind, colour), *self._body(entry)]
+        return [
+            *self._format_observations(entry),
+            *self._format_heading(entry, kind, colour),
+            *self._format_body(entry),
+        ]
 
     def _format_observations(self, entry: Entry) -> Iterator[str]:
         observations = entry.observations
@@ -233,7 +239,7 @@ class _Writer:
         if len(observations) > limit:
             yield f"Failed: {len(observations) - limit:,} more (use -v to list them)"
 
-    def _equals(self, others: Sequence[Entry]) -> Iterator[str]:
+    def _format_duplicates(self, others: Sequence[Entry]) -> Iterator[str]:
         if not others:
             return
         objects = text.listed([entry.cause.object for entry in others], _NAMES_SHOWN + 1)
@@ -241,7 +247,7 @@ class _Writer:
         if hosts := [*dict.fromkeys(host for entry in others for host in entry.cause.affects)]:
             yield from self.style.paragraph(f"Also down: {text.listed(hosts, _NAMES_SHOWN + 1)}", "red")
 
-    def _heading(self, entry: Entry, kind: str, colour: str) -> Iterator[str]:
+    def _format_heading(self, entry: Entry, kind: str, colour: str) -> Iterator[str]:
         style, cause, mark = self.style, entry.cause, f"{self.marks[kind]} "
         when = since(cause.since, self.now)
         if not cause.object:
@@ -266,18 +272,18 @@ class _Writer:
         reason, remark = style.painted(entry.reason, "bold"), f"({', '.join(remarks)})" if remarks else ""
         yield from style.side_by_side((subject, reason, style.painted(remark, "dim")), "  ")
 
-    def _body(self, entry: Entry) -> Iterator[str]:
+    def _format_body(self, entry: Entry) -> Iterator[str]:
         style, cause = self.style, entry.cause
         if places := entry.places:
-            yield from self._places(places)
+            yield from self._format_locations(places)
         elif cause.message:
             is_whole = self.uncut or cause.reason == CHANGED
             yield from style.paragraph(cause.message if is_whole else shortened(cause.message))
         if style.verbose and not places:
-            yield from self._evidence(entry)
+            yield from self._format_evidence(entry)
         elif cause.effects:
-            most = len(cause.effects) if self.uncut else _NAMES_SHOWN + 1
-            yield from style.paragraph(f"It causes: {text.listed(list(cause.effects), most)}", "dim")
+            max_effects = len(cause.effects) if self.uncut else _NAMES_SHOWN + 1
+            yield from style.paragraph(f"It causes: {text.listed(list(cause.effects), max_effects)}", "dim")
         if entry.rule_name and not cause.object:
             yield from style.paragraph(f"Rule: {entry.rule_name}", "dim")
         if cause.change:
@@ -289,14 +295,14 @@ class _Writer:
             yield from style.paragraph(f"Scenarios: {text.listed(list(entry.scenarios), limit)}", "dim")
         yield from style.next_step(entry.step)
 
-    def _places(self, places: Sequence[str]) -> Iterator[str]:
+    def _format_locations(self, places: Sequence[str]) -> Iterator[str]:
         shown = places if self.style.verbose else places[:_ENTRIES_SHOWN]
         for place in shown:
             yield from self.style.paragraph(place, further="    ")
         if len(places) > len(shown):
             yield f"  and {len(places) - len(shown):,} more (use -v to list them)"
 
-    def _evidence(self, entry: Entry) -> Iterator[str]:
+    def _format_evidence(self, entry: Entry) -> Iterator[str]:
         style, cause = self.style, entry.cause
         if len(cause.path) > 1:
             hops = (f"{hop.name} [{hop.state}]" if hop.state != "ok" else hop.name for hop in cause.path)
@@ -305,20 +311,20 @@ class _Writer:
             for number, line in enumerate(quote.splitlines()):
                 yield from style.paragraph(line, "dim", "    " if number else "  ", "      ")
 
-    def remarks(self, found: Digest) -> Iterator[str]:
+    def remarks(self, run_digest: Digest) -> Iterator[str]:
         style = self.style
-        gaps = found.not_judged if style.verbose else found.not_judged[:_GAPS_SHOWN]
+        gaps = run_digest.not_judged if style.verbose else run_digest.not_judged[:_GAPS_SHOWN]
         for gap in gaps:
-            yield from style.paragraph(f"not checked: {self._gap(gap)}", "", "")
-        if rest := found.not_judged[len(gaps) :]:
+            yield from style.paragraph(f"not checked: {self._format_gap(gap)}", "", "")
+        if rest := run_digest.not_judged[len(gaps) :]:
             yield f"not checked: {sum(gap.count for gap in rest):,} more (use -v to list them)"
-        accepted = found.accepted if style.verbose else found.accepted[:_ENTRIES_SHOWN]
+        accepted = run_digest.accepted if style.verbose else run_digest.accepted[:_ENTRIES_SHOWN]
         yield from style.accepted(accepted)
-        if len(found.accepted) > len(accepted):
-            yield f"accepted: {len(found.accepted) - len(accepted):,} more (use -v to list them)"
-        yield from style.notes(found.notes)
+        if len(run_digest.accepted) > len(accepted):
+            yield f"accepted: {len(run_digest.accepted) - len(accepted):,} more (use -v to list them)"
+        yield from style.notes(run_digest.notes)
 
-    def _gap(self, gap: NotJudged) -> str:
+    def _format_gap(self, gap: NotJudged) -> str:
         names = [name for name in gap.names if name not in gap.why]
         if names and (self.style.verbose or (gap.count <= _NAMES_SHOWN and gap.is_about_objects)):
             return f"{gap} ({text.listed(names, len(names))})"

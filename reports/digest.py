@@ -34,8 +34,8 @@ class Step:
     @classmethod
     def of(cls, remediation: str) -> Step:
         """Split a remediation whose command stands in backticks at its end."""
-        found = _COMMAND_AT_THE_END.fullmatch(remediation.strip())
-        return cls(found["words"], found["command"]) if found else cls(remediation.strip())
+        match = _COMMAND_AT_THE_END.fullmatch(remediation.strip())
+        return cls(match["words"], match["command"]) if match else cls(remediation.strip())
 
     def __bool__(self) -> bool:
         return bool(self.words or self.command)
@@ -151,40 +151,42 @@ class Digest:
     @property
     def headline(self) -> str:
         """The one-line result, such as "2 problems, 1 warning"."""
-        unseen = sum(len(entry.scenarios) for entry in self.unobserved)
+        undecided = sum(len(entry.scenarios) for entry in self.unobserved)
         parts = [text.counted(len(self.problems), "problem")] if self.problems else []
-        parts += [f"{text.counted(unseen, 'scenario')} could not be decided"] if unseen else []
-        none = f"no problems in {self.scope}" if self.scope else "no problems"
-        parts = parts or [none if self.colour == "green" else "no verdict"]
+        parts += [f"{text.counted(undecided, 'scenario')} could not be decided"] if undecided else []
+        all_clear = f"no problems in {self.scope}" if self.scope else "no problems"
+        parts = parts or [all_clear if self.colour == "green" else "no verdict"]
         parts += [text.counted(len(self.warnings), "warning")] if self.warnings else []
         return "; ".join(filter(None, (", ".join(parts), self.to_pin)))
 
 
 def digest(run: Run, judged: Judged) -> Digest:
     """Build the digest of an evaluated run."""
-    found = roots(run, judged)
+    root_causes = roots(run, judged)
     compared = judged.changes.findings
     new = {identity(finding) for finding in compared.new if compared.still_there}
-    entries = [replace(entry, is_new=identity(entry.cause) in new) for entry in map(_entry, found)]
+    entries = [replace(entry, is_new=identity(entry.cause) in new) for entry in map(_make_entry, root_causes)]
     problems = [entry for entry in entries if _has_failed(entry)]
     return Digest(
-        place=_place(run),
-        colour=_colour(run, judged),
-        problems=tuple(sorted(problems, key=_gravest_first)),
+        place=_describe_cluster(run),
+        colour=_choose_colour(run, judged),
+        problems=tuple(sorted(problems, key=_rank_severity)),
         unobserved=tuple(entry for entry in entries if not _has_failed(entry)),
-        flaws=tuple(flaw for flaw in own_reasons(judged, found) if not (entries and flaw == NOTHING_PASSED)),
-        warnings=_warnings(judged, found),
-        gaps=tuple(_gaps(judged)),
+        flaws=tuple(
+            flaw for flaw in own_reasons(judged, root_causes) if not (entries and flaw == NOTHING_PASSED)
+        ),
+        warnings=_collect_warnings(judged, root_causes),
+        gaps=tuple(_collect_gaps(judged)),
         unsupported=tuple(unsupported(judged.results)),
-        accepted=_accepted(judged),
+        accepted=_collect_accepted(judged),
         notes=judged.attention,
-        passes=_passes(judged, 0 if run.kind == CHECK else run.left_out),
-        scope=_scope(run, judged),
+        passes=_format_counts(judged, 0 if run.kind == CHECK else run.left_out),
+        scope=_describe_scope(run, judged),
         to_pin=pins.to_renew(run),
     )
 
 
-def _scope(run: Run, judged: Judged) -> str:
+def _describe_scope(run: Run, judged: Judged) -> str:
     if run.kind == CHECK or not run.selection:
         return ""
     decided = text.counted(judged.counts[Verdict.PASS] + judged.counts[Verdict.FAIL], "scenario")
@@ -192,25 +194,25 @@ def _scope(run: Run, judged: Judged) -> str:
     return f"{decided} of {profile}" if profile in {*PROFILES, *TIERS} else decided
 
 
-def _place(run: Run) -> str:
+def _describe_cluster(run: Run) -> str:
     version = run.versions.get("kubernetes")
     cluster = f"{run.cluster} ({version})" if version else run.cluster
     return f"{cluster}, namespace {run.namespace}" if run.namespace else cluster
 
 
-def _colour(run: Run, judged: Judged) -> str:
+def _choose_colour(run: Run, judged: Judged) -> str:
     if not judged.red:
         return "green"
-    unseen = judged.counts[Verdict.UNKNOWN] or judged.counts[Verdict.NOT_RUN] or not run.finished
-    return "unknown" if (unseen or run.kind == CHECK) and not judged.counts[Verdict.FAIL] else "red"
+    undecided = judged.counts[Verdict.UNKNOWN] or judged.counts[Verdict.NOT_RUN] or not run.finished
+    return "unknown" if (undecided or run.kind == CHECK) and not judged.counts[Verdict.FAIL] else "red"
 
 
-def _entry(root: Root) -> Entry:
+def _make_entry(root: Root) -> Entry:
     scenarios = tuple(result.scenario.id for result in root.results)
-    cure = root.incident.cure if root.incident else ""
+    remediation = root.incident.cure if root.incident else ""
     if root.cause is None:
-        return Entry(Cause("", "", root.title, cure), scenarios, root)
-    same = [
+        return Entry(Cause("", "", root.title, remediation), scenarios, root)
+    occurrences = [
         cause
         for result in root.results
         for cause in result.scenario.diagnosis
@@ -218,9 +220,9 @@ def _entry(root: Root) -> Entry:
     ]
     cause = replace(
         root.cause,
-        remediation=cure,
-        effects=tuple(dict.fromkeys(effect for cause in same for effect in cause.effects)),
-        latent=all(cause.latent for cause in same or [root.cause]),
+        remediation=remediation,
+        effects=tuple(dict.fromkeys(effect for cause in occurrences for effect in cause.effects)),
+        latent=all(cause.latent for cause in occurrences or [root.cause]),
     )
     return Entry(cause, scenarios, root)
 
@@ -232,14 +234,14 @@ def _has_failed(entry: Entry) -> bool:
     return confirmed or any(result.verdict is Verdict.FAIL for result in results)
 
 
-def _gravest_first(entry: Entry) -> tuple[bool, ...]:
+def _rank_severity(entry: Entry) -> tuple[bool, ...]:
     """Return a severity sort key. Ties keep their order, so causes that explain more scenarios come first."""
     cause = entry.cause
     return not cause.affects, not cause.object, cause.blamed, cause.warning, cause.latent, cause.suspect
 
 
-def _warnings(judged: Judged, found: Sequence[Root]) -> tuple[Entry, ...]:
-    problems = {(root.cause.object, root.cause.reason) for root in found if root.cause}
+def _collect_warnings(judged: Judged, root_causes: Sequence[Root]) -> tuple[Entry, ...]:
+    problems = {(root.cause.object, root.cause.reason) for root in root_causes if root.cause}
     entries: dict[tuple[str, str], Entry] = {}
     for scenario in (result.scenario for result in judged.results):
         for cause in scenario.warnings:
@@ -247,7 +249,7 @@ def _warnings(judged: Judged, found: Sequence[Root]) -> tuple[Entry, ...]:
             entries[cause.object, cause.reason] = replace(
                 earlier, scenarios=(*earlier.scenarios, scenario.id)
             )
-    for cause in also_broken(judged, found):
+    for cause in also_broken(judged, root_causes):
         entries.setdefault((cause.object, cause.reason), Entry(cause, ()))
     return _newest_first([entry for key, entry in entries.items() if key not in problems])
 
@@ -258,7 +260,7 @@ def _newest_first(entries: Sequence[Entry]) -> tuple[Entry, ...]:
     return tuple(sorted(entries, key=lambda entry: entry.cause.since or newest, reverse=True))
 
 
-def _gaps(judged: Judged) -> Iterator[NotJudged]:
+def _collect_gaps(judged: Judged) -> Iterator[NotJudged]:
     """Yield the largest gap for each reason, because several scenarios report the same gaps."""
     widest: dict[str, NotJudged] = {}
     for gap in (gap for result in judged.results for gap in result.scenario.not_judged):
@@ -289,7 +291,7 @@ def unsupported(results: Sequence[Result]) -> Iterator[NotJudged]:
         yield NotJudged(len(ids), text.counted(len(ids), "scenario"), f"{beginning}{shown}", ids)
 
 
-def _accepted(judged: Judged) -> tuple[Cause, ...]:
+def _collect_accepted(judged: Judged) -> tuple[Cause, ...]:
     causes = (
         cause
         for result in judged.results
@@ -299,7 +301,7 @@ def _accepted(judged: Judged) -> tuple[Cause, ...]:
     return tuple({(cause.object, cause.reason): cause for cause in causes}.values())
 
 
-def _passes(judged: Judged, left_out: int) -> str:
+def _format_counts(judged: Judged, left_out: int) -> str:
     passed = judged.counts[Verdict.PASS]
     decided = passed + sum(result.red for result in judged.results)
     in_part = sum(

@@ -17,7 +17,7 @@ from clusterspec.reports.model import Cause, Verdict
 CHANGED = "Changed"
 """The reason of a suspect that is only known to have changed."""
 # Objects created by a scenario have the run id in their name.
-_OF_ONE_RUN = re.compile(r"clusterspec-[0-9a-f]{8}(?:-[\w-]+)?")
+_RUN_SPECIFIC_NAME = re.compile(r"clusterspec-[0-9a-f]{8}(?:-[\w-]+)?")
 _DECIDED = frozenset({Verdict.PASS, Verdict.FAIL})
 
 
@@ -64,7 +64,7 @@ class Seen:
 
 def identity(finding: Named) -> tuple[str, str]:
     """Return the key that identifies a finding across runs."""
-    return _OF_ONE_RUN.sub("clusterspec-*", str(finding.object)), finding.reason
+    return _RUN_SPECIFIC_NAME.sub("clusterspec-*", str(finding.object)), finding.reason
 
 
 def identities(finding: Named) -> set[tuple[str, str]]:
@@ -81,7 +81,7 @@ def is_among(finding: Named, earlier: Iterable[Named]) -> bool:
 def compare_findings(before: Iterable[T], after: Iterable[T]) -> Compared[T]:
     """Classify the findings of two snapshots, matching them by object and reason."""
     old, new = ({identity(finding): finding for finding in side} for side in (before, after))
-    old = {_renamed(key, new): finding for key, finding in old.items()}
+    old = {_find_current_key(key, new): finding for key, finding in old.items()}
     return Compared(
         new=tuple(finding for key, finding in new.items() if key not in old),
         mended=tuple(finding for key, finding in old.items() if key not in new),
@@ -89,20 +89,20 @@ def compare_findings(before: Iterable[T], after: Iterable[T]) -> Compared[T]:
     )
 
 
-def _renamed(old: tuple[str, str], new: Mapping[tuple[str, str], Named]) -> tuple[str, str]:
-    namesakes = () if old in new else (key for key in new if key[0] == old[0])
-    return next((key for key in namesakes if old in identities(new[key])), old)
+def _find_current_key(old: tuple[str, str], new: Mapping[tuple[str, str], Named]) -> tuple[str, str]:
+    same_object = () if old in new else (key for key in new if key[0] == old[0])
+    return next((key for key in same_object if old in identities(new[key])), old)
 
 
 def of_results(results: Iterable[Result]) -> tuple[Seen, ...]:
     """Return a run's findings: the causes of its failures that are confirmed and not accepted."""
     failed = (result.scenario for result in results if result.verdict is Verdict.FAIL)
-    return _each_once((scenario.id, cause) for scenario in failed for cause in scenario.diagnosis)
+    return _deduplicate((scenario.id, cause) for scenario in failed for cause in scenario.diagnosis)
 
 
 def of_document(scenarios: Iterable[Mapping[str, Any]]) -> tuple[Seen, ...]:
     """Return the findings of the scenarios in a ``results.json``. Early releases stored none."""
-    return _each_once(
+    return _deduplicate(
         (
             str(scenario["id"]),
             Cause(
@@ -119,7 +119,7 @@ def of_document(scenarios: Iterable[Mapping[str, Any]]) -> tuple[Seen, ...]:
     )
 
 
-def _each_once(causes: Iterable[tuple[str, Cause]]) -> tuple[Seen, ...]:
+def _deduplicate(causes: Iterable[tuple[str, Cause]]) -> tuple[Seen, ...]:
     scenarios: dict[tuple[str, str], dict[str, None]] = {}
     for scenario, cause in causes:
         # Ignore objects that a step merely blames. Otherwise tracing the same failure to a different depth would look
@@ -134,11 +134,11 @@ def compare_runs(
 ) -> Compared[Seen]:
     """Classify the findings of two runs. A finding is new or fixed only if both runs checked for it."""
     before, after = tuple(before), tuple(after)
-    found = compare_findings(before, after)
-    new = [finding for finding in found.new if would_have_shown(finding, before, then)]
-    mended = [finding for finding in found.mended if would_have_shown(finding, after, now)]
-    unknown = (finding for finding in (*found.new, *found.mended) if finding not in (*new, *mended))
-    return Compared(tuple(new), tuple(mended), found.still_there, tuple(unknown))
+    comparison = compare_findings(before, after)
+    new = [finding for finding in comparison.new if would_have_shown(finding, before, then)]
+    fixed = [finding for finding in comparison.mended if would_have_shown(finding, after, now)]
+    unknown = (finding for finding in (*comparison.new, *comparison.mended) if finding not in (*new, *fixed))
+    return Compared(tuple(new), tuple(fixed), comparison.still_there, tuple(unknown))
 
 
 def would_have_shown(finding: Seen, others: Iterable[Seen], verdicts: Mapping[str, Verdict]) -> bool:
@@ -150,12 +150,12 @@ def would_have_shown(finding: Seen, others: Iterable[Seen], verdicts: Mapping[st
     )
 
 
-def document(found: Compared[Seen]) -> dict[str, list[dict[str, object]]]:
+def document(comparison: Compared[Seen]) -> dict[str, list[dict[str, object]]]:
     """Return a comparison as JSON values."""
     return {
         name: [
             {"object": finding.object, "reason": finding.reason, "scenarios": list(finding.scenarios)}
-            for finding in getattr(found, name)
+            for finding in getattr(comparison, name)
         ]
         for name in ("new", "mended", "still_there", "unknown")
     }

@@ -48,7 +48,7 @@ def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
     """The page, for the folder ``out`` of the runs."""
     runs = index.latest(finished=True)
     verdicts = index.verdicts()
-    newest = max((moment for each in runs if (moment := text.moment(each.started))), default=None)
+    newest = max((moment for past in runs if (moment := text.moment(past.started))), default=None)
 
     def row(run: Past) -> Row:
         moment = text.moment(run.started)
@@ -59,28 +59,38 @@ def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
             run=run,
             strip=charts.strip(verdicts[run.cluster, run.target][-charts.SHOWN :]),
             passed=counts[Verdict.PASS],
-            every=counts[Verdict.PASS] + sum(counts[each] for each in RED),
+            every=counts[Verdict.PASS] + sum(counts[verdict] for verdict in RED),
             red=tuple(
-                chapters.title(each) for each in sorted(worst, key=chapters.place) if worst[each] in RED
+                chapters.title(category)
+                for category in sorted(worst, key=chapters.place)
+                if worst[category] in RED
             ),
-            cause=_said(cause, incidents),
+            cause=_describe_cause(cause, incidents),
             silent=bool(newest and moment and newest - moment > _SILENT),
             page=page if (out / (page := f"runs/{run.id}/index.html")).is_file() else "",
         )
 
     rows = sorted(
-        map(row, runs), key=lambda each: (each.run.green, not each.silent, each.run.cluster, each.run.target)
+        map(row, runs),
+        key=lambda cluster_row: (
+            cluster_row.run.green,
+            not cluster_row.silent,
+            cluster_row.run.cluster,
+            cluster_row.run.target,
+        ),
     )
-    causes = Counter(_said(cause, incidents) for each in runs for cause in set(each.causes.values()))
+    causes = Counter(
+        _describe_cause(cause, incidents) for past in runs for cause in set(past.causes.values())
+    )
     return pages.template(PAGE).render(
         rows=rows,
-        reds=sum(not each.run.green for each in rows),
-        silent=sum(each.silent for each in rows),
+        reds=sum(not cluster_row.run.green for cluster_row in rows),
+        silent=sum(cluster_row.silent for cluster_row in rows),
         causes=causes.most_common(_CAUSES),
         newest=text.timestamp(newest) if newest else "",
         style=pages.file("shared.css"),
     )
 
 
-def _said(cause: str, incidents: Mapping[str, Incident]) -> str:
+def _describe_cause(cause: str, incidents: Mapping[str, Incident]) -> str:
     return (incidents[cause].cause if cause in incidents else "") or cause

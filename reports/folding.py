@@ -26,35 +26,35 @@ def folded(entries: Sequence[Entry]) -> list[list[Entry]]:
     for number, entry in enumerate(entries):
         has_details = entry.places or (entry.cause.suspect and entry.observations)
         can_fold = len(entries) >= MANY and entry.cause.object and not has_details
-        groups.setdefault(_likeness(entry) if can_fold else number, []).append(entry)
+        groups.setdefault(_make_similarity_key(entry) if can_fold else number, []).append(entry)
     return list(groups.values())
 
 
 def varied(entries: Sequence[Entry], most: int) -> list[Entry]:
     """Select up to ``most`` entries, taking one of each reason in turn. The order is preserved."""
-    seen = Counter[str]()
-    turns: list[tuple[int, int]] = []
+    reason_counts = Counter[str]()
+    ranks: list[tuple[int, int]] = []
     for number, entry in enumerate(entries):
-        seen[_reason(entry)] += 1
-        turns.append((seen[_reason(entry)], number))
-    return [entries[number] for number in sorted(number for _, number in sorted(turns)[:most])]
+        reason_counts[_reason(entry)] += 1
+        ranks.append((reason_counts[_reason(entry)], number))
+    return [entries[number] for number in sorted(number for _, number in sorted(ranks)[:most])]
 
 
 def _reason(entry: Entry) -> str:
     return entry.reason or _NO_REASON
 
 
-def _likeness(entry: Entry) -> object:
+def _make_similarity_key(entry: Entry) -> object:
     """Return a grouping key: the entry's text without its time, numbers, namespace and object name."""
     cause = entry.cause
-    kind, _, place = cause.object.partition(" ")
-    namespace, _, name = place.rpartition("/")
+    kind, _, namespaced_name = cause.object.partition(" ")
+    namespace, _, name = namespaced_name.rpartition("/")
 
-    def unless_own(word: re.Match[str]) -> str:
+    def strip_specifics(word: re.Match[str]) -> str:
         if word[0] == name or word[0].startswith(f"{name}-") or _DIGITS.fullmatch(word[0]):
             return ""
         return ".".join(label for label in word[0].split(".") if label != namespace)
 
-    texts = (_NAME.sub(unless_own, words) for words in (cause.message, cause.remediation, cause.change))
+    texts = (_NAME.sub(strip_specifics, words) for words in (cause.message, cause.remediation, cause.change))
     marks = (bool(cause.affects), cause.suspect, cause.latent, cause.warning, entry.is_new)
     return kind, cause.reason, cause.revert, *texts, *marks

@@ -17,7 +17,7 @@ ACROSS, DOWN = 222, 36
 """Pixels from one box to the next."""
 TOP, LEFT = 26, 4
 _SWEEPS = 8
-_LONGEST = 22
+_MAX_LABEL_LENGTH = 22
 """Characters of a name that fit into a box."""
 
 
@@ -56,31 +56,33 @@ class Drawing:
 
 def draw(graph: Graph) -> Drawing:
     """Lay out a graph; in each column, boxes stand near their dependencies, so that few lines cross."""
-    columns = _ordered(graph)
+    columns = _order_columns(graph)
     tallest = max((len(column) for column in columns), default=0)
-    places: dict[str, tuple[float, float]] = {}
+    positions: dict[str, tuple[float, float]] = {}
     boxes: list[Box] = []
     for depth, column in enumerate(columns):
         # Columns are centred.
         top = TOP + (tallest - len(column)) * DOWN / 2
         for row, node in enumerate(column):
             x, y = LEFT + depth * ACROSS, top + row * DOWN
-            places[node.name] = (x, y)
+            positions[node.name] = (x, y)
             title = "; ".join(filter(None, (node.name, node.note, node.wrong)))
-            boxes.append(Box(node, x, y, _short(node.name), title))
+            boxes.append(Box(node, x, y, _shorten_name(node.name), title))
     chain = set(zip(graph.critical, graph.critical[1:], strict=False))
     lines = [
         Line(
-            _curve(places[source], places[target]), (source, target) in chain, f"{target} depends on {source}"
+            _draw_curve(positions[source], positions[target]),
+            (source, target) in chain,
+            f"{target} depends on {source}",
         )
-        for source, target in _pairs(graph)
-        if source in places and target in places
+        for source, target in _list_edges(graph)
+        if source in positions and target in positions
     ]
     return Drawing(
         graph=graph,
         boxes=tuple(boxes),
         # Later lines are drawn on top.
-        lines=tuple(sorted(lines, key=lambda each: each.critical)),
+        lines=tuple(sorted(lines, key=lambda line: line.critical)),
         columns=tuple(LEFT + depth * ACROSS for depth in range(len(columns))),
         width=LEFT * 2 + max(0, len(columns) - 1) * ACROSS + WIDTH,
         height=TOP + tallest * DOWN,
@@ -88,19 +90,19 @@ def draw(graph: Graph) -> Drawing:
     )
 
 
-def _ordered(graph: Graph) -> list[list[GraphNode]]:
+def _order_columns(graph: Graph) -> list[list[GraphNode]]:
     """The nodes by column, sorted by the position of their neighbours, in several passes from both sides."""
     depth = max((node.depth for node in graph.nodes), default=-1)
-    columns = [[node for node in graph.nodes if node.depth == at] for at in range(depth + 1)]
+    columns = [[node for node in graph.nodes if node.depth == level] for level in range(depth + 1)]
     before: dict[str, list[str]] = {}
     after: dict[str, list[str]] = {}
-    for source, target in _pairs(graph):
+    for source, target in _list_edges(graph):
         before.setdefault(target, []).append(source)
         after.setdefault(source, []).append(target)
     for sweep in range(_SWEEPS):
         forward = sweep % 2 == 0
         for column in columns if forward else reversed(columns):
-            rows = {node.name: row - len(each) / 2 for each in columns for row, node in enumerate(each)}
+            rows = {node.name: row - len(nodes) / 2 for nodes in columns for row, node in enumerate(nodes)}
             _sort(column, before if forward else after, rows)
     return columns
 
@@ -108,27 +110,27 @@ def _ordered(graph: Graph) -> list[list[GraphNode]]:
 def _sort(
     column: list[GraphNode], neighbours: Mapping[str, Sequence[str]], rows: Mapping[str, float]
 ) -> None:
-    def wanted(node: GraphNode) -> tuple[float, str]:
-        near = [rows[each] for each in neighbours.get(node.name, ()) if each in rows]
-        return (sum(near) / len(near) if near else rows[node.name], node.name)
+    def mean_neighbour_row(node: GraphNode) -> tuple[float, str]:
+        neighbour_rows = [rows[name] for name in neighbours.get(node.name, ()) if name in rows]
+        return (sum(neighbour_rows) / len(neighbour_rows) if neighbour_rows else rows[node.name], node.name)
 
-    column.sort(key=wanted)
+    column.sort(key=mean_neighbour_row)
 
 
-def _pairs(graph: Graph) -> list[tuple[str, str]]:
+def _list_edges(graph: Graph) -> list[tuple[str, str]]:
     return [(edge[0], edge[1]) for edge in graph.edges if len(edge) == 2]  # noqa: PLR2004 - from and to
 
 
-def _curve(source: tuple[float, float], target: tuple[float, float]) -> str:
+def _draw_curve(source: tuple[float, float], target: tuple[float, float]) -> str:
     x1, y1 = source[0] + WIDTH, source[1] + HEIGHT / 2
     x2, y2 = target[0], target[1] + HEIGHT / 2
     bend = max(24.0, (x2 - x1) / 2)
     return f"M{x1:.0f} {y1:.0f}C{x1 + bend:.0f} {y1:.0f} {x2 - bend:.0f} {y2:.0f} {x2:.0f} {y2:.0f}"
 
 
-def _short(name: str) -> str:
+def _shorten_name(name: str) -> str:
     return (
         name
-        if len(name) <= _LONGEST
-        else f"{name[: _LONGEST // 2]}…{name[-(_LONGEST - _LONGEST // 2 - 1) :]}"
+        if len(name) <= _MAX_LABEL_LENGTH
+        else f"{name[: _MAX_LABEL_LENGTH // 2]}…{name[-(_MAX_LABEL_LENGTH - _MAX_LABEL_LENGTH // 2 - 1) :]}"
     )

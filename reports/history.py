@@ -64,7 +64,7 @@ def consult(out: Path, question: Callable[[History], T], *, before: str = _LAST)
     file = out / FILE
     if (out / "runs").is_dir():
         try:
-            return _answer(History(out, str(file)), question, before)
+            return _run_query(History(out, str(file)), question, before)
         except sqlite3.OperationalError:  # locked, read-only, full or newer
             pass
         except (
@@ -75,10 +75,10 @@ def consult(out: Path, question: Callable[[History], T], *, before: str = _LAST)
         ):  # corrupt: the next run rebuilds it
             with contextlib.suppress(OSError):
                 file.unlink()
-    return _answer(History(out, ":memory:"), question, before)
+    return _run_query(History(out, ":memory:"), question, before)
 
 
-def _answer(index: History, question: Callable[[History], T], before: str) -> T:
+def _run_query(index: History, question: Callable[[History], T], before: str) -> T:
     with contextlib.closing(index):
         index.refresh(before=before)
         return question(index)
@@ -89,7 +89,7 @@ class History:
 
     def __init__(self, out: Path, file: str) -> None:
         self._out = out
-        self._database = _prepared(file)
+        self._database = _open_database(file)
         self._specification = cache(self._read_specification)
         self._text = cache(self._read_text)
         self._key = cache(self._write_text)
@@ -101,13 +101,15 @@ class History:
 
     def refresh(self, *, before: str = _LAST) -> None:
         """Index new and changed runs with an id lower than ``before``, and drop deleted runs."""
-        known = dict(self._database.execute("select id, stamp from runs where id < ?", (before,)))
-        saved = {each.name: each for each in store.saved(self._out) if each.name < before}
-        changed = {name: stamp for name, each in saved.items() if known.get(name) != (stamp := _stamp(each))}
+        indexed = dict(self._database.execute("select id, stamp from runs where id < ?", (before,)))
+        saved = {folder.name: folder for folder in store.saved(self._out) if folder.name < before}
+        changed = {
+            name: stamp for name, folder in saved.items() if indexed.get(name) != (stamp := _stamp(folder))
+        }
         with self._database:
-            gone = (known.keys() - saved) | (known.keys() & changed)
-            self._database.executemany("delete from runs where id = ?", ((name,) for name in gone))
-            if gone:
+            stale = (indexed.keys() - saved) | (indexed.keys() & changed)
+            self._database.executemany("delete from runs where id = ?", ((name,) for name in stale))
+            if stale:
                 self._database.execute(_UNUSED_TEXTS)
             for name, stamp in changed.items():
                 with contextlib.suppress(store.UnreadableRun):
@@ -128,50 +130,56 @@ class History:
             "selection": run.selection,
             "finished": run.finished,
             "faults": _json(run.faults),
-            "verdicts": "".join(_LETTERS[run.verdicts[each]] for each in ids),
-            "durations": _json([run.durations[each] for each in ids]),
+            "verdicts": "".join(_LETTERS[run.verdicts[scenario_id]] for scenario_id in ids),
+            "durations": _json([run.durations[scenario_id] for scenario_id in ids]),
             "causes": _json(run.causes),
             "measured": _json(list(run.measured.values())),
             "measures": self._key(_json(list(run.measured))),
-            "specification": self._key(_json([[each, run.chapters[each], run.names[each]] for each in ids])),
+            "specification": self._key(
+                _json(
+                    [[scenario_id, run.chapters[scenario_id], run.names[scenario_id]] for scenario_id in ids]
+                )
+            ),
             "surroundings": self._key(_json([run.versions, run.settings])),
             "findings": self._key(_json([astuple(finding) for finding in run.findings])),
         }
         row = {name: text.clean(value) if isinstance(value, str) else value for name, value in row.items()}
-        places = ", ".join(f":{name}" for name in row)
-        self._database.execute(f"insert or replace into runs ({', '.join(row)}) values ({places})", row)  # noqa: S608 - names
+        placeholders = ", ".join(f":{name}" for name in row)
+        self._database.execute(f"insert or replace into runs ({', '.join(row)}) values ({placeholders})", row)  # noqa: S608 - names
 
     def runs(self, cluster: str, target: str, *, before: str = _LAST, limit: int = -1) -> list[Past]:
         """The runs of a target with a lower id than ``before``, newest first."""
-        found = self._database.execute(
+        rows = self._database.execute(
             "select * from runs where cluster = ? and target = ? and id < ? order by id desc limit ?",
             (text.clean(cluster), text.clean(target), before, limit),
         )
-        return [self._past(row) for row in found]
+        return [self._decode_row(row) for row in rows]
 
     def latest(self, *, finished: bool = False) -> list[Past]:
         """Return each target's newest run, newest first. ``finished`` skips unfinished runs and fault runs."""
-        found = self._database.execute(
+        rows = self._database.execute(
             "select * from runs where id in (select max(id) from runs where not ? or (finished and faults = '[]') "
             "group by cluster, target) order by id desc",
             (finished,),
         )
-        return [self._past(row) for row in found]
+        return [self._decode_row(row) for row in rows]
 
     def verdicts(self) -> dict[tuple[str, str], list[Verdict]]:
         """The verdict of each finished run by cluster and target, oldest first."""
-        found: dict[tuple[str, str], list[Verdict]] = {}
+        by_target: dict[tuple[str, str], list[Verdict]] = {}
         for row in self._database.execute(
             "select cluster, target, verdict from runs where finished and faults = '[]' order by id"
         ):
-            found.setdefault((row["cluster"], row["target"]), []).append(Verdict(row["verdict"]))
-        return found
+            by_target.setdefault((row["cluster"], row["target"]), []).append(Verdict(row["verdict"]))
+        return by_target
 
     def places(self) -> list[tuple[str, str]]:
         """The clusters with their targets."""
-        return list(map(tuple, self._database.execute("select distinct cluster, target from runs order by 1, 2")))
+        return list(
+            map(tuple, self._database.execute("select distinct cluster, target from runs order by 1, 2"))
+        )
 
-    def _past(self, row: sqlite3.Row) -> Past:
+    def _decode_row(self, row: sqlite3.Row) -> Past:
         scenarios = self._specification(row["specification"])
         versions, settings = self._text(row["surroundings"])
         return Past(
@@ -219,12 +227,12 @@ class History:
 def summary(folder: Path) -> Past:
     """Load the summary of a saved run. Raises ``store.UnreadableRun``."""
     try:
-        found = past(document(folder))
+        run = past(document(folder))
     except (LookupError, TypeError, ValueError, AttributeError) as problem:  # of another shape
         raise store.UnreadableRun(f"{folder / store.RESULTS_FILE} cannot be read: {problem!r}") from problem
-    if found.id != folder.name:
-        raise store.UnreadableRun(f"{folder} holds the results of another run, {found.id}.")
-    return found
+    if run.id != folder.name:
+        raise store.UnreadableRun(f"{folder} holds the results of another run, {run.id}.")
+    return run
 
 
 def whole(out: Path, run: Past) -> Past:
@@ -242,25 +250,25 @@ def document(folder: Path) -> Mapping[str, Any]:
     """
     if is_judged(folder):
         try:
-            found = results.FORMAT.read(folder / store.RESULTS_FILE, results.FORMAT.versioned)
+            saved = results.FORMAT.read(folder / store.RESULTS_FILE, results.FORMAT.versioned)
         except Unreadable as problem:
             raise store.UnreadableRun(str(problem)) from None
-        return found if "roots" in found else node_ids.results(found)
+        return saved if "roots" in saved else node_ids.results(saved)
     run = store.load(folder)
     return results.results(run, judge(run))
 
 
 def is_judged(folder: Path) -> bool:
     """Whether the results are at least as new as the record."""
-    judged = _changed(folder / store.RESULTS_FILE)
-    return bool(judged) and judged >= _changed(folder / store.RUN_FILE)
+    results_mtime = _get_mtime(folder / store.RESULTS_FILE)
+    return bool(results_mtime) and results_mtime >= _get_mtime(folder / store.RUN_FILE)
 
 
 def _stamp(folder: Path) -> int:
-    return max(_changed(folder / store.RESULTS_FILE), _changed(folder / store.RUN_FILE))
+    return max(_get_mtime(folder / store.RESULTS_FILE), _get_mtime(folder / store.RUN_FILE))
 
 
-def _changed(file: Path) -> int:
+def _get_mtime(file: Path) -> int:
     """When the file was written, in nanoseconds; 0 if there is none."""
     try:
         return file.stat().st_mtime_ns
@@ -268,25 +276,25 @@ def _changed(file: Path) -> int:
         return 0
 
 
-def _prepared(file: str) -> sqlite3.Connection:
-    rows = sqlite3.connect(file, timeout=_BUSY)
+def _open_database(file: str) -> sqlite3.Connection:
+    database = sqlite3.connect(file, timeout=_BUSY)
     try:
-        rows.row_factory = sqlite3.Row
-        with rows:
-            rows.execute("begin immediate")
-            version = rows.execute("pragma user_version").fetchone()[0]
+        database.row_factory = sqlite3.Row
+        with database:
+            database.execute("begin immediate")
+            version = database.execute("pragma user_version").fetchone()[0]
             if version > _VERSION:
                 raise sqlite3.OperationalError("the index was written by a newer release")  # noqa: TRY301
             if version != _VERSION:
                 for name in ("runs", "texts"):
-                    rows.execute(f"drop table if exists {name}")
+                    database.execute(f"drop table if exists {name}")
                 for statement in _TABLES.split(";"):
-                    rows.execute(statement)
-                rows.execute(f"pragma user_version = {_VERSION}")
+                    database.execute(statement)
+                database.execute(f"pragma user_version = {_VERSION}")
     except BaseException:
-        rows.close()
+        database.close()
         raise
-    return rows
+    return database
 
 
 def _json(value: object) -> str:

@@ -43,36 +43,38 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
         return check_page.render(run, judged)
     runs = (*judged.changes.runs, past(results.results(run, judged)))
     stories = charts.stories(runs)
-    shown = view.chapters(judged, folder, redactor, charts.of_chapters(runs) if runs[1:] else {}, stories)
-    found = roots.roots(run, judged)
-    names = {each.scenario.id: each.scenario for each in judged.results}
-    goals = roadmap.lines(run, judged)
+    categories = view.chapters(
+        judged, folder, redactor, charts.of_chapters(runs) if runs[1:] else {}, stories
+    )
+    root_causes = roots.roots(run, judged)
+    scenarios_by_id = {result.scenario.id: result.scenario for result in judged.results}
+    roadmap_lines = roadmap.lines(run, judged)
     script = pages.script("place", "script")
     return pages.template("index.html").render(
         run=run,
         judged=judged,
-        roots=found,
-        down=summary.down(found),
+        roots=root_causes,
+        down=summary.down(root_causes),
         digest=digest(run, judged),
-        run_reasons=roots.own_reasons(judged, found),
-        roadmap_sections=roadmap.sections(goals),
-        roadmap_counts=roadmap.counts(goals),
-        roadmap_bases=roadmap.count_holding(goals),
+        run_reasons=roots.own_reasons(judged, root_causes),
+        roadmap_sections=roadmap.sections(roadmap_lines),
+        roadmap_counts=roadmap.counts(roadmap_lines),
+        roadmap_bases=roadmap.count_holding(roadmap_lines),
         pinned=pinned(run),
         mood="red" if judged.red else "attention" if judged.planned_passing else "green",
-        chapters=shown,
-        empty=view.empty_chapters(shown),
+        chapters=categories,
+        empty=view.empty_chapters(categories),
         runs=runs[-charts.SHOWN :],
-        strip=charts.strip([each.verdict for each in runs[-charts.SHOWN :]]),
+        strip=charts.strip([past_run.verdict for past_run in runs[-charts.SHOWN :]]),
         stories=stories,
-        flapping=[name for name, each in stories.items() if each.tendency.kind == trends.FLAPPING],
+        flapping=[name for name, story in stories.items() if story.tendency.kind == trends.FLAPPING],
         durations=charts.durations(run, runs[-charts.SHOWN :]) if runs[1:] else [],
         builds=timeline.builds(run.phases),
         drawings=tuple(map(graphs.draw, run.graphs)),
         facts=view.facts(run),
         data=backups.rows(run),
-        not_covered=view.not_covered(shown),
-        scenario_of=names,
+        not_covered=view.not_covered(categories),
+        scenario_of=scenarios_by_id,
         pytest_page=PYTEST_PAGE if (folder / PYTEST_PAGE).is_file() else "",
         specification_page="" if run.kind == CHECK else specification.PAGE,
         verdicts=SHOWN_ORDER,

@@ -30,12 +30,12 @@ def warnings(out: Path) -> tuple[str, ...]:
     environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
     command = ["git", "-c", "core.fsmonitor=false", "-C", str(out), "check-ignore", "-q", "runs/any"]
     with suppress(OSError, subprocess.SubprocessError):
-        if (out / _FILE).exists() or not any((place / ".git").exists() for place in _upwards(out)):
+        if (out / _FILE).exists() or not any((folder / ".git").exists() for folder in _list_ancestors(out)):
             return ()
-        done = subprocess.run(
+        process = subprocess.run(
             command, capture_output=True, check=False, timeout=_GIT_SECONDS, env=environment
         )
-        if done.returncode == _NOT_IGNORED:
+        if process.returncode == _NOT_IGNORED:
             return (
                 (
                     f"Git does not ignore {out}, and the runs there quote the cluster's logs. "
@@ -46,12 +46,12 @@ def warnings(out: Path) -> tuple[str, ...]:
 
 
 def _is_left_over(out: Path) -> bool:
-    own = [out / name for name in _WITHOUT_A_RUN if (out / name).is_dir()]
-    return bool(own) and all(
-        any(path.is_relative_to(place) or place.is_relative_to(path) for place in own)
+    leftovers = [out / name for name in _WITHOUT_A_RUN if (out / name).is_dir()]
+    return bool(leftovers) and all(
+        any(path.is_relative_to(folder) or folder.is_relative_to(path) for folder in leftovers)
         for path in out.rglob("*")
     )
 
 
-def _upwards(out: Path) -> tuple[Path, ...]:
+def _list_ancestors(out: Path) -> tuple[Path, ...]:
     return (out.resolve(), *out.resolve().parents)

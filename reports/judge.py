@@ -99,41 +99,48 @@ class Judged:
 
 def judge(run: Run, history: Sequence[Past] = ()) -> Judged:
     """Evaluate a run. ``history`` holds earlier runs of the same cluster and target, newest first."""
-    results = tuple(_as_known(judge_scenario(each), run.pins.get(each.id)) for each in run.scenarios)
-    known = tuple(each for each in results if each.known)
-    counts = dict.fromkeys(Verdict, 0) | Counter(each.verdict for each in results if not each.known)
-    structural, notes = _of_the_run(run, results, counts)
-    passing = tuple(each for each in results if each.planned_passes)
+    results = tuple(
+        _mark_known(judge_scenario(scenario), run.pins.get(scenario.id)) for scenario in run.scenarios
+    )
+    known = tuple(result for result in results if result.known)
+    counts = dict.fromkeys(Verdict, 0) | Counter(result.verdict for result in results if not result.known)
+    run_reasons, notes = _check_run(run, results, counts)
+    passing = tuple(result for result in results if result.planned_passes)
     if passing:
-        names = text.listed([f"“{each.scenario.name}”" for each in passing])
-        what = "A planned scenario passes" if len(passing) == 1 else f"{len(passing)} planned scenarios pass"
+        names = text.listed([f"“{result.scenario.name}”" for result in passing])
+        subject = (
+            "A planned scenario passes" if len(passing) == 1 else f"{len(passing)} planned scenarios pass"
+        )
         notes = [
-            f"{what}: {names}. To enforce it, add it to cluster.built, or remove it from cluster.planned.",
+            f"{subject}: {names}. To enforce it, add it to cluster.built, or remove it from cluster.planned.",
             *notes,
         ]
-    verdict = _overall(counts, structural)
+    verdict = _decide_run_verdict(counts, run_reasons)
     return Judged(
         verdict=verdict,
-        sentence=_sentence(counts, structural, 0 if run.kind == CHECK else run.left_out, len(known)),
-        why_red=(*structural, *_counted_reds(counts)),
-        run_reasons=tuple(structural),
+        sentence=_summarize_counts(counts, run_reasons, 0 if run.kind == CHECK else run.left_out, len(known)),
+        why_red=(*run_reasons, *_describe_failure_counts(counts)),
+        run_reasons=tuple(run_reasons),
         attention=tuple(notes),
         counts=counts,
         results=results,
-        failures=_failures(results, history),
-        causes=_causes(run, results),
+        failures=_group_failures(results, history),
+        causes=_collect_known_causes(run, results),
         planned_passing=passing,
         known=known,
-        unsupported=_unsupported(results),
+        unsupported=_group_unsupported(results),
         changes=changes.compare(
-            run, {each.scenario.id: each.verdict for each in results}, history, findings.of_results(results)
+            run,
+            {result.scenario.id: result.verdict for result in results},
+            history,
+            findings.of_results(results),
         ),
     )
 
 
 def is_planned(tags: Iterable[str]) -> bool:
     """Whether the tags mark an item that is not built yet."""
-    bare = {_bare(tag) for tag in tags}
+    bare = {_strip_at_sign(tag) for tag in tags}
     return PLANNED in bare and BUILT not in bare
 
 
@@ -145,14 +152,14 @@ def is_accepted(scenario: Scenario) -> bool:
 
 def profiles(tags: Iterable[str]) -> tuple[str, ...]:
     """The profiles of a scenario with these tags; a planned one is only planned."""
-    bare = {_bare(tag) for tag in tags}
-    return (PLANNED,) if PLANNED in bare else tuple(each for each in PROFILES if each in bare)
+    bare = {_strip_at_sign(tag) for tag in tags}
+    return (PLANNED,) if PLANNED in bare else tuple(profile for profile in PROFILES if profile in bare)
 
 
 def judge_scenario(scenario: Scenario) -> Result:
     """The result of one scenario's record."""
     verdict, reason = scenario.verdict, scenario.reason
-    if contradiction := _contradiction(scenario):
+    if contradiction := _find_contradiction(scenario):
         verdict, reason = Verdict.UNKNOWN, contradiction
     passes = False
     if is_planned(scenario.tags) and not scenario.broken:
@@ -160,7 +167,12 @@ def judge_scenario(scenario: Scenario) -> Result:
         verdict = Verdict.PLANNED
         reason = "It is planned, and it passes." if passes else reason or "It is not built yet."
     step = next(
-        (each for each in scenario.steps if each.verdict in RED and each.verdict is not Verdict.NOT_RUN), None
+        (
+            candidate
+            for candidate in scenario.steps
+            if candidate.verdict in RED and candidate.verdict is not Verdict.NOT_RUN
+        ),
+        None,
     )
     if verdict is not Verdict.PASS and not reason:
         reason = _reason_of(step, verdict)
@@ -173,21 +185,23 @@ def judge_scenario(scenario: Scenario) -> Result:
         expected=step.expected or step.text,
         observed=step.observed or text.first_line(step.error),
         vantage=step.vantage
-        or next((seen.vantage for seen in reversed(step.observations) if seen.vantage), ""),
+        or next(
+            (observation.vantage for observation in reversed(step.observations) if observation.vantage), ""
+        ),
     )
 
 
-def _as_known(found: Result, pin: Pin | None) -> Result:
+def _mark_known(result: Result, pin: Pin | None) -> Result:
     """Mark a failure as known if its cause is the pinned known issue, or if all its causes are accepted."""
-    if found.verdict is Verdict.FAIL and is_accepted(found.scenario):
-        return replace(found, known=True)
-    if pin is None or pin.expected != pins.KNOWN_FAILURE or found.verdict is not Verdict.FAIL:
-        return found
-    causes = found.scenario.causes
-    return replace(found, known=any(pin.why in list_names(cause) for cause in causes))
+    if result.verdict is Verdict.FAIL and is_accepted(result.scenario):
+        return replace(result, known=True)
+    if pin is None or pin.expected != pins.KNOWN_FAILURE or result.verdict is not Verdict.FAIL:
+        return result
+    causes = result.scenario.causes
+    return replace(result, known=any(pin.why in list_names(cause) for cause in causes))
 
 
-def _contradiction(scenario: Scenario) -> str:
+def _find_contradiction(scenario: Scenario) -> str:
     """Why the recorded verdict is not credible; ``""`` if it is."""
     if scenario.verdict is Verdict.PASS:
         if not scenario.steps:
@@ -195,9 +209,9 @@ def _contradiction(scenario: Scenario) -> str:
         for step in scenario.steps:
             if step.verdict is not Verdict.PASS:
                 return f"It was recorded as passed, but the step “{step.text}” is {step.verdict.value}."
-        tags = {_bare(each) for each in scenario.tags}
-        if "readonly" in tags and (more := requested.beyond_reading(scenario.rights, tags)):
-            return f"It has the tag @readonly, but needed permission to {text.listed(more)}."
+        tags = {_strip_at_sign(tag) for tag in scenario.tags}
+        if "readonly" in tags and (write_permissions := requested.beyond_reading(scenario.rights, tags)):
+            return f"It has the tag @readonly, but needed permission to {text.listed(write_permissions)}."
     if scenario.verdict is Verdict.PLANNED and not is_planned(scenario.tags):
         return "It was recorded as planned, but does not have the tag @planned."
     if scenario.verdict is Verdict.UNSUPPORTED and not scenario.reason and not _capabilities(scenario):
@@ -213,11 +227,11 @@ def _reason_of(step: Step | None, verdict: Verdict) -> str:
     return text.first_line(step.error) or f"The step “{step.text}” is {step.verdict.value}."
 
 
-def _of_the_run(
+def _check_run(
     run: Run, results: Sequence[Result], counts: Mapping[Verdict, int]
 ) -> tuple[list[str], list[str]]:
     """Reasons why the run as a whole is red, and notes."""
-    reasons = [*_unfinished(run), *(text.sentence(problem) for problem in run.problems)]
+    reasons = [*_report_unfinished(run), *(text.sentence(problem) for problem in run.problems)]
     for phase in run.phases:
         if phase.outcome == "failed":
             detail = f": {phase.detail}" if phase.detail else ""
@@ -232,74 +246,76 @@ def _of_the_run(
         reasons.append(NOTHING_PASSED)
     reasons += [
         f"The scenario {name} was recorded {times} times; a rerun is not a verdict."
-        for name, times in Counter(each.scenario.id for each in results).items()
+        for name, times in Counter(result.scenario.id for result in results).items()
         if times > 1
     ]
-    different, notes = ([], []) if run.kind == CHECK else pins.compare(run, results)
+    pin_mismatches, notes = ([], []) if run.kind == CHECK else pins.compare(run, results)
     notes += [
-        f"{each.scenario.id} fails only because of accepted findings: it is neither green nor red."
-        for each in results
-        if each.known and is_accepted(each.scenario)
+        f"{result.scenario.id} fails only because of accepted findings: it is neither green nor red."
+        for result in results
+        if result.known and is_accepted(result.scenario)
     ]
-    notes += (*run.notes, *_unmatched(run))
+    notes += (*run.notes, *_report_unmatched_acceptances(run))
     if run.faults:
-        notes.append(f"Injected for this run: {text.listed(list(run.faults))}. The run is excluded from the history.")
+        notes.append(
+            f"Injected for this run: {text.listed(list(run.faults))}. The run is excluded from the history."
+        )
     if run.selection and run.kind != CHECK:
         notes.append(f"This run was narrowed ({run.selection}); the rest was not checked.")
-    return reasons + different, notes
+    return reasons + pin_mismatches, notes
 
 
-def _unmatched(run: Run) -> Iterator[str]:
+def _report_unmatched_acceptances(run: Run) -> Iterator[str]:
     """Yield a sentence for each entry of ``[[accepted]]`` that matches nothing, with the most similar finding."""
     matched = {entry for scenario in run.scenarios for entry in scenario.matched}
     causes = (cause for scenario in run.scenarios for cause in (*scenario.diagnosis, *scenario.warnings))
-    found = (
+    finding_names = (
         {(name := f"{cause.object}: {format_reason(cause.reason)}").lower(): name for cause in causes}
         if run.acceptances
         else {}
     )
     for entry in dict.fromkeys(run.acceptances if run.finished else ()):
         if entry not in matched:
-            similar = difflib.get_close_matches(entry.lower(), found, n=1, cutoff=0.8)
-            meant = f"; did you mean “{found[similar[0]]}”?" if similar else "."
-            yield f"The [[accepted]] entry “{entry}” matches nothing in this {run.kind or 'run'}{meant}"
+            similar = difflib.get_close_matches(entry.lower(), finding_names, n=1, cutoff=0.8)
+            hint = f"; did you mean “{finding_names[similar[0]]}”?" if similar else "."
+            yield f"The [[accepted]] entry “{entry}” matches nothing in this {run.kind or 'run'}{hint}"
 
 
-def _unfinished(run: Run) -> list[str]:
+def _report_unfinished(run: Run) -> list[str]:
     if run.interrupted:
         # A refusal's message has its advice on a separate line.
-        why, _, advice = run.interrupted.partition("\n  to do: ")
+        reason, _, advice = run.interrupted.partition("\n  to do: ")
         next_step = f" Next: {text.sentence(advice)}" if advice else ""
-        return [f"The run was interrupted: {text.sentence(why)}{next_step}"]
+        return [f"The run was interrupted: {text.sentence(reason)}{next_step}"]
     if run.finished:
         return []
     last = f"; its last event was at {text.shown_time(run.updated)}" if run.updated else ""
     return [f"The run did not finish{last}."]
 
 
-def _overall(counts: Mapping[Verdict, int], structural: Sequence[str]) -> Verdict:
+def _decide_run_verdict(counts: Mapping[Verdict, int], run_reasons: Sequence[str]) -> Verdict:
     if counts[Verdict.FAIL]:
         return Verdict.FAIL
-    if counts[Verdict.UNKNOWN] or (structural and not counts[Verdict.NOT_RUN]):
+    if counts[Verdict.UNKNOWN] or (run_reasons and not counts[Verdict.NOT_RUN]):
         return Verdict.UNKNOWN
     return Verdict.NOT_RUN if counts[Verdict.NOT_RUN] else Verdict.PASS
 
 
-def _counted_reds(counts: Mapping[Verdict, int]) -> list[str]:
-    said = {
+def _describe_failure_counts(counts: Mapping[Verdict, int]) -> list[str]:
+    verbs = {
         Verdict.FAIL: ("fails", "fail"),
         Verdict.UNKNOWN: ("could not be observed", "could not be observed"),
         Verdict.NOT_RUN: ("was not run", "were not run"),
     }
     return [
-        f"{text.counted(counts[verdict], 'scenario')} {one if counts[verdict] == 1 else many}."
-        for verdict, (one, many) in said.items()
+        f"{text.counted(counts[verdict], 'scenario')} {singular if counts[verdict] == 1 else plural}."
+        for verdict, (singular, plural) in verbs.items()
         if counts[verdict]
     ]
 
 
-def _sentence(
-    counts: Mapping[Verdict, int], structural: Sequence[str], left_out: int, known_failures: int
+def _summarize_counts(
+    counts: Mapping[Verdict, int], run_reasons: Sequence[str], left_out: int, known_failures: int
 ) -> str:
     """The verdict in one sentence, such as "27 of 30 scenarios pass; 2 fail; 1 could not be observed.".
 
@@ -308,7 +324,7 @@ def _sentence(
     passed = counts[Verdict.PASS]
     expected = passed + sum(counts[verdict] for verdict in RED)
     if not expected:
-        return structural[0] if structural else "No scenario was expected to pass."
+        return run_reasons[0] if run_reasons else "No scenario was expected to pass."
     neutral = [
         f"{total:,} {singular if total == 1 else plural}"
         for total, singular, plural in (
@@ -320,76 +336,78 @@ def _sentence(
         if total
     ]
     if passed == expected and neutral:
-        said = f"{text.counted(passed, 'scenario')} {'passes' if passed == 1 else 'pass'}"
+        opening = f"{text.counted(passed, 'scenario')} {'passes' if passed == 1 else 'pass'}"
     elif passed == expected:
-        said = "The only scenario passes" if passed == 1 else f"All {passed:,} scenarios pass"
+        opening = "The only scenario passes" if passed == 1 else f"All {passed:,} scenarios pass"
     else:
-        said = f"{passed:,} of {text.counted(expected, 'scenario')} {'passes' if passed == 1 else 'pass'}"
+        opening = f"{passed:,} of {text.counted(expected, 'scenario')} {'passes' if passed == 1 else 'pass'}"
     fails, unknown, not_run = counts[Verdict.FAIL], counts[Verdict.UNKNOWN], counts[Verdict.NOT_RUN]
-    parts = [said]
+    parts = [opening]
     parts += [f"{fails:,} {'fails' if fails == 1 else 'fail'}"] if fails else []
     parts += [f"{unknown:,} could not be observed"] if unknown else []
     parts += [f"{not_run:,} {'was' if not_run == 1 else 'were'} not run"] if not_run else []
-    if structural and len(parts) == 1:
-        parts = [f"{said}, but the run is red"]
+    if run_reasons and len(parts) == 1:
+        parts = [f"{opening}, but the run is red"]
     return f"{'; '.join((*parts, *neutral))}."
 
 
-def _failures(results: Sequence[Result], history: Sequence[Past]) -> tuple[Failure, ...]:
+def _group_failures(results: Sequence[Result], history: Sequence[Past]) -> tuple[Failure, ...]:
     """Failures one by one; unknown scenarios and those that were not run are grouped by reason."""
     groups: dict[tuple[Verdict, str], list[Result]] = {}
-    for each in results:
-        if each.red:
-            alone = each.scenario.id if each.verdict is Verdict.FAIL else ""
-            groups.setdefault((each.verdict, alone or each.reason), []).append(each)
+    for result in results:
+        if result.red:
+            own_key = result.scenario.id if result.verdict is Verdict.FAIL else ""
+            groups.setdefault((result.verdict, own_key or result.reason), []).append(result)
     order = (Verdict.FAIL, Verdict.UNKNOWN, Verdict.NOT_RUN)
     return tuple(
-        Failure(verdict, group[0].reason, tuple(group), _since(group[0], history))
+        Failure(verdict, group[0].reason, tuple(group), _describe_streak(group[0], history))
         for (verdict, _), group in sorted(groups.items(), key=lambda item: order.index(item[0][0]))
     )
 
 
-def _since(found: Result, history: Sequence[Past]) -> str:
+def _describe_streak(result: Result, history: Sequence[Past]) -> str:
     """How long it has been red, and whether that is new or happens now and then."""
-    name = found.scenario.id
-    tendency = trends.tendency_of(name, reversed(history), found.verdict)
+    name = result.scenario.id
+    tendency = trends.tendency_of(name, reversed(history), result.verdict)
     return f"{trends.red_since(name, history)} {tendency}".strip()
 
 
-def _causes(run: Run, results: Sequence[Result]) -> tuple[KnownCause, ...]:
+def _collect_known_causes(run: Run, results: Sequence[Result]) -> tuple[KnownCause, ...]:
     """Known causes of red scenarios: confirmed ones first, then by how many scenarios they explain best."""
     catalogue = {incident.slug: incident for incident in run.incidents}
-    seen: dict[str, list[Scenario]] = {}
+    confirmed: dict[str, list[Scenario]] = {}
     candidates: dict[str, list[Scenario]] = {}
-    for each in results:
-        if each.verdict in RED:
-            for cause in each.scenario.causes:
-                seen.setdefault(cause, []).append(each.scenario)
-            blamed = {cause.reason for cause in each.scenario.diagnosis if cause.blamed}
-            for tag in each.scenario.incidents if blamed.issuperset(each.scenario.causes) else ():
-                candidates.setdefault(tag, []).append(each.scenario)
-    best = Counter(cause for each in results if each.verdict in RED for cause in each.scenario.causes[:1])
+    for result in results:
+        if result.verdict in RED:
+            for cause in result.scenario.causes:
+                confirmed.setdefault(cause, []).append(result.scenario)
+            blamed = {cause.reason for cause in result.scenario.diagnosis if cause.blamed}
+            for tag in result.scenario.incidents if blamed.issuperset(result.scenario.causes) else ():
+                candidates.setdefault(tag, []).append(result.scenario)
+    best = Counter(
+        cause for result in results if result.verdict in RED for cause in result.scenario.causes[:1]
+    )
     return tuple(
         KnownCause(catalogue.get(slug) or Incident(slug), certain, tuple(scenarios))
-        for certain, found in ((True, seen), (False, candidates))
-        for slug, scenarios in sorted(found.items(), key=lambda item: (-best[item[0]], -len(item[1])))
-        if certain or slug not in seen
+        for certain, by_slug in ((True, confirmed), (False, candidates))
+        for slug, scenarios in sorted(by_slug.items(), key=lambda item: (-best[item[0]], -len(item[1])))
+        if certain or slug not in confirmed
     )
 
 
-def _unsupported(results: Sequence[Result]) -> dict[str, tuple[str, ...]]:
-    found: dict[str, list[str]] = {}
-    for each in results:
-        if each.verdict is Verdict.UNSUPPORTED:
-            for capability in _capabilities(each.scenario) or (each.reason,):
-                found.setdefault(capability, []).append(each.scenario.name)
-    return {capability: tuple(names) for capability, names in sorted(found.items())}
+def _group_unsupported(results: Sequence[Result]) -> dict[str, tuple[str, ...]]:
+    by_capability: dict[str, list[str]] = {}
+    for result in results:
+        if result.verdict is Verdict.UNSUPPORTED:
+            for capability in _capabilities(result.scenario) or (result.reason,):
+                by_capability.setdefault(capability, []).append(result.scenario.name)
+    return {capability: tuple(names) for capability, names in sorted(by_capability.items())}
 
 
 def _capabilities(scenario: Scenario) -> tuple[str, ...]:
-    bare = (_bare(tag) for tag in scenario.tags)
+    bare = (_strip_at_sign(tag) for tag in scenario.tags)
     return tuple(tag.removeprefix(REQUIRES) for tag in bare if tag.startswith(REQUIRES))
 
 
-def _bare(tag: str) -> str:
+def _strip_at_sign(tag: str) -> str:
     return tag.removeprefix("@")

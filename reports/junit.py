@@ -35,8 +35,10 @@ def render(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
         case = TestCase(f"reason {number}", "run", 0.0)
         _add_outcome(case, Verdict.UNKNOWN, reason, reason)
         suites.setdefault(("", "The run itself"), []).append(case)
-    for each in judged.results:
-        suites.setdefault((each.scenario.feature_file, each.scenario.feature), []).append(_case(each))
+    for result in judged.results:
+        suites.setdefault((result.scenario.feature_file, result.scenario.feature), []).append(
+            _make_test_case(result)
+        )
     document = JUnitXml(f"{run.cluster} ({run.target})")
     for (_, name), cases in suites.items():
         suite = TestSuite(clean(name))
@@ -47,7 +49,7 @@ def render(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
     return f'<?xml version="1.0" encoding="utf-8"?>\n{document.tostring().decode()}\n'
 
 
-def _case(result: Result) -> TestCase:
+def _make_test_case(result: Result) -> TestCase:
     scenario = result.scenario
     file = scenario.feature_file.removeprefix("features/").removesuffix(".feature")
     case = TestCase(clean(scenario.name), clean(file.replace("/", ".")), round(scenario.seconds, 3))
@@ -60,8 +62,8 @@ def _case(result: Result) -> TestCase:
         properties.add_property(Property(name, clean(value)))
     case.append(properties)
     if result.verdict in _OUTCOMES:
-        _add_outcome(case, result.verdict, result.reason, _details(result))
-    case.system_out = clean("\n".join(map(_described, scenario.steps)))
+        _add_outcome(case, result.verdict, result.reason, _format_details(result))
+    case.system_out = clean("\n".join(map(_format_step, scenario.steps)))
     return case
 
 
@@ -71,19 +73,19 @@ def _add_outcome(case: TestCase, verdict: Verdict, reason: str, details: str) ->
     case.append(outcome)
 
 
-def _details(result: Result) -> str:
-    named = {"expected": result.expected, "observed": result.observed, "from": result.vantage}
+def _format_details(result: Result) -> str:
+    fields = {"expected": result.expected, "observed": result.observed, "from": result.vantage}
     return "\n".join(
         [
             result.reason,
-            *(f"{name}: {value}" for name, value in named.items() if value),
-            *_causes(result.scenario),
+            *(f"{name}: {value}" for name, value in fields.items() if value),
+            *_format_causes(result.scenario),
             *(step.error for step in result.scenario.steps if step.error),
         ]
     )
 
 
-def _causes(scenario: Scenario) -> list[str]:
+def _format_causes(scenario: Scenario) -> list[str]:
     names = {
         suspect: {
             name
@@ -97,9 +99,9 @@ def _causes(scenario: Scenario) -> list[str]:
     return [f"{'suspect' if name in suspects else 'known cause'}: {name}" for name in scenario.causes]
 
 
-def _described(step: Step) -> str:
+def _format_step(step: Step) -> str:
     lines = [f"{step.keyword} {step.text} - {step.verdict.value}, {duration(step.seconds)}"]
-    for seen in step.observations:
-        vantage = f" (from {seen.vantage})" if seen.vantage else ""
-        lines.append(f"    {seen.at} {seen.what}: {seen.value}{vantage}")
+    for observation in step.observations:
+        vantage = f" (from {observation.vantage})" if observation.vantage else ""
+        lines.append(f"    {observation.at} {observation.what}: {observation.value}{vantage}")
     return "\n".join(lines)

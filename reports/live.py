@@ -15,9 +15,9 @@ from clusterspec.reports.past import Past
 from clusterspec.reports.recorder import Recorder
 from clusterspec.state import atomic
 
-_SHARE = 0.01
+_PAGE_CPU_SHARE = 0.01
 """Maximum fraction of one CPU for the page. It is exceeded if the run would otherwise appear stopped."""
-_SLOWEST = unfinished.SILENCE / 4
+_MAX_INTERVAL_SECONDS = unfinished.SILENCE / 4
 _OTHERS_EVERY = 60.0
 _OTHERS_SHARE = 0.005
 """The CPU fraction for the other report files, which matter before the end only if the run is killed."""
@@ -44,7 +44,7 @@ class LivePage:
         """Replace the previous run's report files and start the background thread."""
         earlier = self._recorder.refresh_all_but_the_page().changes.runs
         self._last = next(
-            (each for each in reversed(earlier) if each.finished and self._has_page(each)), None
+            (past for past in reversed(earlier) if past.finished and self._has_page(past)), None
         )
         self.write()
         self._thread.start()
@@ -62,35 +62,35 @@ class LivePage:
                 return False
             run, redactor = self._recorder.redacted(), self._recorder.redactor
             try:
-                page = _bytes(unfinished.render(run, self._now(), self.bootstrap, self._last))
+                page = _encode(unfinished.render(run, self._now(), self.bootstrap, self._last))
                 secrets = redactor.leaks(page, recurs=False)
-                why = f"it contains a secret ({text.listed(list(secrets))})" if secrets else ""
+                reason = f"it contains a secret ({text.listed(list(secrets))})" if secrets else ""
             except Exception as problem:  # noqa: BLE001 - the reader must still learn that the run is active
-                page, why = b"", f"of an error ({type(problem).__name__})"
+                page, reason = b"", f"of an error ({type(problem).__name__})"
             try:
-                self._place(self._withheld(run, why) if why else page)
+                self._write_copies(self._render_withheld(run, reason) if reason else page)
             except Exception:  # noqa: BLE001 - such as a full disk
                 self._remove()
                 return False
-            return not why
+            return not reason
 
-    def _withheld(self, run: Run, why: str) -> bytes:
-        page = _bytes(unfinished.withheld(run, self._now(), why))
+    def _render_withheld(self, run: Run, reason: str) -> bytes:
+        page = _encode(unfinished.withheld(run, self._now(), reason))
         if secrets := self._recorder.redactor.leaks(page, recurs=False):
             raise store.SecretFound(publish.PAGE, secrets, ())
         return page
 
-    def _place(self, page: bytes) -> None:
+    def _write_copies(self, page: bytes) -> None:
         folder = self._recorder.folder
-        for place in publish.places(self._recorder.out, folder):
-            placed = page if place == folder else page.replace(b'<a href="../', b'<a href="runs/')
-            atomic.write(place / publish.PAGE, placed)
+        for destination in publish.places(self._recorder.out, folder):
+            relinked = page if destination == folder else page.replace(b'<a href="../', b'<a href="runs/')
+            atomic.write(destination / publish.PAGE, relinked)
 
     def _remove(self) -> None:
         """Delete the page: an older version may show another run or a secret that has since become known."""
-        for place in publish.places(self._recorder.out, self._recorder.folder):
+        for destination in publish.places(self._recorder.out, self._recorder.folder):
             with contextlib.suppress(OSError):
-                (place / publish.PAGE).unlink()
+                (destination / publish.PAGE).unlink()
 
     def _has_page(self, run: Past) -> bool:
         return (self._recorder.folder.with_name(run.id) / publish.PAGE).is_file()
@@ -99,9 +99,11 @@ class LivePage:
         pause, others_at = unfinished.EVERY, time.monotonic() + _OTHERS_EVERY
         published = self._state()
         while not self._stopped.wait(pause):
-            pause = min(max(unfinished.EVERY, _cost(self.write) / _SHARE), _SLOWEST)
+            pause = min(
+                max(unfinished.EVERY, _measure_cpu(self.write) / _PAGE_CPU_SHARE), _MAX_INTERVAL_SECONDS
+            )
             if time.monotonic() >= others_at and (state := self._state()) != published:
-                published, took = state, _cost(self._refresh_others)
+                published, took = state, _measure_cpu(self._refresh_others)
                 others_at = time.monotonic() + max(_OTHERS_EVERY, took / _OTHERS_SHARE)
 
     def _refresh_others(self) -> None:
@@ -115,12 +117,12 @@ class LivePage:
         ), self._recorder.redactor.generation
 
 
-def _cost(work: Callable[[], object]) -> float:
+def _measure_cpu(work: Callable[[], object]) -> float:
     """Call a function and return the CPU seconds that it used."""
-    begun = time.thread_time()
+    started_at = time.thread_time()
     work()
-    return time.thread_time() - begun
+    return time.thread_time() - started_at
 
 
-def _bytes(page: str) -> bytes:
+def _encode(page: str) -> bytes:
     return page.encode("utf-8", "backslashreplace")

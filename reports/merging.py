@@ -22,29 +22,35 @@ def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: I
     The result takes the id of the first shard, so merging again replaces it. Raises ``store.UnreadableRun``.
     """
     runs = {folder: store.load(folder) for folder in parts}
-    kept = {each.id: (folder, each) for folder, run in runs.items() for each in run.scenarios}
+    by_id = {record.id: (folder, record) for folder, run in runs.items() for record in run.scenarios}
     for folder in broken_off:
-        kept |= {
-            each.id: (folder, each)
-            for each in store.load(folder).scenarios
-            if each.verdict is Verdict.FAIL and each.id in kept
+        by_id |= {
+            record.id: (folder, record)
+            for record in store.load(folder).scenarios
+            if record.verdict is Verdict.FAIL and record.id in by_id
         }
     # If a shard ran with a narrower selection than intended, the merged run reports that selection.
-    more = [run.selection for folder, run in runs.items() if run.selection not in {"", parts[folder]}]
-    merged = _joined([*runs.values()], tuple(each for _, each in kept.values()), (*more, selection)[0])
-    into = store.run_folder(out, merged.id)
-    for folder, scenario in kept.values():
-        _copy_evidence(scenario, folder, into)
+    unexpected_selections = [
+        run.selection for folder, run in runs.items() if run.selection not in {"", parts[folder]}
+    ]
+    merged = _combine_runs(
+        [*runs.values()],
+        tuple(record for _, record in by_id.values()),
+        (*unexpected_selections, selection)[0],
+    )
+    destination = store.run_folder(out, merged.id)
+    for folder, scenario in by_id.values():
+        _copy_evidence(scenario, folder, destination)
     for fingerprint in [file for folder in runs if (file := folder / store.FINGERPRINT_FILE).is_file()][:1]:
-        atomic.write(into / store.FINGERPRINT_FILE, fingerprint.read_bytes())
+        atomic.write(destination / store.FINGERPRINT_FILE, fingerprint.read_bytes())
     record = json.dumps(codec.to_json(merged), ensure_ascii=False).encode("utf-8", "backslashreplace")
     # Each part has been redacted and scanned when it was written.
-    atomic.write(into / store.RUN_FILE, record)
-    publish.publish(out, into, merged, Redactor())
+    atomic.write(destination / store.RUN_FILE, record)
+    publish.publish(out, destination, merged, Redactor())
     return merged
 
 
-def _joined(runs: Sequence[Run], scenarios: tuple[Scenario, ...], selection: str) -> Run:
+def _combine_runs(runs: Sequence[Run], scenarios: tuple[Scenario, ...], selection: str) -> Run:
     first = min(runs, key=lambda run: run.id)
     started, updated = min(run.started for run in runs), max(run.updated for run in runs)
     left_out = first.left_out + len(first.scenarios) - len(scenarios)
@@ -60,25 +66,25 @@ def _joined(runs: Sequence[Run], scenarios: tuple[Scenario, ...], selection: str
         scenarios=scenarios,
         facts={name: value for run in runs for name, value in run.facts.items()},
         versions={name: value for run in runs for name, value in run.versions.items()},
-        problems=_every(run.problems for run in runs),
-        limits=_every(run.limits for run in runs),
-        weak_secrets=_every(run.weak_secrets for run in runs),
-        rights=_every(run.rights for run in runs),
-        phases=_every(run.phases for run in runs),
-        decisions=_every(run.decisions for run in runs),
-        graphs=_every(run.graphs for run in runs),
+        problems=_concat_unique(run.problems for run in runs),
+        limits=_concat_unique(run.limits for run in runs),
+        weak_secrets=_concat_unique(run.weak_secrets for run in runs),
+        rights=_concat_unique(run.rights for run in runs),
+        phases=_concat_unique(run.phases for run in runs),
+        decisions=_concat_unique(run.decisions for run in runs),
+        graphs=_concat_unique(run.graphs for run in runs),
     )
 
 
-def _every(groups: Iterable[tuple[codec.T, ...]]) -> tuple[codec.T, ...]:
+def _concat_unique(groups: Iterable[tuple[codec.T, ...]]) -> tuple[codec.T, ...]:
     """The items of all groups in their order, each once."""
-    found: list[codec.T] = []
+    unique: list[codec.T] = []
     for group in groups:
-        found += [each for each in group if each not in found]
-    return tuple(found)
+        unique += [element for element in group if element not in unique]
+    return tuple(unique)
 
 
-def _copy_evidence(scenario: Scenario, folder: Path, into: Path) -> None:
-    for each in attachments.of_scenario(scenario):
-        if (content := attachments.content(folder, each)) is not None and each.path:
-            atomic.write(into / each.path, content)
+def _copy_evidence(scenario: Scenario, folder: Path, destination: Path) -> None:
+    for attachment in attachments.of_scenario(scenario):
+        if (content := attachments.content(folder, attachment)) is not None and attachment.path:
+            atomic.write(destination / attachment.path, content)

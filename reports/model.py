@@ -395,9 +395,9 @@ class Roles:
     @property
     def scenarios(self) -> tuple[str, ...]:
         """The scenarios of all roles, without duplicates."""
-        offered = (each for alternative in self.either for each in alternative)
+        alternatives = (scenario_id for alternative in self.either for scenario_id in alternative)
         optional = (*self.where_supported, *self.conventions, *self.supporting)
-        return tuple(dict.fromkeys((*self.required, *offered, *optional)))
+        return tuple(dict.fromkeys((*self.required, *alternatives, *optional)))
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,23 +18,25 @@ def ids() -> Mapping[str, str]:
     return {node: name for node, _, name in (line.partition("\t") for line in lines)}
 
 
-def _today(name: str) -> str:
+def _translate_id(name: str) -> str:
     return ids().get(name, name) if "::" in name else name
 
 
-def run(found: Run) -> Run:
+def run(record: Run) -> Run:
     """Return a run record with current scenario ids."""
     scenarios = tuple(
-        each if _today(each.id) == each.id else replace(each, id=_today(each.id), node=each.id)
-        for each in found.scenarios
+        scenario
+        if _translate_id(scenario.id) == scenario.id
+        else replace(scenario, id=_translate_id(scenario.id), node=scenario.id)
+        for scenario in record.scenarios
     )
-    return replace(found, scenarios=scenarios)
+    return replace(record, scenarios=scenarios)
 
 
-def results(found: Any) -> Any:
+def results(document: Any) -> Any:
     """Recursively replace legacy node ids in a parsed ``results.json``."""
-    if isinstance(found, dict):
-        return {key: results(each) for key, each in found.items()}  # pyright: ignore[reportUnknownVariableType]
-    if isinstance(found, list):
-        return [results(each) for each in found]  # pyright: ignore[reportUnknownVariableType]
-    return _today(found) if isinstance(found, str) else found
+    if isinstance(document, dict):
+        return {key: results(value) for key, value in document.items()}  # pyright: ignore[reportUnknownVariableType]
+    if isinstance(document, list):
+        return [results(value) for value in document]  # pyright: ignore[reportUnknownVariableType]
+    return _translate_id(document) if isinstance(document, str) else document

@@ -62,13 +62,13 @@ def _environment() -> Environment:
     filters.update(
         duration=text.duration,
         when=text.shown_time,
-        minute=_minute,
-        day=_day,
+        minute=_format_minute,
+        day=_format_day,
         counted=text.counted,
         sentence=text.sentence,
         first_line=text.first_line,
-        listed=_listed,
-        few=_few,
+        listed=_format_long_list,
+        few=_format_short_list,
         shortened=console.shortened,
         reasons=folding.counts,
         varied=folding.varied,
@@ -79,19 +79,19 @@ def _environment() -> Environment:
     return environment
 
 
-def _listed(items: Iterable[str]) -> str:
+def _format_long_list(items: Iterable[str]) -> str:
     return text.listed(list(items), limit=50)
 
 
-def _few(items: Iterable[str]) -> str:
+def _format_short_list(items: Iterable[str]) -> str:
     return text.listed(list(items))
 
 
-def _minute(stamp: str) -> str:
+def _format_minute(stamp: str) -> str:
     return text.shown_time(stamp)[:16]
 
 
-def _day(stamp: str) -> str:
+def _format_day(stamp: str) -> str:
     return text.shown_time(stamp)[:10]
 
 

@@ -53,7 +53,7 @@ class Past:
 
 def past(results: Mapping[str, Any]) -> Past:
     """The run of a parsed ``results.json``; raises KeyError, TypeError or ValueError if it is not one."""
-    scenarios = {str(each["id"]): each for each in results["scenarios"]}
+    scenarios = {str(scenario["id"]): scenario for scenario in results["scenarios"]}
     return Past(
         id=str(results["run_id"]),
         cluster=str(results["cluster"]),
@@ -65,11 +65,13 @@ def past(results: Mapping[str, Any]) -> Past:
         selection=str(results["selection"]),
         finished=bool(results["finished"]),
         faults=tuple(map(str, results.get("faults", ()))),
-        verdicts={name: Verdict(each["verdict"]) for name, each in scenarios.items()},
-        names={name: str(each["name"]) for name, each in scenarios.items()},
-        chapters={name: str(each["chapter"]) for name, each in scenarios.items()},
-        durations={name: round(float(each["seconds"]), 1) for name, each in scenarios.items()},
-        causes={name: str(each["causes"][0]) for name, each in scenarios.items() if each.get("causes")}
+        verdicts={name: Verdict(scenario["verdict"]) for name, scenario in scenarios.items()},
+        names={name: str(scenario["name"]) for name, scenario in scenarios.items()},
+        chapters={name: str(scenario["chapter"]) for name, scenario in scenarios.items()},
+        durations={name: round(float(scenario["seconds"]), 1) for name, scenario in scenarios.items()},
+        causes={
+            name: str(scenario["causes"][0]) for name, scenario in scenarios.items() if scenario.get("causes")
+        }
         if "roots" not in results
         else {
             str(name): f"{root['slug']} (suspect)"
@@ -80,7 +82,7 @@ def past(results: Mapping[str, Any]) -> Past:
             for name in (*root["shown"], *root["consequences"])
             if root["slug"]
         },
-        measured=dict(_measured(results, scenarios)),
+        measured=dict(_extract_measurements(results, scenarios)),
         versions={str(name): str(version) for name, version in results["versions"].items()},
         settings={str(name): str(value) for name, value in results.get("settings", {}).items()},
         objects={str(name): str(edit) for name, edit in results.get("objects", {}).items()},
@@ -88,10 +90,10 @@ def past(results: Mapping[str, Any]) -> Past:
     )
 
 
-def _measured(
+def _extract_measurements(
     results: Mapping[str, Any], scenarios: Mapping[str, Mapping[str, Any]]
 ) -> Iterator[tuple[str, float]]:
-    ends: dict[str, tuple[float, float]] = {}
+    spans: dict[str, tuple[float, float]] = {}
     for phase in results["phases"]:
         build, seconds, moment = (
             str(phase["build"]),
@@ -100,10 +102,10 @@ def _measured(
         )
         yield f"{build}: {phase['unit']}", round(seconds, 2)
         if moment:
-            begin, end = ends.get(build, (moment.timestamp(), 0.0))
-            ends[build] = min(begin, moment.timestamp()), max(end, moment.timestamp() + seconds)
-    for build, (begin, end) in ends.items():
+            begin, end = spans.get(build, (moment.timestamp(), 0.0))
+            spans[build] = min(begin, moment.timestamp()), max(end, moment.timestamp() + seconds)
+    for build, (begin, end) in spans.items():
         yield build, round(end - begin, 2)
-    for name, each in scenarios.items():
-        for measure in each.get("measures", ()):
+    for name, scenario in scenarios.items():
+        for measure in scenario.get("measures", ()):
             yield f"{name}: {measure['what']}", round(float(measure["seconds"]), 2)

@@ -59,64 +59,71 @@ class Values:
         self._settings = settings
         self.nodes = self._tables("nodes")
         services = self._tables("services")
-        self.hosts = sorted({each["host"] for each in services if "host" in each})
+        self.hosts = sorted({service["host"] for service in services if "host" in service})
         uploads = [
-            f"{each['upload_megabytes']} MB to {each['host']}"
-            for each in services
-            if "host" in each and each.get("upload_megabytes", "0") != "0"
+            f"{service['upload_megabytes']} MB to {service['host']}"
+            for service in services
+            if "host" in service and service.get("upload_megabytes", "0") != "0"
         ]
-        pools = [f"{each.get('name')} ({_said(each.get('addresses', ''))})" for each in self._tables("pools")]
+        pools = [
+            f"{pool.get('name')} ({_format_setting(pool.get('addresses', ''))})"
+            for pool in self._tables("pools")
+        ]
         self._derived = {
-            "hosts": _listed(self.hosts),
-            "uploads": _listed(uploads),
-            "pools": _listed(pools),
+            "hosts": _format_list(self.hosts),
+            "uploads": _format_list(uploads),
+            "pools": _format_list(pools),
             "directory": settings.get(f"acme.{settings.get('acme.environment')}.directory"),
         }
-        self._of_all_nodes = _of_nodes(self.nodes)
+        self._of_all_nodes = _build_node_values(self.nodes)
 
     def feature(self, scenario: Scenario) -> Sentence:
         """Return the title of a scenario's feature with this cluster's values."""
-        return _with_phrases(scenario.feature, _phrases_of(scenario), self._lookup(self._of_all_nodes))
+        return _apply_phrases(scenario.feature, _phrases_of(scenario), self._lookup(self._of_all_nodes))
 
     def title(self, scenario: Scenario) -> Sentence:
         """Return a scenario's title with values. Common phrases such as "the API VIP" are filled only in steps."""
-        return _with_phrases(scenario.name, _phrases_of(scenario), self._lookup(self._nodes_of(scenario)))
+        return _apply_phrases(scenario.name, _phrases_of(scenario), self._lookup(self._nodes_of(scenario)))
 
     def step(self, scenario: Scenario, step: Step) -> Sentence:
         """Return a step's text with values, or nothing if the step does not apply to this cluster."""
-        written, shipped = step.text, scenario.feature_file in _shipped()
-        if shipped and self._settings and written.startswith(_ON_THE_PLATFORM):
+        original, shipped = step.text, scenario.feature_file in _list_shipped_features()
+        if shipped and self._settings and original.startswith(_ON_THE_PLATFORM):
             if not self.conventions:
                 return ()
-            written = written.removeprefix(_ON_THE_PLATFORM)
-        own = {**self._nodes_of(scenario), "wait": _one_limit(step), "websites": self._websites(step)}
+            original = original.removeprefix(_ON_THE_PLATFORM)
+        local_values = {
+            **self._nodes_of(scenario),
+            "wait": _format_common_limit(step),
+            "websites": self._websites(step),
+        }
         row = scenario.id.partition("[")[2].removesuffix("]").lower()
         phrases = (*_phrases_of(scenario), *(table()[EVERY_FEATURE] if shipped else ()))
-        said = _with_phrases(written, phrases, self._lookup(own, row))
-        return _replaced(said, _KEY, lambda found: _filled(found[0], self._settings.get))
+        sentence = _apply_phrases(original, phrases, self._lookup(local_values, row))
+        return _replace_phrase(sentence, _KEY, lambda match: _fill_template(match[0], self._settings.get))
 
     @property
     def conventions(self) -> bool:
         """Whether platform-specific checks are enabled, as in `Inventory.conventions`."""
-        stated = self._settings.get("cluster.conventions")
-        return "node.services" in self._settings if stated is None else stated == "true"
+        configured = self._settings.get("cluster.conventions")
+        return "node.services" in self._settings if configured is None else configured == "true"
 
-    def _lookup(self, own: Mapping[str, str | None], row: str = "") -> Lookup:
+    def _lookup(self, local_values: Mapping[str, str | None], row: str = "") -> Lookup:
         def value(name: str) -> str | None:
             if (setting := self._settings.get(name.replace("<row>", row))) is not None:
-                return _said(setting)
-            return own.get(name) or self._derived.get(name)
+                return _format_setting(setting)
+            return local_values.get(name) or self._derived.get(name)
 
         return value
 
     def _tables(self, section: str) -> list[dict[str, str]]:
         """The tables of a section, in the file's order. Their names may have dots."""
-        found: dict[str, dict[str, str]] = {}
+        tables: dict[str, dict[str, str]] = {}
         for key, value in self._settings.items():
             if key.startswith(f"{section}."):
                 name, _, field = key.rpartition(".")
-                found.setdefault(name, {})[field] = value
-        return list(found.values())
+                tables.setdefault(name, {})[field] = value
+        return list(tables.values())
 
     def _nodes_of(self, scenario: Scenario) -> Mapping[str, str | None]:
         """Return a scenario's node placeholders, or none if it may have skipped optional nodes unrecorded."""
@@ -126,32 +133,39 @@ class Values:
         if needs.isdisjoint(ABOUT_NODES):
             return {}
         away = {name for gap in scenario.not_judged if gap.why == AWAY for name in gap.names}
-        return _of_nodes([node for node in self.nodes if node.get("name") not in away])
+        return _build_node_values([node for node in self.nodes if node.get("name") not in away])
 
     def _websites(self, step: Step) -> str | None:
         """The hosts of the routes that a step has listed, and the planned ones."""
         match step.observations:
             case [first, *_] if step.verdict is Verdict.PASS and (published := {*_hosts_in(first.fact)}):
-                return _listed(sorted({*published, *self.hosts}))
+                return _format_list(sorted({*published, *self.hosts}))
             case _:
                 return None
 
 
 def limits(step: Step) -> list[str]:
     """The time limit of each wait of a step."""
-    failed = [float(found[1])] if (found := _LIMIT.match(step.error)) else []
-    return [_span(each) for each in (*(seen.within for seen in step.observations), *failed) if each]
+    failed = [float(match[1])] if (match := _LIMIT.match(step.error)) else []
+    return [
+        _format_seconds(seconds)
+        for seconds in (*(observation.within for observation in step.observations), *failed)
+        if seconds
+    ]
 
 
 @cache
 def table() -> dict[str, list[tuple[re.Pattern[str], str]]]:
     """Load each feature's phrase patterns and their replacement templates."""
-    written = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
-    return {name: [(re.compile(key), said) for key, said in each.items()] for name, each in written.items()}
+    document = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
+    return {
+        name: [(re.compile(key), template) for key, template in phrases.items()]
+        for name, phrases in document.items()
+    }
 
 
 @cache
-def _shipped() -> dict[str, str]:
+def _list_shipped_features() -> dict[str, str]:
     """Map shipped feature files to their names. Users' features are excluded: their phrases may differ."""
     folder = paths.PACKAGE / FEATURES
     files = (file.relative_to(folder).as_posix() for file in folder.rglob("*.feature"))
@@ -159,60 +173,65 @@ def _shipped() -> dict[str, str]:
 
 
 def _phrases_of(scenario: Scenario) -> Sequence[tuple[re.Pattern[str], str]]:
-    return table().get(_shipped().get(scenario.feature_file, ""), ())
+    return table().get(_list_shipped_features().get(scenario.feature_file, ""), ())
 
 
-def _with_phrases(written: str, phrases: Sequence[tuple[re.Pattern[str], str]], value: Lookup) -> Sentence:
-    sentence: Sentence = (Words(written),)
-    for phrase, said in phrases:
-        if phrase.search(written):
-            sentence = _replaced(
-                sentence, phrase, lambda found, said=said: _filled(found.expand(said), value)
+def _apply_phrases(original: str, phrases: Sequence[tuple[re.Pattern[str], str]], value: Lookup) -> Sentence:
+    sentence: Sentence = (Words(original),)
+    for phrase, template in phrases:
+        if phrase.search(original):
+            sentence = _replace_phrase(
+                sentence,
+                phrase,
+                lambda match, template=template: _fill_template(match.expand(template), value),
             )
     return sentence
 
 
-def _replaced(
-    sentence: Sentence, phrase: re.Pattern[str], by: Callable[[re.Match[str]], Sentence | None]
+def _replace_phrase(
+    sentence: Sentence, phrase: re.Pattern[str], substitute: Callable[[re.Match[str]], Sentence | None]
 ) -> Sentence:
     """Replace each match of a phrase that has a replacement. Values that were filled in are not searched."""
     parts: list[Words] = []
     for words in sentence:
-        rest = 0
-        for found in () if words.filled else phrase.finditer(words.text):
-            if said := by(found):
-                parts += [Words(words.text[rest : found.start()]), *said]
-                rest = found.end()
-        parts.append(words._replace(text=words.text[rest:]))
+        offset = 0
+        for match in () if words.filled else phrase.finditer(words.text):
+            if replacement := substitute(match):
+                parts += [Words(words.text[offset : match.start()]), *replacement]
+                offset = match.end()
+        parts.append(words._replace(text=words.text[offset:]))
     return tuple(words for words in parts if words.text)
 
 
-def _filled(said: str, value: Lookup) -> Sentence | None:
+def _fill_template(template: str, value: Lookup) -> Sentence | None:
     """Fill in a template's ``{name}`` placeholders. Return None unless all their values are known."""
     parts: list[Words] = []
-    for place, part in enumerate(_NAME.split(said)):
-        if place % 2 == 0:
+    for index, part in enumerate(_NAME.split(template)):
+        if index % 2 == 0:
             parts.append(Words(part))
-        elif (found := value(part)) and _REDACTED not in found:
-            parts.append(Words(found, filled=True))
+        elif (resolved := value(part)) and _REDACTED not in resolved:
+            parts.append(Words(resolved, filled=True))
         else:
             return None
     return tuple(parts)
 
 
-def _of_nodes(nodes: Sequence[Mapping[str, str]]) -> dict[str, str | None]:
+def _build_node_values(nodes: Sequence[Mapping[str, str]]) -> dict[str, str | None]:
     if not all("name" in node and "address" in node for node in nodes):
         return {}
-    found = {
-        "nodes": _listed([node["name"] for node in nodes]),
+    placeholders = {
+        "nodes": _format_list([node["name"] for node in nodes]),
         "node count": str(len(nodes)) if nodes else None,
-        "addresses": _listed([f"{node['address']} on {node['name']}" for node in nodes]),
+        "addresses": _format_list([f"{node['address']} on {node['name']}" for node in nodes]),
     }
     for role, noun in _ROLES.items():
-        some = [node for node in nodes if node.get("role") == role]
-        for nth, node in (*zip(_ORDINALS, some, strict=False), *(("last", node) for node in some[-1:])):
-            found |= {f"{nth} {noun}": node["name"], f"{nth} {noun}'s address": node["address"]}
-    return found
+        role_nodes = [node for node in nodes if node.get("role") == role]
+        for nth, node in (
+            *zip(_ORDINALS, role_nodes, strict=False),
+            *(("last", node) for node in role_nodes[-1:]),
+        ):
+            placeholders |= {f"{nth} {noun}": node["name"], f"{nth} {noun}'s address": node["address"]}
+    return placeholders
 
 
 def _hosts_in(fact: Any) -> Iterator[str]:
@@ -224,19 +243,19 @@ def _hosts_in(fact: Any) -> Iterator[str]:
                 pass
 
 
-def _one_limit(step: Step) -> str | None:
-    found = limits(step)
-    return found[0] + " each" * (len(found) > 1) if len({*found}) == 1 else None
+def _format_common_limit(step: Step) -> str | None:
+    timeouts = limits(step)
+    return timeouts[0] + " each" * (len(timeouts) > 1) if len({*timeouts}) == 1 else None
 
 
-def _listed(items: list[str]) -> str | None:
+def _format_list(items: list[str]) -> str | None:
     return text.listed(items, _LISTED) if items else None
 
 
-def _said(setting: str) -> str:
+def _format_setting(setting: str) -> str:
     """Format an inventory value for use in a sentence."""
     if _SECONDS.fullmatch(setting):
-        return _span(float(setting[:-1]))
+        return _format_seconds(float(setting[:-1]))
     try:
         items = json.loads(setting) if setting.startswith("[") else None
     except ValueError:
@@ -244,7 +263,7 @@ def _said(setting: str) -> str:
     return setting if items is None else text.listed([*map(str, items)], limit=len(items))
 
 
-def _span(seconds: float) -> str:
+def _format_seconds(seconds: float) -> str:
     """Format seconds in the largest unit that is exact, unlike `text.duration`, which rounds."""
     for size, unit in ((86400, "days"), (3600, "h"), (60, "min")):
         if seconds > size and seconds % size == 0:

@@ -19,35 +19,44 @@ _WEBSITES = "networking/websites.feature"
 
 def pinned(run: Run) -> dict[str, int]:
     """The number of pinned scenarios that the run must contain, by profile."""
-    return dict(run.expected) or dict(Counter(pin.profile for pin in run.pins.values() if _expects(run, pin)))
+    return dict(run.expected) or dict(
+        Counter(pin.profile for pin in run.pins.values() if _is_required(run, pin))
+    )
 
 
-def _expects(run: Run, pin: Pin) -> bool:
+def _is_required(run: Run, pin: Pin) -> bool:
     """Whether the run must contain the scenario: a full run must, and a run of its whole profile or tier."""
-    return run.selection in {"", *(f"-m {each}" for each in (pin.profile, *pin.tiers))}
+    return run.selection in {"", *(f"-m {marker}" for marker in (pin.profile, *pin.tiers))}
 
 
 def compare(run: Run, results: Sequence[Result]) -> tuple[list[str], list[str]]:
     """Sentences about scenarios that differ from their pins: reasons why the run is red, and notes."""
     if run.expected:
-        return _too_few(run, results), []
+        return _check_legacy_counts(run, results), []
     if not run.pins:
         note = "No scenario is pinned for this target, so a missing one goes unnoticed: run `clusterspec report pin`."
         return [], [note] if results else []
-    recorded = {each.scenario.id for each in results}
-    lost = sorted(name for name, pin in run.pins.items() if _expects(run, pin) and name not in recorded)
-    reasons = [f"{_many(lost, 'pinned scenario')} not recorded: {_all(lost)}."] if lost else []
+    recorded = {result.scenario.id for result in results}
+    missing = sorted(
+        name for name, pin in run.pins.items() if _is_required(run, pin) and name not in recorded
+    )
+    reasons = (
+        [f"{_format_count(missing, 'pinned scenario')} not recorded: {_format_names(missing)}."]
+        if missing
+        else []
+    )
     # Earlier releases did not record `unpinned` and failed such runs. Their saved runs keep that verdict.
     if unpinned := sorted(recorded - {*run.pins, *run.unpinned}):
         reasons.append(
-            f"{_many(unpinned, 'scenario')} not pinned: {_all(unpinned)}. Run `clusterspec report pin`."
+            f"{_format_count(unpinned, 'scenario')} not pinned: {_format_names(unpinned)}. Run "
+            "`clusterspec report pin`."
         )
     notes = [*outdated(run, results)]
-    for each in results:
-        if (pin := run.pins.get(each.scenario.id)) is not None:
-            if not is_excused(run, each):
-                reasons += [text.sentence(line) for line in _regressions(each, pin)]
-            notes += [text.sentence(line) for line in _notes(each, pin)]
+    for result in results:
+        if (pin := run.pins.get(result.scenario.id)) is not None:
+            if not is_excused(run, result):
+                reasons += [text.sentence(line) for line in _find_regressions(result, pin)]
+            notes += [text.sentence(line) for line in _list_notes(result, pin)]
     return reasons, [*notes, *_advise_pinning(run, results)]
 
 
@@ -73,24 +82,24 @@ def to_renew(run: Run) -> str:
 
 def outdated(run: Run, results: Sequence[Result]) -> Iterable[str]:
     """Yield notes that name the scenarios without a pin and the pins without a scenario."""
-    recorded = {each.scenario.id for each in results}
+    recorded = {result.scenario.id for result in results}
     if waiting := [name for name in run.unpinned if name not in recorded]:
-        yield f"Not pinned, and not run: {_all(waiting)}."
+        yield f"Not pinned, and not run: {_format_names(waiting)}."
     if unpinned := [name for name in run.unpinned if name in recorded]:
-        yield f"Run, but not pinned: {_all(unpinned)}."
+        yield f"Run, but not pinned: {_format_names(unpinned)}."
     if run.vanished:
-        yield f"Pinned, but there is no such scenario: {_all(run.vanished)}."
+        yield f"Pinned, but there is no such scenario: {_format_names(run.vanished)}."
 
 
-def is_excused(run: Run, found: Result) -> bool:
+def is_excused(run: Run, result: Result) -> bool:
     """Return whether a scenario that is pinned to run may be unsupported without failing the run.
 
     The `smoke` profile includes the scenarios of `clusterspec check`. Like that command, it only reports what the
     cluster lacks or RBAC forbids.
     """
-    scenario, pin = found.scenario, run.pins.get(found.scenario.id)
+    scenario, pin = result.scenario, run.pins.get(result.scenario.id)
     return (
-        found.verdict is Verdict.UNSUPPORTED
+        result.verdict is Verdict.UNSUPPORTED
         and pin is not None
         and (pin.expected == RUN or pin.why == NOT_RUN_YET)
         and f"{run.selection} ".startswith(f"{_SMOKE} ")
@@ -98,46 +107,48 @@ def is_excused(run: Run, found: Result) -> bool:
     )
 
 
-def _too_few(run: Run, results: Sequence[Result]) -> list[str]:
+def _check_legacy_counts(run: Run, results: Sequence[Result]) -> list[str]:
     """Check a legacy run that expects only a count per profile. Planned scenarios count only as planned."""
-    tags = [each.scenario.tags for each in results]
-    found = Counter(tag for each in tags for tag in ((PLANNED,) if PLANNED in each else each))
+    tags = [result.scenario.tags for result in results]
+    counts = Counter(
+        tag for scenario_tags in tags for tag in ((PLANNED,) if PLANNED in scenario_tags else scenario_tags)
+    )
     return [
-        f"Only {found[profile]} of the {number} pinned {profile} scenarios were recorded."
+        f"Only {counts[profile]} of the {number} pinned {profile} scenarios were recorded."
         for profile, number in run.expected.items()
-        if found[profile] < number and run.selection in {"", f"-m {profile}"}
+        if counts[profile] < number and run.selection in {"", f"-m {profile}"}
     ]
 
 
-def _regressions(found: Result, pin: Pin) -> Iterable[str]:
+def _find_regressions(result: Result, pin: Pin) -> Iterable[str]:
     """Yield mismatches that fail the run: a required scenario did not run, or a known failure passes."""
-    name = found.scenario.id
+    name = result.scenario.id
     if pin.expected in {RUN, KNOWN_FAILURE}:
-        if found.verdict is Verdict.UNSUPPORTED:
-            yield f"{name} is unsupported, but pinned as {pin.expected}: {found.reason}"
-        if found.verdict is Verdict.PLANNED:
+        if result.verdict is Verdict.UNSUPPORTED:
+            yield f"{name} is unsupported, but pinned as {pin.expected}: {result.reason}"
+        if result.verdict is Verdict.PLANNED:
             yield f"{name} is planned, but pinned as {pin.expected}"
-    if pin.expected == KNOWN_FAILURE and found.verdict is Verdict.PASS:
+    if pin.expected == KNOWN_FAILURE and result.verdict is Verdict.PASS:
         yield f"{name} passes, but is pinned as known-failure {pin.why}: delete its line and pin again"
 
 
-def _notes(found: Result, pin: Pin) -> Iterable[str]:
+def _list_notes(result: Result, pin: Pin) -> Iterable[str]:
     """Yield mismatches that do not fail the run, and notes about known failures."""
-    name = found.scenario.id
+    name = result.scenario.id
     is_ruled_out = pin.expected == UNSUPPORTED and pin.why != NOT_RUN_YET
-    if is_ruled_out and found.verdict not in {Verdict.UNSUPPORTED, Verdict.NOT_RUN}:
+    if is_ruled_out and result.verdict not in {Verdict.UNSUPPORTED, Verdict.NOT_RUN}:
         yield f"{name} runs, but is pinned as unsupported: run `clusterspec report pin --from-run`"
-    if pin.expected == PLANNED and found.verdict is not Verdict.PLANNED and not found.scenario.broken:
+    if pin.expected == PLANNED and result.verdict is not Verdict.PLANNED and not result.scenario.broken:
         yield f"{name} is no longer planned, but pinned as planned: run `clusterspec report pin`"
-    if pin.expected == KNOWN_FAILURE and found.red:
+    if pin.expected == KNOWN_FAILURE and result.red:
         yield f"{name} is red, but its cause is not the known failure {pin.why}"
-    if found.known and pin.expected == KNOWN_FAILURE:
+    if result.known and pin.expected == KNOWN_FAILURE:
         yield f"{name} fails because of the known issue {pin.why}: it is neither green nor red"
 
 
-def _many(names: Sequence[str], noun: str) -> str:
+def _format_count(names: Sequence[str], noun: str) -> str:
     return f"{text.counted(len(names), noun)} {'was' if len(names) == 1 else 'were'}"
 
 
-def _all(names: Sequence[str]) -> str:
+def _format_names(names: Sequence[str]) -> str:
     return text.listed(list(names), limit=20)

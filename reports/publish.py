@@ -29,7 +29,7 @@ from clusterspec.state import atomic
 Renderer = Callable[[Run, Judged, Path, Redactor], str]
 
 PAGE = "index.html"
-_FORMER = "cucumber.json"
+_OBSOLETE_FILE = "cucumber.json"
 """A file that earlier releases wrote. It is deleted so that it is not mistaken for this run's result."""
 PYTEST_PAGE = html.PYTEST_PAGE
 DOCUMENTS: dict[str, Renderer] = {
@@ -50,32 +50,32 @@ def publish(
     Returns error messages for files that could not be written, and the run's evaluation. An older version of such a
     file is deleted so that it is not mistaken for this run's. The page is replaced with one that gives the reason.
     """
-    judged = judge(run, history(out, run))
-    _, *copies = every = places(out, folder)
+    evaluation = judge(run, history(out, run))
+    _, *copies = destinations = places(out, folder)
     problems: list[str] = []
     if copies:
         with contextlib.suppress(OSError):
-            (out / _FORMER).unlink()
+            (out / _OBSOLETE_FILE).unlink()
     for name, render in DOCUMENTS.items():
         if name == PAGE and not with_page:
             continue
         try:
-            document = render(run, judged, folder, redactor).encode("utf-8", "backslashreplace")
-            store.write(folder / name, document, redactor, lambda: _sources(run, folder, redactor))
+            document = render(run, evaluation, folder, redactor).encode("utf-8", "backslashreplace")
+            store.write(folder / name, document, redactor, lambda: _find_leak_sources(run, folder, redactor))
             if name == PAGE:
                 # The pytest-html page stays in the run's folder, next to the evidence that it links to.
                 link, moved = f'href="{PYTEST_PAGE}"', f'href="runs/{folder.name}/{PYTEST_PAGE}"'
                 document = document.replace(link.encode(), moved.encode())
-            for place in copies:
-                atomic.write(place / name, document)
+            for destination in copies:
+                atomic.write(destination / name, document)
         except Exception as problem:  # noqa: BLE001 - one broken document must not prevent the others
-            problems.append(redactor.text(_message(name, problem)))
-            for place in every:
+            problems.append(redactor.text(_describe_error(name, problem)))
+            for destination in destinations:
                 with contextlib.suppress(OSError):  # the disk may be full
-                    (place / name).unlink(missing_ok=True)
+                    (destination / name).unlink(missing_ok=True)
                     if name == PAGE:
-                        store.write(place / name, _error_page(run, problems[-1]), redactor, list)
-    return tuple(dict.fromkeys(problems)), judged
+                        store.write(destination / name, _error_page(run, problems[-1]), redactor, list)
+    return tuple(dict.fromkeys(problems)), evaluation
 
 
 def places(out: Path, folder: Path) -> list[Path]:
@@ -86,13 +86,13 @@ def places(out: Path, folder: Path) -> list[Path]:
 def history(out: Path, run: Run) -> list[Past]:
     """Return earlier runs of the same cluster and target, newest first, except runs with injected faults."""
 
-    def earlier(index: History) -> list[Past]:
-        found = index.runs(run.cluster, run.target, before=run.id)
-        return [each for each in found if each.comparable(run.selection)]
+    def list_earlier(index: History) -> list[Past]:
+        runs = index.runs(run.cluster, run.target, before=run.id)
+        return [past_run for past_run in runs if past_run.comparable(run.selection)]
 
-    found = consult(out, earlier, before=run.id)
-    since = changes.last_green(found)
-    return [whole(out, each) if each is since else each for each in found]
+    runs = consult(out, list_earlier, before=run.id)
+    since = changes.last_green(runs)
+    return [whole(out, past_run) if past_run is since else past_run for past_run in runs]
 
 
 def remove_leaks(folder: Path, run: Run, redactor: Redactor) -> Iterable[str]:
@@ -106,7 +106,7 @@ def remove_leaks(folder: Path, run: Run, redactor: Redactor) -> Iterable[str]:
         for attachment in attachments.of_scenario(scenario)
         if attachment.path
     }
-    for path in sorted(each for each in (folder / "evidence").rglob("*") if each.is_file()):
+    for path in sorted(file for file in (folder / "evidence").rglob("*") if file.is_file()):
         content = path.read_bytes()
         if names := redactor.leaks_packed(content):
             unowned = ("a scenario that did not finish", "")
@@ -119,19 +119,21 @@ def remove_leaks(folder: Path, run: Run, redactor: Redactor) -> Iterable[str]:
                 yield f"Evidence of “{owner}” was removed because it contained a secret ({secrets})."
 
 
-def _sources(run: Run, folder: Path, redactor: Redactor) -> list[str]:
+def _find_leak_sources(run: Run, folder: Path, redactor: Redactor) -> list[str]:
     """Names of the scenarios whose record or evidence holds a known secret."""
-    found = [scenario.name for scenario in run.scenarios if _leaks(scenario, folder, redactor)]
-    return found or ["the run's own facts"]
+    names = [scenario.name for scenario in run.scenarios if _has_leak(scenario, folder, redactor)]
+    return names or ["the run's own facts"]
 
 
-def _leaks(scenario: Scenario, folder: Path, redactor: Redactor) -> bool:
+def _has_leak(scenario: Scenario, folder: Path, redactor: Redactor) -> bool:
     pieces = [str(codec.to_json(scenario)).encode("utf-8", "backslashreplace")]
-    pieces += [attachments.content(folder, each) or b"" for each in attachments.of_scenario(scenario)]
+    pieces += [
+        attachments.content(folder, attachment) or b"" for attachment in attachments.of_scenario(scenario)
+    ]
     return any(redactor.leaks(piece) for piece in pieces)
 
 
-def _message(name: str, problem: Exception) -> str:
+def _describe_error(name: str, problem: Exception) -> str:
     if isinstance(problem, SecretFound):
         return str(problem)
     if isinstance(problem, OSError):
@@ -139,9 +141,9 @@ def _message(name: str, problem: Exception) -> str:
     return text.sentence(f"{name} could not be written: {type(problem).__name__}: {problem}")
 
 
-def _error_page(run: Run, why: str) -> str:
+def _error_page(run: Run, message: str) -> str:
     """The page that replaces one that could not be written."""
-    title, reason = escaping.escape(f"No report for the run {run.id}"), escaping.escape(why)
+    title, reason = escaping.escape(f"No report for the run {run.id}"), escaping.escape(message)
     return (
         f'<!doctype html><html lang="en"><meta charset="utf-8"><title>{title}</title>'
         f"<body><h1>{title}</h1><p>{reason}</p><p>The record of the run is in its run.json.</p>\n"

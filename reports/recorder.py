@@ -36,7 +36,7 @@ FACT_LIMIT = 64 * 1024
 _REFRESH_EVERY = 60.0
 _REFRESH_SHARE = 0.02
 """Minimum seconds between page refreshes, and the maximum fraction of run time that they may take."""
-_SPARED = frozenset({"path", "media_type"})
+_UNREDACTED_FIELDS = frozenset({"path", "media_type"})
 
 
 class _Field(NamedTuple):
@@ -111,24 +111,26 @@ class Recorder:
         if since == self.redactor.generation:
             return run
         scenarios = tuple(
-            self._safe(each) if self.redactor.affected(written[each.id], since) else each
-            for each in run.scenarios
+            self._redact(scenario) if self.redactor.affected(written[scenario.id], since) else scenario
+            for scenario in run.scenarios
         )
-        own = replace(run, scenarios=())
-        if any(self.redactor.affected(each.encoded, since) for each in head):
-            own = self._safe(own)
-        return replace(own, scenarios=scenarios)
+        header = replace(run, scenarios=())
+        if any(self.redactor.affected(field.encoded, since) for field in head):
+            header = self._redact(header)
+        return replace(header, scenarios=scenarios)
 
     def refresh_all_but_the_page(self) -> Judged:
         """Write all report files except the page, without blocking new events."""
         record = self._run
-        _, judged = publish.publish(self.out, self.folder, self.redacted(), self.redactor, with_page=False)
+        _, evaluation = publish.publish(
+            self.out, self.folder, self.redacted(), self.redactor, with_page=False
+        )
         if self._run is not record:
             # An event arrived meanwhile. Backdate results.json so that it is not considered up to date.
             with contextlib.suppress(OSError):
                 earlier = (self.folder / store.RUN_FILE).stat().st_mtime_ns - 1
                 os.utime(self.folder / store.RESULTS_FILE, ns=(earlier, earlier))
-        return judged
+        return evaluation
 
     def run_started(self, run: Run) -> None:
         """Start the record. ``run.id`` comes from ``store.new_run_id``; ``started`` may be ``""``.
@@ -136,15 +138,17 @@ class Recorder:
         ``run.scenarios`` may hold the collected scenarios (see ``collected``).
         """
         with self._lock:
-            run = self._kept_from_git(run)
+            run = self._exclude_from_git(run)
             self._folder = store.run_folder(self.out, run.id)
             self._evidence = Evidence(self._folder, self.redactor)
-            self._run = self._safe(
+            self._run = self._redact(
                 replace(run, started=run.started or self._stamp(), scenarios=(), phases=())
             )
             self._begun = time.monotonic()
-            self._phases = [self._safe(phase) for phase in run.phases]
-            self._keep(replace(each, verdict=Verdict.NOT_RUN, reason=NOT_REACHED) for each in run.scenarios)
+            self._phases = [self._redact(phase) for phase in run.phases]
+            self._store_scenarios(
+                replace(scenario, verdict=Verdict.NOT_RUN, reason=NOT_REACHED) for scenario in run.scenarios
+            )
             self._save()
             if self._refreshes:
                 publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
@@ -152,54 +156,60 @@ class Recorder:
     def collected(self, scenarios: Iterable[Scenario]) -> None:
         """Record scenarios that are going to run: *not run* until they start."""
         with self._lock:
-            self._keep(replace(each, verdict=Verdict.NOT_RUN, reason=NOT_REACHED) for each in scenarios)
+            self._store_scenarios(
+                replace(scenario, verdict=Verdict.NOT_RUN, reason=NOT_REACHED) for scenario in scenarios
+            )
             self._save()
 
     def scenario_started(self, scenario: Scenario) -> None:
         """Record that a scenario runs: *unknown* until it finishes."""
         with self._lock:
             started = scenario.started or self._stamp()
-            self._keep([replace(scenario, verdict=Verdict.UNKNOWN, reason=UNFINISHED, started=started)])
+            self._store_scenarios(
+                [replace(scenario, verdict=Verdict.UNKNOWN, reason=UNFINISHED, started=started)]
+            )
             self._save()
 
     def scenario_finished(self, scenario: Scenario) -> None:
         """Record the result of a scenario as observed, also of a planned one (pass, fail, unknown)."""
         with self._lock:
-            done = self._scenarios.get(self._text(scenario.id))
-            if done is not None and done.reason not in (NOT_REACHED, UNFINISHED):
-                self._note(f"The scenario {done.id} was recorded twice; a rerun is not a verdict.")
-            self._keep([scenario])
+            previous = self._scenarios.get(self._redact_text(scenario.id))
+            if previous is not None and previous.reason not in (NOT_REACHED, UNFINISHED):
+                self._add_problem(f"The scenario {previous.id} was recorded twice; a rerun is not a verdict.")
+            self._store_scenarios([scenario])
             self._save()
             self._refresh()
 
     def scenarios_explained(self, scenarios: Iterable[Scenario]) -> None:
         """Replace the records of finished scenarios with versions that have more detail about their causes."""
         with self._lock:
-            self._keep([scenario for scenario in scenarios if scenario != self._scenarios.get(scenario.id)])
+            self._store_scenarios(
+                [scenario for scenario in scenarios if scenario != self._scenarios.get(scenario.id)]
+            )
             self._save()
 
     def phase(self, phase: Phase) -> None:
         """Record one phase of provisioning."""
         with self._lock:
-            self._phases.append(self._safe(phase))
+            self._phases.append(self._redact(phase))
             self._save()
 
     def problem(self, sentence: str) -> None:
         """Record a problem of the suite itself. It makes the run red."""
         with self._lock:
-            self._note(sentence)
+            self._add_problem(sentence)
             self._save()
 
     def facts(self, facts: Mapping[str, Fact]) -> None:
         """Add facts about the machine or the target, such as ``peak_memory_bytes``."""
         with self._lock:
-            self._update(facts={**self._started().facts, **facts})
+            self._update(facts={**self._require_run().facts, **facts})
             self._save()
 
     def update(self, change: Callable[[Run], Run]) -> None:
         """Change the run's own fields (identity, versions, substitutes), but not its scenarios."""
         with self._lock:
-            self._run = self._safe(change(self._started()))
+            self._run = self._redact(change(self._require_run()))
             self._save()
 
     def run_finished(self, interrupted: str = "") -> Judged:
@@ -210,16 +220,16 @@ class Recorder:
         with self._lock:
             self._update(finished=self._stamp(), interrupted=interrupted)
             for problem in publish.remove_leaks(self.folder, self._snapshot(), self.redactor):
-                self._note(problem)
+                self._add_problem(problem)
             self._save()
-            withheld, judged = publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
+            withheld, evaluation = publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
             if withheld:
                 for problem in withheld:
-                    self._note(problem)
+                    self._add_problem(problem)
                 self._save()
-                _, judged = publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
+                _, evaluation = publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
             archive.thin_out(self.out)
-            return judged
+            return evaluation
 
     def whole_run(self, run: Run) -> tuple[Judged, bool]:
         """Record a run that has ended already, and write its documents. Return also whether they were written.
@@ -227,89 +237,93 @@ class Recorder:
         If the folder is not writable, the run is still evaluated and gets a note about the missing report.
         """
         with self._lock:
-            run = self._kept_from_git(run)
+            run = self._exclude_from_git(run)
             self._folder = store.run_folder(self.out, run.id)
-            self._run = self._safe(replace(run, scenarios=()))
-            self._keep(run.scenarios)
+            self._run = self._redact(replace(run, scenarios=()))
+            self._store_scenarios(run.scenarios)
             try:
-                record = _bytes(codec.to_json(self._snapshot()))
+                record = _encode_json(codec.to_json(self._snapshot()))
                 store.write(self._folder / store.RUN_FILE, record, self.redactor, list)
-                problems, judged = publish.publish(self.out, self._folder, self._snapshot(), self.redactor)
+                problems, evaluation = publish.publish(
+                    self.out, self._folder, self._snapshot(), self.redactor
+                )
                 archive.thin_out(self.out)
             except (OSError, SecretFound) as error:
-                why = error.strerror if isinstance(error, OSError) and error.strerror else error
-                problems = (f"No report was written to {self.out}: {why}. Choose another folder with --run-dir.",)
+                reason = error.strerror if isinstance(error, OSError) and error.strerror else error
+                problems = (
+                    f"No report was written to {self.out}: {reason}. Choose another folder with --run-dir.",
+                )
             else:
                 if not problems:
-                    return judged, True
+                    return evaluation, True
             self._update(notes=(*run.notes, *problems))
             return judge(self._snapshot()), False
 
-    def _kept_from_git(self, run: Run) -> Run:
+    def _exclude_from_git(self, run: Run) -> Run:
         ignoring.make(self.out)
-        unsaid = (note for note in ignoring.warnings(self.out) if note not in run.notes)
-        return replace(run, notes=(*run.notes, *unsaid))
+        new_notes = (note for note in ignoring.warnings(self.out) if note not in run.notes)
+        return replace(run, notes=(*run.notes, *new_notes))
 
-    def _started(self) -> Run:
+    def _require_run(self) -> Run:
         if self._run is None:
             raise RuntimeError("the run has not started: call run_started first")
         return self._run
 
     def _update(self, **changes: object) -> None:
-        self._run = self._safe(replace(self._started(), **changes))  # pyright: ignore[reportArgumentType]
+        self._run = self._redact(replace(self._require_run(), **changes))  # pyright: ignore[reportArgumentType]
 
-    def _note(self, sentence: str) -> None:
-        self._update(problems=tuple(dict.fromkeys((*self._started().problems, sentence))))
+    def _add_problem(self, sentence: str) -> None:
+        self._update(problems=tuple(dict.fromkeys((*self._require_run().problems, sentence))))
 
     def _stamp(self) -> str:
         return text.timestamp(self._now())
 
-    def _safe(self, part: codec.T) -> codec.T:
-        return codec.map_text(part, self._text, facts=self._fact, spare=_SPARED)
+    def _redact(self, part: codec.T) -> codec.T:
+        return codec.map_text(part, self._redact_text, facts=self._redact_fact, spare=_UNREDACTED_FIELDS)
 
-    def _text(self, value: str) -> str:
+    def _redact_text(self, value: str) -> str:
         return text.truncated(self.redactor.text(value), _TEXT_LIMIT)[0]
 
-    def _fact(self, fact: Any) -> Any:
+    def _redact_fact(self, fact: Any) -> Any:
         """The redacted fact; one that is too long is replaced by its size and SHA-256."""
         clean = self.redactor.data(fact)
-        encoded = _bytes(clean)
+        encoded = _encode_json(clean)
         if len(encoded) <= FACT_LIMIT:
             return clean
         return {"left out": {"bytes": len(encoded), "sha256": hashlib.sha256(encoded).hexdigest()}}
 
-    def _keep(self, scenarios: Iterable[Scenario]) -> None:
+    def _store_scenarios(self, scenarios: Iterable[Scenario]) -> None:
         # Only changed scenarios are encoded and scanned, so that the cost of an event hardly grows with the run.
-        for scenario in map(self._safe, scenarios):
-            encoded = _encoded(scenario)
+        for scenario in map(self._redact, scenarios):
+            encoded = _encode_scenario(scenario)
             names = self.redactor.leaks(encoded)
-            kept = self._withheld(scenario, names) if names else scenario
-            self._scenarios[kept.id] = kept
-            self._written[kept.id] = _encoded(kept) if names else encoded
+            stored = self._strip_texts(scenario, names) if names else scenario
+            self._scenarios[stored.id] = stored
+            self._written[stored.id] = _encode_scenario(stored) if names else encoded
 
-    def _withheld(self, scenario: Scenario, names: tuple[str, ...]) -> Scenario:
+    def _strip_texts(self, scenario: Scenario, names: tuple[str, ...]) -> Scenario:
         """The scenario without its texts: the final scan found a secret that redaction missed."""
 
-        def unless_it_leaks(value: str) -> str:
+        def mask_if_leaking(value: str) -> str:
             return (
                 text.slug(value) if self.redactor.leaks(value.encode("utf-8", "backslashreplace")) else value
             )
 
         return Scenario(
-            id=unless_it_leaks(scenario.id),
-            feature=unless_it_leaks(scenario.feature),
-            node=unless_it_leaks(scenario.node),
-            name=unless_it_leaks(scenario.name),
+            id=mask_if_leaking(scenario.id),
+            feature=mask_if_leaking(scenario.feature),
+            node=mask_if_leaking(scenario.node),
+            name=mask_if_leaking(scenario.name),
             verdict=Verdict.UNKNOWN,
             reason=f"Its evidence is withheld because it contained a secret ({text.listed(list(names))}).",
-            chapter=unless_it_leaks(scenario.chapter),
-            feature_file=unless_it_leaks(scenario.feature_file),
-            tags=tuple(map(unless_it_leaks, scenario.tags)),
+            chapter=mask_if_leaking(scenario.chapter),
+            feature_file=mask_if_leaking(scenario.feature_file),
+            tags=tuple(map(mask_if_leaking, scenario.tags)),
             seconds=scenario.seconds,
             started=scenario.started,
             broken=True,
             steps=tuple(
-                Step(each.keyword, "withheld", each.verdict, seconds=each.seconds) for each in scenario.steps
+                Step(step.keyword, "withheld", step.verdict, seconds=step.seconds) for step in scenario.steps
             ),
         )
 
@@ -317,33 +331,33 @@ class Recorder:
         """Write ``run.json``, whose parts have all been redacted and scanned."""
         if self._scanned != self.redactor.generation:
             self._scan_again()
-        run = self._started()
+        run = self._require_run()
         seconds = time.monotonic() - self._begun
         self._run = replace(run, updated=self._stamp(), seconds=seconds, weak_secrets=self.redactor.weak)
-        own = b", ".join(b'"%s": %s' % (name.encode(), encoded) for name, encoded in self._own_fields())
+        header = b", ".join(b'"%s": %s' % (name.encode(), encoded) for name, encoded in self._encode_header())
         body = b",\n".join(self._written.values())
         try:
-            atomic.write(self.folder / store.RUN_FILE, b'{%s, "scenarios": [\n%s\n]}\n' % (own, body))
+            atomic.write(self.folder / store.RUN_FILE, b'{%s, "scenarios": [\n%s\n]}\n' % (header, body))
         except OSError as problem:
-            self._note(store.unwritten(problem))
+            self._add_problem(store.unwritten(problem))
 
-    def _own_fields(self) -> Iterator[tuple[str, bytes]]:
+    def _encode_header(self) -> Iterator[tuple[str, bytes]]:
         """The run without its scenarios. A field is encoded again after a change, and scanned again for a new secret.
 
         Raises:
             SecretFound: a field contains a secret.
 
         """
-        run, generation = replace(self._started(), phases=tuple(self._phases)), self.redactor.generation
-        for name in (each.name for each in fields(run) if each.name != "scenarios"):
-            value, known = getattr(run, name), self._head.get(name)
-            if known is None or known.value != value:
-                encoded = _bytes(codec.to_json(value))
+        run, generation = replace(self._require_run(), phases=tuple(self._phases)), self.redactor.generation
+        for name in (field.name for field in fields(run) if field.name != "scenarios"):
+            value, cached = getattr(run, name), self._head.get(name)
+            if cached is None or cached.value != value:
+                encoded = _encode_json(codec.to_json(value))
                 names = self.redactor.leaks(encoded)
             else:
-                encoded = known.encoded
+                encoded = cached.encoded
                 names = (
-                    () if known.generation == generation else self.redactor.leaks(encoded, known.generation)
+                    () if cached.generation == generation else self.redactor.leaks(encoded, cached.generation)
                 )
             if names:
                 raise SecretFound(store.RUN_FILE, names, ["the run's own facts"])
@@ -353,21 +367,21 @@ class Recorder:
     def _scan_again(self) -> None:
         """Redact and rescan the parts of the record that may contain a newly registered secret."""
         since, self._scanned = self._scanned, self.redactor.generation
-        run = replace(self._started(), phases=tuple(self._phases))
+        run = replace(self._require_run(), phases=tuple(self._phases))
         if any(
-            (known := self._head.get(each.name)) is None
-            or known.value != getattr(run, each.name)
-            or self.redactor.affected(known.encoded, since)
-            for each in fields(run)
-            if each.name != "scenarios"
+            (cached := self._head.get(field.name)) is None
+            or cached.value != getattr(run, field.name)
+            or self.redactor.affected(cached.encoded, since)
+            for field in fields(run)
+            if field.name != "scenarios"
         ):
-            self._run = self._safe(self._started())
-            self._phases = [self._safe(phase) for phase in self._phases]
+            self._run = self._redact(self._require_run())
+            self._phases = [self._redact(phase) for phase in self._phases]
         scenarios, written = self._scenarios, self._written
         self._scenarios, self._written = {}, {}
         for name, scenario in scenarios.items():
             if self.redactor.affected(written[name], since):
-                self._keep([scenario])
+                self._store_scenarios([scenario])
             else:
                 self._scenarios[name], self._written[name] = scenario, written[name]
 
@@ -375,18 +389,20 @@ class Recorder:
         """Update the page during a long run, so that a killed run also has a recent page."""
         if not self._refreshes or time.monotonic() < self._refresh_at:
             return
-        begun = time.monotonic()
+        started_at = time.monotonic()
         publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
-        took = time.monotonic() - begun
+        took = time.monotonic() - started_at
         self._refresh_at = time.monotonic() + max(_REFRESH_EVERY, took / _REFRESH_SHARE)
 
     def _snapshot(self) -> Run:
-        return replace(self._started(), phases=tuple(self._phases), scenarios=tuple(self._scenarios.values()))
+        return replace(
+            self._require_run(), phases=tuple(self._phases), scenarios=tuple(self._scenarios.values())
+        )
 
 
-def _encoded(scenario: Scenario) -> bytes:
-    return _bytes(codec.to_json(scenario))
+def _encode_scenario(scenario: Scenario) -> bytes:
+    return _encode_json(codec.to_json(scenario))
 
 
-def _bytes(value: Any) -> bytes:
+def _encode_json(value: Any) -> bytes:
     return json.dumps(value, ensure_ascii=False).encode("utf-8", "backslashreplace")

@@ -37,19 +37,19 @@ class Right:
     def of(cls, text: str) -> Right:
         """Parse a permission from a run record, such as ``get deployments.apps in *``."""
         verb, _, rest = text.partition(" ")
-        name, _, place = rest.partition(" in ")
+        name, _, scope = rest.partition(" in ")
         if name.startswith("/"):
             return cls(verb, "", name)
-        whole, slash, inner = name.partition("/")
-        plural, _, group = whole.partition(".")
-        return cls(verb, group, f"{plural}{slash}{inner}", place.partition("credentials.")[2])
+        qualified_name, slash, subresource = name.partition("/")
+        plural, _, group = qualified_name.partition(".")
+        return cls(verb, group, f"{plural}{slash}{subresource}", scope.partition("credentials.")[2])
 
     @property
     def role(self) -> str:
         """The name of the role that grants this permission."""
-        inner = "" if self.resource.startswith("/") else self.resource.partition("/")[2]
-        if f"clusterspec-{inner}" in ROLES:
-            return f"clusterspec-{inner}"
+        subresource = "" if self.resource.startswith("/") else self.resource.partition("/")[2]
+        if f"clusterspec-{subresource}" in ROLES:
+            return f"clusterspec-{subresource}"
         if self.verb not in _READING:
             return CHANGE
         if self.resource in {"secrets", "*"}:
@@ -67,5 +67,9 @@ def optional(tags: Iterable[str]) -> frozenset[str]:
 
 def beyond_reading(rights: Iterable[str], tags: Iterable[str] = ()) -> list[str]:
     """Return the permissions that a scenario requires and the `readonly` profile does not grant."""
-    spared = optional(tags)
-    return [each for each in rights if each not in spared and Right.of(each).role not in {READ, SECRETS}]
+    not_required = optional(tags)
+    return [
+        permission
+        for permission in rights
+        if permission not in not_required and Right.of(permission).role not in {READ, SECRETS}
+    ]

@@ -27,7 +27,7 @@ def render(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
 
 def results(run: Run, judged: Judged) -> dict[str, Any]:
     """The document as JSON values; the schema describes each field."""
-    since, found = judged.changes.since, roots.roots(run, judged)
+    since, root_causes = judged.changes.since, roots.roots(run, judged)
     return {
         "schema": VERSION,
         "run_id": run.id,
@@ -59,33 +59,33 @@ def results(run: Run, judged: Judged) -> dict[str, Any]:
             }
             for phase in run.phases
         ],
-        "scenarios": [_scenario(each) for each in judged.results],
+        "scenarios": [_encode_scenario(result) for result in judged.results],
         "causes": [
             {
-                "slug": named.incident.slug,
-                "seen": named.seen,
-                "cause": named.incident.cause,
-                "scenarios": [scenario.id for scenario in named.scenarios],
+                "slug": known_cause.incident.slug,
+                "seen": known_cause.seen,
+                "cause": known_cause.incident.cause,
+                "scenarios": [scenario.id for scenario in known_cause.scenarios],
             }
-            for named in judged.causes
+            for known_cause in judged.causes
         ],
         "roots": [
             {
                 "slug": root.incident.slug if root.incident else "",
                 "title": root.title,
                 "reproduce": root.command,
-                "shown": [each.scenario.id for each in root.shown],
-                "consequences": [each.scenario.id for each in root.consequences],
+                "shown": [result.scenario.id for result in root.shown],
+                "consequences": [result.scenario.id for result in root.consequences],
                 "clean_ups": root.clean_ups,
                 "certainty": root.certainty,
                 "cause": codec.to_json(root.cause),
             }
-            for root in found
+            for root in root_causes
         ],
-        "also_broken": [codec.to_json(each) for each in roots.also_broken(judged, found)],
+        "also_broken": [codec.to_json(cause) for cause in roots.also_broken(judged, root_causes)],
         "roadmap": roadmap.document(run, judged),
         "unsupported": {capability: list(names) for capability, names in judged.unsupported.items()},
-        "stand_ins": [codec.to_json(each) for each in run.stand_ins],
+        "stand_ins": [codec.to_json(substitute) for substitute in run.stand_ins],
         "facts": codec.to_json(run.facts),
         "versions": dict(run.versions),
         "settings": dict(run.settings),
@@ -112,16 +112,18 @@ def measures(scenario: Scenario) -> Iterator[tuple[str, float, float]]:
     every run.
     """
     for step in scenario.steps:
-        limited = [each for each in step.observations if each.within]
+        limited = [observation for observation in step.observations if observation.within]
         if limited:
-            slowest = max(limited, key=lambda each: each.waited / each.within)
+            slowest = max(limited, key=lambda observation: observation.waited / observation.within)
             yield step.text, slowest.waited, slowest.within
         yield from (
-            (each.what, each.waited, 0.0) for each in step.observations if each.waited and not each.within
+            (observation.what, observation.waited, 0.0)
+            for observation in step.observations
+            if observation.waited and not observation.within
         )
 
 
-def _scenario(result: Result) -> dict[str, Any]:
+def _encode_scenario(result: Result) -> dict[str, Any]:
     scenario = result.scenario
     return {
         "id": scenario.id,
@@ -141,14 +143,14 @@ def _scenario(result: Result) -> dict[str, Any]:
         "vantage": result.vantage,
         "incidents": list(scenario.incidents),
         "causes": list(scenario.causes),
-        "diagnosis": [codec.to_json(each) for each in scenario.diagnosis],
-        "warnings": [codec.to_json(each) for each in scenario.warnings],
-        "accepted": [codec.to_json(each) for each in scenario.accepted],
+        "diagnosis": [codec.to_json(finding) for finding in scenario.diagnosis],
+        "warnings": [codec.to_json(finding) for finding in scenario.warnings],
+        "accepted": [codec.to_json(finding) for finding in scenario.accepted],
         "not_judged": [
             {"count": gap.count, "what": gap.what, "why": gap.why, "names": list(gap.names)}
             for gap in scenario.not_judged
         ],
-        "findings": [codec.to_json(each) for each in scenario.findings],
+        "findings": [codec.to_json(finding) for finding in scenario.findings],
         "measures": [
             {"what": what, "seconds": codec.to_json(seconds), "within": codec.to_json(within)}
             for what, seconds, within in measures(scenario)

@@ -30,10 +30,10 @@ class State(Enum):
     @property
     def look(self) -> str:
         """The verdict whose icon and colour represent this state."""
-        return _LOOKS[self].value
+        return _VERDICT_STYLES[self].value
 
 
-_LOOKS = {
+_VERDICT_STYLES = {
     State.FAILS: Verdict.FAIL,
     State.PLANNED: Verdict.PLANNED,
     State.NOT_COVERED: Verdict.UNSUPPORTED,
@@ -65,7 +65,7 @@ class Part:
     def waited(self) -> float:
         """Seconds that the scenario's last step waited, or 0."""
         steps = self.result.scenario.steps[-1:] if self.result else ()
-        return max((each.waited for step in steps for each in step.observations), default=0.0)
+        return max((observation.waited for step in steps for observation in step.observations), default=0.0)
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,18 +81,18 @@ class Line:
     @property
     def summary(self) -> str:
         """The number of scenarios with each verdict, such as "1 fail, 4 pass"."""
-        counts = Counter(each.word if each.counts else NOT_NEEDED for each in self.parts)
+        counts = Counter(part.word if part.counts else NOT_NEEDED for part in self.parts)
         return ", ".join(f"{number} {word}" for word, number in counts.items()) or "no scenario"
 
     @property
     def red(self) -> bool:
         """Whether any of the line's scenarios is red."""
-        return any(each.red for each in self.parts)
+        return any(part.red for part in self.parts)
 
     @property
     def compares(self) -> bool:
         """Whether several alternatives hold, in which case the report compares their timings."""
-        holding = {each.id for each in self.parts if each.state is State.HOLDS}
+        holding = {part.id for part in self.parts if part.state is State.HOLDS}
         return sum(map(holding.issuperset, self.written.roles.either if self.written.roles else ())) > 1
 
 
@@ -113,11 +113,11 @@ def lines(run: Run, judged: Judged) -> tuple[Line, ...]:
     """Evaluate all lines of the run's roadmap, if it has one."""
     if run.roadmap is None:
         return ()
-    found = {each.scenario.id: each for each in judged.results}
+    results_by_id = {result.scenario.id: result for result in judged.results}
     pinned = promised(run)
     environment = Environment.from_runs([run])
     return tuple(
-        add_provenance(line(written, found, pinned, conventions=run.roadmap.conventions), environment)
+        add_provenance(line(written, results_by_id, pinned, conventions=run.roadmap.conventions), environment)
         for written in run.roadmap.lines
     )
 
@@ -128,7 +128,7 @@ def promised(run: Run) -> set[str]:
 
 
 def line(
-    written: RoadmapLine, found: Mapping[str, Result], pinned: Collection[str], *, conventions: bool
+    written: RoadmapLine, results_by_id: Mapping[str, Result], pinned: Collection[str], *, conventions: bool
 ) -> Line:
     """Evaluate one line.
 
@@ -136,19 +136,24 @@ def line(
     checks are enabled.
     """
     roles = written.roles or Roles(written.scenarios)
-    parts = {name: _part(name, found.get(name), planned=name in written.planned) for name in roles.scenarios}
-    promises = set(_promises(roles, parts))
-    added = {name for name in roles.conventions if conventions or _was_tried(parts[name])}
+    parts = {
+        name: _make_part(name, results_by_id.get(name), planned=name in written.planned)
+        for name in roles.scenarios
+    }
+    requirements = set(_iter_requirements(roles, parts))
+    platform_checks = {name for name in roles.conventions if conventions or _was_tried(parts[name])}
     # These scenarios fail the run, so their line must not appear to hold.
-    wrong = {name for name, each in parts.items() if each.red or (name in pinned and _is_unsupported(each))}
+    failing = {name for name, part in parts.items() if part.red or (name in pinned and _is_unsupported(part))}
     # Without a requirement, unsupported scenarios count too, so that an untested line cannot hold.
     passing = {name for name in roles.supporting if parts[name].state is State.HOLDS}
     counting = (
-        promises | added | wrong | passing if promises else wrong | {*replace(roles, supporting=()).scenarios}
+        requirements | platform_checks | failing | passing
+        if requirements
+        else failing | {*replace(roles, supporting=()).scenarios}
     )
     ordered = sorted(
-        (replace(each, counts=name in counting) for name, each in parts.items()),
-        key=lambda each: (not each.counts, _rank(each)),
+        (replace(part, counts=name in counting) for name, part in parts.items()),
+        key=lambda part: (not part.counts, _rank(part)),
     )
     return Line(written, ordered[0].state if counting else State.NOT_COVERED, tuple(ordered))
 
@@ -176,44 +181,45 @@ def count_holding(evaluated: Iterable[Line]) -> dict[str, int]:
 def sections(judged: Iterable[Line]) -> tuple[Section, ...]:
     """The lines by their sections, in the order of the file."""
     return tuple(
-        Section(title, tuple(group)) for title, group in groupby(judged, lambda each: each.written.section)
+        Section(title, tuple(group))
+        for title, group in groupby(judged, lambda evaluated: evaluated.written.section)
     )
 
 
 def counts(judged: Iterable[Line]) -> dict[State, int]:
     """The number of lines in each state."""
-    return dict.fromkeys(SHOWN, 0) | Counter(each.state for each in judged)
+    return dict.fromkeys(SHOWN, 0) | Counter(evaluated.state for evaluated in judged)
 
 
 def document(run: Run, judged: Judged) -> dict[str, Any] | None:
     """The roadmap in ``results.json``."""
     if run.roadmap is None:
         return None
-    found = lines(run, judged)
+    evaluated_lines = lines(run, judged)
     return {
         "title": run.roadmap.title,
-        "counts": {state.value: number for state, number in counts(found).items()},
-        "tested_against": count_holding(found),
+        "counts": {state.value: number for state, number in counts(evaluated_lines).items()},
+        "tested_against": count_holding(evaluated_lines),
         "beyond": list(run.roadmap.beyond),
         "lines": [
             {
-                "section": each.written.section,
-                "text": each.written.text,
-                "note": each.written.note,
-                "state": each.state.value,
-                "summary": each.summary,
-                "scenarios": list(each.written.scenarios),
-                "tested_against": each.provenance.basis.value if each.provenance else None,
-                "stand_ins": [stand_in.name for stand_in in each.provenance.substitutes]
-                if each.provenance
+                "section": evaluated.written.section,
+                "text": evaluated.written.text,
+                "note": evaluated.written.note,
+                "state": evaluated.state.value,
+                "summary": evaluated.summary,
+                "scenarios": list(evaluated.written.scenarios),
+                "tested_against": evaluated.provenance.basis.value if evaluated.provenance else None,
+                "stand_ins": [stand_in.name for stand_in in evaluated.provenance.substitutes]
+                if evaluated.provenance
                 else [],
             }
-            for each in found
+            for evaluated in evaluated_lines
         ],
     }
 
 
-def _promises(roles: Roles, parts: Mapping[str, Part]) -> Iterator[str]:
+def _iter_requirements(roles: Roles, parts: Mapping[str, Part]) -> Iterator[str]:
     """Yield the ids of a line's requirements: required, best alternative, and optional but supported."""
     yield from roles.required
     yield from max(
@@ -234,7 +240,7 @@ def _was_tried(part: Part) -> bool:
     return part.result is not None and not _is_unsupported(part)
 
 
-def _part(name: str, result: Result | None, *, planned: bool) -> Part:
+def _make_part(name: str, result: Result | None, *, planned: bool) -> Part:
     if result is None:
         return Part(name, State.PLANNED if planned else State.NOT_COVERED, LEFT_OUT)
     if result.verdict is Verdict.PASS or result.planned_passes:

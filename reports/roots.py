@@ -96,18 +96,20 @@ def roots(run: Run, judged: Judged) -> tuple[Root, ...]:
     incidents = {incident.slug: incident for incident in run.incidents}
     since = {result.scenario.id: failure.since for failure in judged.failures for result in failure.results}
     red = [result for result in judged.results if result.red]
-    groups, causes = _by_diagnosis(red)
-    key_of_name: dict[_Key, _Key] = {(_CAUSE, found[0].name): key for key, found in reversed(causes.items())}
+    groups, causes = _group_by_diagnosis(red)
+    key_of_name: dict[_Key, _Key] = {
+        (_CAUSE, occurrences[0].name): key for key, occurrences in reversed(causes.items())
+    }
     for result in red:
         if not result.scenario.diagnosis:
-            key = _key(result)
+            key = _make_group_key(result)
             groups.setdefault(key_of_name.get(key, key), []).append(result)
-    found = (
-        _root(run, key, group, incidents, since, _merged(causes.get(key, [])))
+    root_causes = (
+        _build_root(run, key, group, incidents, since, _merge_causes(causes.get(key, [])))
         for key, group in groups.items()
     )
-    merged = _absorbed(sorted(found, key=_rank), _explains_tls)
-    return tuple(_absorbed(_of_all_nodes(merged, same_failure.nodes_of(run)), _explains_blame))
+    merged = _merge_explained(sorted(root_causes, key=_rank), _explains_tls)
+    return tuple(_merge_explained(_merge_node_failures(merged, same_failure.nodes_of(run)), _explains_blame))
 
 
 def _explains_tls(root: Root, other: Root) -> bool:
@@ -124,16 +126,19 @@ def _explains_blame(root: Root, other: Root) -> bool:
     return {result.scenario.id for result in other.results} < {result.scenario.id for result in root.results}
 
 
-def _absorbed(found: Sequence[Root], explains: Callable[[Root, Root], bool]) -> list[Root]:
+def _merge_explained(root_causes: Sequence[Root], explains: Callable[[Root, Root], bool]) -> list[Root]:
     """Merge each root into another root that explains it. Its scenarios become that root's consequences."""
-    places: list[Root | None] = list(found)
-    for index in range(len(places)):
-        other = places[index]
-        for at, root in enumerate(places):
-            if other and root and at != index and explains(root, other):
-                places[max(at, index)], places[min(at, index)] = None, _with_consequences(root, other)
+    slots: list[Root | None] = list(root_causes)
+    for index in range(len(slots)):
+        other = slots[index]
+        for position, root in enumerate(slots):
+            if other and root and position != index and explains(root, other):
+                slots[max(position, index)], slots[min(position, index)] = (
+                    None,
+                    _with_consequences(root, other),
+                )
                 break
-    return [root for root in places if root]
+    return [root for root in slots if root]
 
 
 def _with_consequences(root: Root, other: Root) -> Root:
@@ -148,32 +153,32 @@ def _with_consequences(root: Root, other: Root) -> Root:
     return replace(root, cause=cause, consequences=(*root.consequences, *further))
 
 
-def _of_all_nodes(found: Sequence[Root], nodes: frozenset[str]) -> list[Root]:
+def _merge_node_failures(root_causes: Sequence[Root], nodes: frozenset[str]) -> list[Root]:
     """Merge the roots of a failure that occurs on every node into one."""
     alike: dict[object, dict[str, Root]] = {}
-    for root in found:
+    for root in root_causes:
         if failure := same_failure.failure_of_a_node(root.cause):
             alike.setdefault(failure[1], {})[failure[0]] = root
-    merged = list(found)
+    merged = list(root_causes)
     for by_node in alike.values():
         if len(nodes) > 1 and nodes <= by_node.keys():
             first, *others = by_node.values()
-            merged[merged.index(first)] = _as_one(first, others)
+            merged[merged.index(first)] = _combine_node_roots(first, others)
             merged = [root for root in merged if not any(root is other for other in others)]
     return merged
 
 
-def _as_one(first: Root, others: Sequence[Root]) -> Root:
-    every = (first, *others)
-    own, *causes = (root.cause for root in every if root.cause)
+def _combine_node_roots(first: Root, others: Sequence[Root]) -> Root:
+    all_roots = (first, *others)
+    first_cause, *causes = (root.cause for root in all_roots if root.cause)
     cause = replace(
-        own,
-        message=f"all {len(every)} nodes fail in the same way: {own.message}",
-        evidence=(*own.evidence, *(f"Also affected: {cause.statement}" for cause in causes)),
-        affects=tuple(dict.fromkeys(host for root in every for host in root.affects)),
+        first_cause,
+        message=f"all {len(all_roots)} nodes fail in the same way: {first_cause.message}",
+        evidence=(*first_cause.evidence, *(f"Also affected: {cause.statement}" for cause in causes)),
+        affects=tuple(dict.fromkeys(host for root in all_roots for host in root.affects)),
     )
-    shown = {result.scenario.id: result for root in every for result in root.shown}
-    following = {result.scenario.id: result for root in every for result in root.consequences}
+    shown = {result.scenario.id: result for root in all_roots for result in root.shown}
+    following = {result.scenario.id: result for root in all_roots for result in root.consequences}
     return replace(
         first,
         title=cause.headline,
@@ -183,7 +188,7 @@ def _as_one(first: Root, others: Sequence[Root]) -> Root:
     )
 
 
-def _by_diagnosis(red: Sequence[Result]) -> tuple[dict[_Key, list[Result]], dict[_Key, list[Cause]]]:
+def _group_by_diagnosis(red: Sequence[Result]) -> tuple[dict[_Key, list[Result]], dict[_Key, list[Cause]]]:
     """Return the scenarios of each cause, and each scenario's own record of that cause."""
     # If another scenario traced a known issue to a specific reason on the same object, group both under it.
     traced_reasons = {
@@ -206,15 +211,17 @@ def _by_diagnosis(red: Sequence[Result]) -> tuple[dict[_Key, list[Result]], dict
     return groups, causes
 
 
-def also_broken(judged: Judged, found: Iterable[Root]) -> tuple[Cause, ...]:
+def also_broken(judged: Judged, root_causes: Iterable[Root]) -> tuple[Cause, ...]:
     """Return the problems that were seen during failures but explain none of them."""
     causes = (cause for result in judged.results if result.red for cause in result.scenario.diagnosis)
     # Also exclude causes that were merged into another root.
-    named = {
-        cause.object for cause in (*causes, *(root.cause for root in found)) if cause and not cause.blamed
+    explained_objects = {
+        cause.object
+        for cause in (*causes, *(root.cause for root in root_causes))
+        if cause and not cause.blamed
     }
     others = (cause for result in judged.results if result.red for cause in result.scenario.also_broken)
-    return tuple({cause.object: cause for cause in others if cause.object not in named}.values())
+    return tuple({cause.object: cause for cause in others if cause.object not in explained_objects}.values())
 
 
 def _rank(root: Root) -> tuple[object, ...]:
@@ -228,7 +235,7 @@ def _only_blames(scenario: Scenario) -> bool:
     return bool(scenario.diagnosis) and all(cause.blamed for cause in scenario.diagnosis)
 
 
-def _merged(causes: Sequence[Cause]) -> Cause | None:
+def _merge_causes(causes: Sequence[Cause]) -> Cause | None:
     """Merge several records of one cause: keep the most certain and detailed, with all affected hosts."""
     if not causes:
         return None
@@ -240,20 +247,20 @@ def _merged(causes: Sequence[Cause]) -> Cause | None:
     return replace(
         best,
         evidence=(*best.evidence, *likewise),
-        affects=tuple(dict.fromkeys(_for_users(host) for cause in causes for host in cause.affects)),
+        affects=tuple(dict.fromkeys(_describe_host(host) for cause in causes for host in cause.affects)),
     )
 
 
-def _for_users(host: str) -> str:
+def _describe_host(host: str) -> str:
     """Replace a scenario's temporary hostname, which means nothing to users, with a description."""
     return "new websites" if "-clusterspec-" in host else host
 
 
-def own_reasons(judged: Judged, found: Iterable[Root]) -> tuple[str, ...]:
+def own_reasons(judged: Judged, root_causes: Iterable[Root]) -> tuple[str, ...]:
     """Return the run-level failure reasons, except failed clean-ups that are already shown under a root."""
     counted = Counter(
         text.sentence(clean_up_failed(result.scenario))
-        for root in found
+        for root in root_causes
         for result in root.results
         if result.scenario.clean_up
     )
@@ -265,7 +272,7 @@ def clean_up_failed(scenario: Scenario) -> str:
     return f"The clean-up of “{scenario.name}” failed: {scenario.clean_up}"
 
 
-def _root(
+def _build_root(
     run: Run,
     key: tuple[str, ...],
     group: list[Result],
@@ -274,12 +281,12 @@ def _root(
     cause: Cause | None,
 ) -> Root:
     first = group[0]
-    slug = cause.name if cause else _cause(first.scenario)
+    slug = cause.name if cause else _get_cause_slug(first.scenario)
     incident = (known.get(slug) or Incident(slug)) if slug else None
     if cause and incident:
         # A known issue's remediation may restore or delete data, so never suggest it for a mere suspect.
-        cure = cause.remediation or ("" if cause.suspect else incident.cure)
-        incident = replace(incident, cause=cause.headline, cure=cure)
+        remediation = cause.remediation or ("" if cause.suspect else incident.cure)
+        incident = replace(incident, cause=cause.headline, cure=remediation)
     title = (
         (incident.cause or slug)
         if incident
@@ -292,24 +299,28 @@ def _root(
         incident=incident,
         shown=tuple(result for result in group if result.scenario.causes or not slug),
         consequences=tuple(result for result in group if slug and not result.scenario.causes),
-        again=_again(run, first.scenario),
+        again=_build_rerun_command(run, first.scenario),
         since=since.get(first.scenario.id, ""),
         cause=cause,
     )
 
 
-def _cause(scenario: Scenario) -> str:
+def _get_cause_slug(scenario: Scenario) -> str:
     return scenario.root or next(iter(scenario.causes), "")
 
 
-def _key(result: Result) -> tuple[str, ...]:
+def _make_group_key(result: Result) -> tuple[str, ...]:
     """Return a result's grouping key. A failure without a known cause forms its own group."""
-    if slug := _cause(result.scenario):
+    if slug := _get_cause_slug(result.scenario):
         return _CAUSE, slug
     if result.verdict is Verdict.FAIL:
         return (result.scenario.id,)
-    unseen = next((found for step in result.scenario.steps if (found := _unseen(step.fact))), None)
-    return (f"No observation was possible from {unseen[0]}: {unseen[1]}", "") if unseen else (result.reason,)
+    obstacle = next((details for step in result.scenario.steps if (details := _unseen(step.fact))), None)
+    return (
+        (f"No observation was possible from {obstacle[0]}: {obstacle[1]}", "")
+        if obstacle
+        else (result.reason,)
+    )
 
 
 def _unseen(fact: Any) -> tuple[str, str] | None:
@@ -317,11 +328,11 @@ def _unseen(fact: Any) -> tuple[str, str] | None:
     fields = cast("Mapping[str, Any]", fact).get("fields") if isinstance(fact, Mapping) else None
     if not isinstance(fields, Mapping) or "because" not in fields or "vantage" not in fields:
         return None
-    given = cast("Mapping[str, Any]", fields)
-    return str(given["vantage"]), str(given["because"])
+    details = cast("Mapping[str, Any]", fields)
+    return str(details["vantage"]), str(details["because"])
 
 
-def _again(run: Run, scenario: Scenario) -> str:
+def _build_rerun_command(run: Run, scenario: Scenario) -> str:
     if run.command.startswith(("clusterspec check", "clusterspec decisions")):
         return run.command  # these commands run without an inventory
     if run.target == "repository":

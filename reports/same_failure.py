@@ -25,8 +25,8 @@ def follows_from_tls(fault: Cause, cause: Cause | None, scenarios: Sequence[Scen
         return False
     if not cause.affects:
         return any(name in {host, f"*.{_domain(host)}"} for name in cause.hosts for host in hosts)
-    says_less = cause.suspect or (finding_of(cause).shallow and finding_of(fault).conclusive)
-    return says_less and {*cause.affects} <= {*hosts}
+    is_less_specific = cause.suspect or (finding_of(cause).shallow and finding_of(fault).conclusive)
+    return is_less_specific and {*cause.affects} <= {*hosts}
 
 
 def _failed_only_at(hosts: Collection[str], scenario: Scenario) -> bool:
@@ -35,8 +35,8 @@ def _failed_only_at(hosts: Collection[str], scenario: Scenario) -> bool:
     Names outside the hosts' domains are ignored, because a step's text may also contain file names.
     """
     domains = set(map(_domain, hosts))
-    named = {name for name in scenario.tls_failed_at if _domain(name) in domains}
-    return bool(named) and named <= {*hosts}
+    failed_hosts = {name for name in scenario.tls_failed_at if _domain(name) in domains}
+    return bool(failed_hosts) and failed_hosts <= {*hosts}
 
 
 def _domain(host: str) -> str:

@@ -18,7 +18,7 @@ from clusterspec.reports.model import Decision, Run, Violation
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
 _LEVELS = {"violation": "error", "unknown": "warning"}
-_OWN = (
+_BUILT_IN_RULES = (
     Decision("unread", "Everything in the repository can be read and rendered"),
     Decision("waivers", "Every waiver is needed and has not expired"),
 )
@@ -34,16 +34,16 @@ def sarif(run: Run) -> dict[str, Any]:
 
 def document(
     decisions: Sequence[Decision],
-    found: Sequence[Violation],
+    violations: Sequence[Violation],
     version: str = "",
     *,
     finished: bool = True,
     unjudged: Mapping[str, str] | None = None,
 ) -> dict[str, Any]:
     """The document as JSON values. unjudged: why a rule could not be checked in full, by its name."""
-    rules = {each.rule: each for each in (*decisions, *_OWN)}
-    order = [rule for rule in rules if any(each.rule == rule for each in found)]
-    order += [each.rule for each in decisions if each.rule not in order]
+    rules = {decision.rule: decision for decision in (*decisions, *_BUILT_IN_RULES)}
+    order = [rule for rule in rules if any(violation.rule == rule for violation in violations)]
+    order += [decision.rule for decision in decisions if decision.rule not in order]
     return {
         "$schema": SCHEMA,
         "version": "2.1.0",
@@ -53,17 +53,17 @@ def document(
                     "driver": {
                         "name": "clusterspec",
                         **({"version": version} if version else {}),
-                        "rules": [_rule(rules.get(slug) or Decision(slug, slug)) for slug in order],
+                        "rules": [_encode_rule(rules.get(slug) or Decision(slug, slug)) for slug in order],
                     }
                 },
                 "columnKind": "unicodeCodePoints",
                 "invocations": [
                     {
                         "executionSuccessful": finished,
-                        "toolExecutionNotifications": list(_notifications(found, unjudged or {})),
+                        "toolExecutionNotifications": list(_notifications(violations, unjudged or {})),
                     }
                 ],
-                "results": [_result(each, order) for each in found],
+                "results": [_encode_result(violation, order) for violation in violations],
             }
         ],
     }
@@ -75,26 +75,37 @@ def write(file: Path, written: Mapping[str, Any]) -> None:
     file.write_text(json.dumps(written, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
 
 
-def _notifications(found: Iterable[Violation], unjudged: Mapping[str, str]) -> Iterator[dict[str, Any]]:
+def _notifications(violations: Iterable[Violation], unjudged: Mapping[str, str]) -> Iterator[dict[str, Any]]:
     """Yield warnings about unchecked files and rules, so that an empty result does not imply success."""
-    for each in found:
-        if each.rule == "unread" and not each.waived:
+    for violation in violations:
+        if violation.rule == "unread" and not violation.waived:
             yield {
                 "level": "warning",
-                "message": {"text": message(each)},
-                "locations": _result(each, [])["locations"],
+                "message": {"text": message(violation)},
+                "locations": _encode_result(violation, [])["locations"],
             }
-    for rule, why in unjudged.items():
-        yield {"level": "warning", "message": {"text": why}, "associatedRule": {"id": rule}}
+    for rule, reason in unjudged.items():
+        yield {"level": "warning", "message": {"text": reason}, "associatedRule": {"id": rule}}
 
 
 def findings(run: Run) -> Iterator[Violation]:
     """All findings, each once, by file and line."""
-    every = {finding: None for scenario in run.scenarios for finding in scenario.findings}
-    return iter(sorted(every, key=lambda each: (each.file, each.line, each.rule, each.object, each.found)))
+    unique = {finding: None for scenario in run.scenarios for finding in scenario.findings}
+    return iter(
+        sorted(
+            unique,
+            key=lambda violation: (
+                violation.file,
+                violation.line,
+                violation.rule,
+                violation.object,
+                violation.found,
+            ),
+        )
+    )
 
 
-def _rule(decision: Decision) -> dict[str, Any]:
+def _encode_rule(decision: Decision) -> dict[str, Any]:
     rule: dict[str, Any] = {
         "id": decision.rule,
         "name": "".join(word.capitalize() for word in decision.rule.split("-")),
@@ -106,7 +117,7 @@ def _rule(decision: Decision) -> dict[str, Any]:
     return rule
 
 
-def _result(finding: Violation, order: list[str]) -> dict[str, Any]:
+def _encode_result(finding: Violation, order: list[str]) -> dict[str, Any]:
     result: dict[str, Any] = {
         "ruleId": finding.rule,
         "level": _LEVELS.get(finding.level, "warning"),
@@ -131,8 +142,8 @@ def _result(finding: Violation, order: list[str]) -> dict[str, Any]:
 
 def message(finding: Violation) -> str:
     """A finding as one text: the object, the finding, and how to satisfy the rule."""
-    wanted = f". Expected: {finding.would_satisfy}" if finding.would_satisfy else ""
-    return f"{finding.object}: {finding.found}{wanted}"
+    expectation = f". Expected: {finding.would_satisfy}" if finding.would_satisfy else ""
+    return f"{finding.object}: {finding.found}{expectation}"
 
 
 def _fingerprint(finding: Violation) -> str:
@@ -141,18 +152,18 @@ def _fingerprint(finding: Violation) -> str:
     return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:32]
 
 
-def github(found: Iterable[Violation]) -> Iterator[str]:
+def github(violations: Iterable[Violation]) -> Iterator[str]:
     """GitHub workflow commands, a line each, which annotate the files of a pull request; without waived findings."""
-    for each in found:
-        if not each.waived:
-            kind = _LEVELS.get(each.level, "warning")
-            place = f"file={_property(each.file)},line={max(1, each.line)},title={_property(each.rule)}"
-            yield f"::{kind} {place}::{_data(message(each))}"
+    for violation in violations:
+        if not violation.waived:
+            kind = _LEVELS.get(violation.level, "warning")
+            location = f"file={_escape_property(violation.file)},line={max(1, violation.line)},title={_escape_property(violation.rule)}"
+            yield f"::{kind} {location}::{_escape_data(message(violation))}"
 
 
-def _data(text: str) -> str:
+def _escape_data(text: str) -> str:
     return text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A")
 
 
-def _property(text: str) -> str:
-    return _data(text).replace(":", "%3A").replace(",", "%2C")
+def _escape_property(text: str) -> str:
+    return _escape_data(text).replace(":", "%3A").replace(",", "%2C")

@@ -14,7 +14,7 @@ from clusterspec.reports.model import CHECK, Run, Scenario, Step, Verdict
 from clusterspec.reports.phrases import Sentence, Values
 
 PAGE = "specification.html"
-_ELSEWHERE = (Verdict.UNSUPPORTED, Verdict.PLANNED)
+_HIDDEN_VERDICTS = (Verdict.UNSUPPORTED, Verdict.PLANNED)
 _FACTS = {
     "Domain": "cluster.domain",
     "Kubernetes": "cluster.kubernetes_version",
@@ -54,7 +54,9 @@ class Feature:
 def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:  # noqa: ARG001 - a `Renderer`
     """The page. It reads only the record, so it is cheap enough to be written while the run goes on."""
     values = Values(run.settings)
-    applying = sorted((each for each in judged.results if each.verdict not in _ELSEWHERE), key=_place)
+    applicable = sorted(
+        (result for result in judged.results if result.verdict not in _HIDDEN_VERDICTS), key=_get_sort_key
+    )
     return pages.template(PAGE).render(
         run=run,
         judged=judged,
@@ -62,39 +64,52 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:  
         nodes=values.nodes,
         hosts=values.hosts,
         chapters={
-            key: (chapters.title(key), tuple(_features(tuple(results), values)))
-            for key, results in groupby(applying, lambda each: chapters.key(each.scenario.chapter))
+            key: (chapters.title(key), tuple(_build_features(tuple(results), values)))
+            for key, results in groupby(applicable, lambda result: chapters.key(result.scenario.chapter))
         },
-        applying=len(applying),
-        left_out={verdict.value: judged.counts[verdict] for verdict in _ELSEWHERE if judged.counts[verdict]},
+        applying=len(applicable),
+        left_out={
+            verdict.value: judged.counts[verdict] for verdict in _HIDDEN_VERDICTS if judged.counts[verdict]
+        },
         # The page of a check, and that of an unfinished run, are not arranged by scenario.
         linked=bool(run.finished) and run.kind != CHECK,
         style=pages.style("shared", "specification"),
     )
 
 
-def _place(result: Result) -> tuple[tuple[int, str], str, str, int, str]:
+def _get_sort_key(result: Result) -> tuple[tuple[int, str], str, str, int, str]:
     """Return a key that sorts scenarios in file order. The record has them in execution order."""
-    each = result.scenario
-    return chapters.place(chapters.key(each.chapter)), each.feature_file, each.feature, each.line, each.id
+    scenario = result.scenario
+    return (
+        chapters.place(chapters.key(scenario.chapter)),
+        scenario.feature_file,
+        scenario.feature,
+        scenario.line,
+        scenario.id,
+    )
 
 
-def _features(results: Sequence[Result], values: Values) -> Iterator[Feature]:
-    for _, own in groupby(results, lambda each: (each.scenario.feature_file, each.scenario.feature)):
+def _build_features(results: Sequence[Result], values: Values) -> Iterator[Feature]:
+    for _, feature_results in groupby(
+        results, lambda result: (result.scenario.feature_file, result.scenario.feature)
+    ):
         promises = tuple(
-            Promise(each, values.title(each.scenario), tuple(_lines(each.scenario, values))) for each in own
+            Promise(result, values.title(result.scenario), tuple(_build_lines(result.scenario, values)))
+            for result in feature_results
         )
         yield Feature(values.feature(promises[0].result.scenario), promises)
 
 
-def _lines(scenario: Scenario, values: Values) -> Iterator[Line]:
+def _build_lines(scenario: Scenario, values: Values) -> Iterator[Line]:
     # A timeout is a requirement only in a Then that follows a When. Other timeouts just tolerate slow responses.
     keyword, acted = "", False
     for step in scenario.steps:
         keyword = step.keyword if step.keyword in {"Given", "When", "Then"} else keyword
         acted = acted or keyword == "When"
         if sentence := values.step(scenario, step):
-            says_it = any(" within " in f" {words.text}" for words in sentence)
+            states_limit = any(" within " in f" {words.text}" for words in sentence)
             yield Line(
-                step, sentence, phrases.limits(step) if acted and keyword == "Then" and not says_it else ()
+                step,
+                sentence,
+                phrases.limits(step) if acted and keyword == "Then" and not states_limit else (),
             )

@@ -19,7 +19,7 @@ from clusterspec.reports.past import Past, past
 
 PAGE, BADGE = "status.html", "badge.svg"
 _NAME = re.compile(r"[\w -]+")
-_LETTER = 6.2
+_LETTER_WIDTH = 6.2
 """Mean width of a letter of the badge, in pixels."""
 
 
@@ -39,9 +39,9 @@ class Chapter:
 
 def render(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
     """The status page."""
-    runs = _complete(run, judged)
+    runs = _list_finished_runs(run, judged)
     return pages.template(PAGE).render(
-        cluster=_name(run),
+        cluster=_get_public_name(run),
         runs=runs,
         chapters=_chapters(runs),
         style=pages.file("shared.css"),
@@ -50,44 +50,44 @@ def render(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
 
 def badge(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
     """The badge: the name of the cluster, and how many scenarios pass."""
-    runs = _complete(run, judged)
-    name, said = _name(run), _said(runs[-1]) if runs else "not tested yet"
+    runs = _list_finished_runs(run, judged)
+    name, label = _get_public_name(run), _format_badge_label(runs[-1]) if runs else "not tested yet"
     return pages.template(BADGE).render(
         name=name,
-        said=said,
+        said=label,
         colour="#59626d" if not runs else "#1b6e46" if runs[-1].green else "#b3261e",
-        left=round(len(name) * _LETTER) + 12,
-        right=round(len(said) * _LETTER) + 12,
+        left=round(len(name) * _LETTER_WIDTH) + 12,
+        right=round(len(label) * _LETTER_WIDTH) + 12,
     )
 
 
-def _complete(run: Run, judged: Judged) -> Sequence[Past]:
+def _list_finished_runs(run: Run, judged: Judged) -> Sequence[Past]:
     """Return the finished runs, oldest first. Partial runs are used only if there is no full run."""
-    every = (*judged.changes.runs, past(results.results(run, judged)))
-    finished = [each for each in every if each.finished and not each.faults]
-    return ([each for each in finished if not each.selection] or finished)[-charts.SHOWN :]
+    all_runs = (*judged.changes.runs, past(results.results(run, judged)))
+    finished = [past_run for past_run in all_runs if past_run.finished and not past_run.faults]
+    return ([past_run for past_run in finished if not past_run.selection] or finished)[-charts.SHOWN :]
 
 
 def _chapters(runs: Sequence[Past]) -> list[Chapter]:
     """Return the categories that the latest run tested, in display order."""
     strips = charts.of_chapters(runs)
-    now = charts.worst(runs[-1]) if runs else {}
+    latest = charts.worst(runs[-1]) if runs else {}
     return [
-        Chapter(chapters.title(key), now[key], strips[key])
-        for key in sorted(now, key=chapters.place)
-        if now[key] is Verdict.PASS or now[key] in RED
+        Chapter(chapters.title(key), latest[key], strips[key])
+        for key in sorted(latest, key=chapters.place)
+        if latest[key] is Verdict.PASS or latest[key] in RED
     ]
 
 
-def _said(run: Past) -> str:
+def _format_badge_label(run: Past) -> str:
     verdicts = list(run.verdicts.values())
     passed = verdicts.count(Verdict.PASS)
-    every = passed + sum(each in RED for each in verdicts)
+    total = passed + sum(verdict in RED for verdict in verdicts)
     if run.green:
         return f"{text.counted(passed, 'scenario')} {'passes' if passed == 1 else 'pass'}"
-    return f"{passed:,} of {every:,} pass"
+    return f"{passed:,} of {total:,} pass"
 
 
-def _name(run: Run) -> str:
+def _get_public_name(run: Run) -> str:
     """The name of the cluster, unless it may be an address."""
     return run.cluster if _NAME.fullmatch(run.cluster) else "The cluster"

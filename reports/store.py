@@ -101,36 +101,42 @@ def find(path: Path) -> Path:
     if newest := next(iter(folders(path)), None):
         return newest
     if (path / RESULTS_FILE).is_file():
-        raise UnreadableRun(f"The record of run {path.name} was pruned; only the verdicts are left, in {path / RESULTS_FILE}.")
-    known = [folder.name for folder in folders(path.parent)][:5]
-    hint = f"saved runs: {', '.join(known)}" if known else "no run is saved there"
+        raise UnreadableRun(
+            f"The record of run {path.name} was pruned; only the verdicts are left, in {path / RESULTS_FILE}."
+        )
+    recent_ids = [folder.name for folder in folders(path.parent)][:5]
+    hint = f"saved runs: {', '.join(recent_ids)}" if recent_ids else "no run is saved there"
     raise UnreadableRun(f"{path} is neither a run's folder nor a folder with runs ({hint}).")
 
 
 def folders(out: Path) -> list[Path]:
     """Folders of the saved runs that still have their record, newest first."""
-    return [each for each in saved(out) if (each / RUN_FILE).is_file()]
+    return [folder for folder in saved(out) if (folder / RUN_FILE).is_file()]
 
 
 def has_newer(out: Path, run_id: str) -> bool:
     """Whether a later run has a record."""
-    return any(each.name > run_id and (each / RUN_FILE).is_file() for each in _runs(out))
+    return any(folder.name > run_id and (folder / RUN_FILE).is_file() for folder in _list_run_folders(out))
 
 
 def saved(out: Path) -> list[Path]:
     """Return the folders of all saved runs, newest first, including runs pruned to their verdicts."""
-    return [each for each in _runs(out) if (each / RUN_FILE).is_file() or (each / RESULTS_FILE).is_file()]
+    return [
+        folder
+        for folder in _list_run_folders(out)
+        if (folder / RUN_FILE).is_file() or (folder / RESULTS_FILE).is_file()
+    ]
 
 
 def unrecorded(out: Path) -> str:
     """Return the id of the newest run if it was killed before it wrote a record, or else ""."""
-    newest = next(iter(_runs(out)), None)
+    newest = next(iter(_list_run_folders(out)), None)
     return newest.name if newest and newest not in saved(out)[:1] else ""
 
 
-def _runs(out: Path) -> list[Path]:
+def _list_run_folders(out: Path) -> list[Path]:
     with contextlib.suppress(OSError):
         return sorted(
-            (each for each in (out / "runs").iterdir() if _RUN_ID.fullmatch(each.name)), reverse=True
+            (folder for folder in (out / "runs").iterdir() if _RUN_ID.fullmatch(folder.name)), reverse=True
         )
     return []

@@ -14,53 +14,61 @@ _MARKS = {"ok": "", "broken": " [BROKEN]", "affected": " [fails]", "unknown": " 
 _SHOWN = 10
 _QUOTED = 3
 """Maximum number of evidence quotes, and of trailing lines in each."""
-_LONGEST = 600
+_MAX_LINE_LENGTH = 600
 _OBSERVATION_LENGTH = 160
 
 
-def down(found: Sequence[Root]) -> str:
+def down(root_causes: Sequence[Root]) -> str:
     """Return a sentence that lists the hosts that are down for users, or "" if there are none."""
-    hosts = list(dict.fromkeys(host for root in found for host in root.affects))
+    hosts = list(dict.fromkeys(host for root in root_causes for host in root.affects))
     return f"Down for users: {text.listed(hosts)}." if hosts else ""
 
 
 def sentence(root: Root) -> str:
     """One cause in one line, for a notification."""
-    many = f" ({text.counted(len(root.results), 'scenario')})" if root.results[1:] else ""
+    count_suffix = f" ({text.counted(len(root.results), 'scenario')})" if root.results[1:] else ""
     failures = _format_observations(root)
     if root.cause is None:
-        return " ".join((*failures, f"{root.title}{many}"))
+        return " ".join((*failures, f"{root.title}{count_suffix}"))
     change = root.cause.change and f"Preceding change: {text.sentence(root.cause.change)}"
     advice = root.incident.cure if root.incident else ""
-    cure = advice and f"{root.advice_label}: {text.sentence(advice)}"
+    remediation = advice and f"{root.advice_label}: {text.sentence(advice)}"
     revert = root.cause.revert and f"To revert it: `{root.cause.revert}`."
     return " ".join(
         filter(
-            None, (*failures, down([root]), text.sentence(f"{_cut(root.title)}{many}"), change, revert, cure)
+            None,
+            (
+                *failures,
+                down([root]),
+                text.sentence(f"{_truncate(root.title)}{count_suffix}"),
+                change,
+                revert,
+                remediation,
+            ),
         )
     )
 
 
-def remarks(found: Digest) -> Iterator[str]:
+def remarks(run_digest: Digest) -> Iterator[str]:
     """Yield notification lines for the first warnings and for everything that was not checked."""
-    for entry in found.warnings[:_SHOWN]:
+    for entry in run_digest.warnings[:_SHOWN]:
         yield f"warning: {shortened(entry.cause.headline)}"
-    if len(found.warnings) > _SHOWN:
-        yield f"warning: {len(found.warnings) - _SHOWN:,} more in the report"
-    for gap in found.gaps:
+    if len(run_digest.warnings) > _SHOWN:
+        yield f"warning: {len(run_digest.warnings) - _SHOWN:,} more in the report"
+    for gap in run_digest.gaps:
         yield f"not checked: {gap}"
 
 
-def lines(found: Sequence[Root], others: Sequence[Cause] = (), most: int = _SHOWN) -> Iterator[str]:
+def lines(root_causes: Sequence[Root], others: Sequence[Cause] = (), most: int = _SHOWN) -> Iterator[str]:
     """The first causes, each with its evidence; then what else is broken. Free of control characters."""
-    said = [down(found)] if down(found) else []
-    for root in found[:most]:
-        said += [*_format_observations(root), _heading(root)]
-        said += [f"  {label + ':':<9} {_cut(value)}" for label, value in _details(root) if value]
-    if found[most:]:
-        said += [f"and {len(found) - most:,} more in the report"]
-    said += [f"also broken, but unrelated: {_cut(each.headline)}" for each in others[:most]]
-    return map(text.clean, said)
+    output = [down(root_causes)] if down(root_causes) else []
+    for root in root_causes[:most]:
+        output += [*_format_observations(root), _format_heading(root)]
+        output += [f"  {label + ':':<9} {_truncate(value)}" for label, value in _list_details(root) if value]
+    if root_causes[most:]:
+        output += [f"and {len(root_causes) - most:,} more in the report"]
+    output += [f"also broken, but unrelated: {_truncate(cause.headline)}" for cause in others[:most]]
+    return map(text.clean, output)
 
 
 def _format_observations(root: Root) -> list[str]:
@@ -70,13 +78,13 @@ def _format_observations(root: Root) -> list[str]:
     return [f"Failed: {shortened(observation, _OBSERVATION_LENGTH)}" for observation in observations[:limit]]
 
 
-def _heading(root: Root) -> str:
+def _format_heading(root: Root) -> str:
     if root.cause and root.cause.suspect:
-        return f"suspect: {_cut(root.cause.statement)}"
-    return f"{'cause' if root.incident else 'cause unknown'}: {_cut(root.title)}"
+        return f"suspect: {_truncate(root.cause.statement)}"
+    return f"{'cause' if root.incident else 'cause unknown'}: {_truncate(root.title)}"
 
 
-def _details(root: Root) -> Iterator[tuple[str, str]]:
+def _list_details(root: Root) -> Iterator[tuple[str, str]]:
     if cause := root.cause:
         yield "down", ", ".join(cause.affects)
         yield (
@@ -84,15 +92,17 @@ def _details(root: Root) -> Iterator[tuple[str, str]]:
             " > ".join(f"{hop.name}{_MARKS.get(hop.state, '')}" for hop in cause.path if cause.path[1:]),
         )
         # Skip evidence that only repeats the message.
-        for each in [one for one in cause.evidence if not one.endswith(cause.message or "\n")][:_QUOTED]:
-            first, *rest = each.splitlines() or [""]
+        for quote in [
+            candidate for candidate in cause.evidence if not candidate.endswith(cause.message or "\n")
+        ][:_QUOTED]:
+            first, *rest = quote.splitlines() or [""]
             yield from (("evidence", line) for line in (first, *rest[-_QUOTED:]))
         yield "changed", cause.change
         yield "revert", cause.revert
     yield root.advice_label.lower(), root.incident.cure if root.incident else ""
-    yield "red", text.listed([each.scenario.id for each in root.results])
+    yield "red", text.listed([result.scenario.id for result in root.results])
 
 
-def _cut(line: str) -> str:
+def _truncate(line: str) -> str:
     line = " ".join(line.split())
-    return line if len(line) <= _LONGEST else f"{line[: _LONGEST - 2]} …"
+    return line if len(line) <= _MAX_LINE_LENGTH else f"{line[: _MAX_LINE_LENGTH - 2]} …"

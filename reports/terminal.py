@@ -19,10 +19,10 @@ _MARKS = {
     Verdict.PLANNED: "p",
     Verdict.UNSUPPORTED: "u",
 }
-_LINE = 30
+_RUNS_PER_LINE = 30
 """Runs in a line of the history."""
 _LINES = 3
-_OF_A_CAUSE = 5
+_SCENARIOS_PER_CAUSE = 5
 """Scenarios that are named under one cause."""
 
 
@@ -32,8 +32,8 @@ def compared(
     """Format the differences between two runs. ``objects`` is the diff of their fingerprints, if available."""
     names = {**then.names, **now.names}
 
-    def named(ids: Iterable[str]) -> list[str]:
-        return [f"{names[each]}  [{each}]" for each in ids]
+    def format_names(ids: Iterable[str]) -> list[str]:
+        return [f"{names[scenario_id]}  [{scenario_id}]" for scenario_id in ids]
 
     broke = changes.turned(then.verdicts, now.verdicts, green=False)
     findings = changes.of_findings(then, now)
@@ -41,24 +41,34 @@ def compared(
         "New findings": [*map(str, findings.new)],
         "Fixed findings": [*map(str, findings.mended)],
         "Findings that only one run checked for": [*map(str, findings.unknown)],
-        "Broke": [*_by_cause({each: now.causes.get(each, "") for each in broke}, names, incidents)],
-        "Recovered": named(changes.turned(then.verdicts, now.verdicts, green=True)),
-        "New scenarios": named(each for each in now.verdicts if each not in then.verdicts),
-        "Removed scenarios": named(each for each in then.verdicts if each not in now.verdicts),
+        "Broke": [
+            *_by_cause(
+                {scenario_id: now.causes.get(scenario_id, "") for scenario_id in broke}, names, incidents
+            )
+        ],
+        "Recovered": format_names(changes.turned(then.verdicts, now.verdicts, green=True)),
+        "New scenarios": format_names(
+            scenario_id for scenario_id in now.verdicts if scenario_id not in then.verdicts
+        ),
+        "Removed scenarios": format_names(
+            scenario_id for scenario_id in then.verdicts if scenario_id not in now.verdicts
+        ),
         "Versions": changes.differing(then.versions, now.versions),
         "Inventory": changes.differing(then.settings, now.settings),
         "Cluster": changes.edited(then.objects, now.objects) if objects is None else objects,
         "Much slower": [
-            *_slower(then.measured, now.measured, {}),
-            *_slower(then.durations, now.durations, names),
+            *_list_slowdowns(then.measured, now.measured, {}),
+            *_list_slowdowns(then.durations, now.durations, names),
         ],
     }
-    found = ["\n".join([title, *(f"  {each}" for each in lines)]) for title, lines in parts.items() if lines]
+    sections = [
+        "\n".join([title, *(f"  {line}" for line in lines)]) for title, lines in parts.items() if lines
+    ]
     still_there = (
         ["\n  ".join(["Still there", *map(str, findings.still_there)])] if findings.still_there else []
     )
-    heading = f"{_headed('then', then)}\n{_headed('now', now)}"
-    return "\n\n".join([heading, *(found or ["Nothing differs."]), *still_there])
+    heading = f"{_format_run_heading('then', then)}\n{_format_run_heading('now', now)}"
+    return "\n\n".join([heading, *(sections or ["Nothing differs."]), *still_there])
 
 
 def _by_cause(
@@ -68,12 +78,12 @@ def _by_cause(
     groups: dict[str, list[str]] = {}
     for name, cause in causes.items():
         groups.setdefault(cause, []).append(f"{names[name]}  [{name}]")
-    for cause, those in sorted(groups.items(), key=lambda group: (not group[0], -len(group[1]))):
-        known = incidents[cause].cause if cause in incidents else cause
-        yield f"{known or 'No known cause'} ({text.counted(len(those), 'scenario')})"
-        yield from (f"  {each}" for each in those[:_OF_A_CAUSE])
-        if len(those) > _OF_A_CAUSE:
-            yield f"  and {len(those) - _OF_A_CAUSE} more"
+    for cause, labels in sorted(groups.items(), key=lambda group: (not group[0], -len(group[1]))):
+        description = incidents[cause].cause if cause in incidents else cause
+        yield f"{description or 'No known cause'} ({text.counted(len(labels), 'scenario')})"
+        yield from (f"  {label}" for label in labels[:_SCENARIOS_PER_CAUSE])
+        if len(labels) > _SCENARIOS_PER_CAUSE:
+            yield f"  and {len(labels) - _SCENARIOS_PER_CAUSE} more"
 
 
 def explained(
@@ -83,101 +93,118 @@ def explained(
 
     ``results`` is the ``results.json`` of its latest red run, or of the newest run if it was never red.
     """
-    latest = next(each for each in runs if scenario in each.verdicts)
+    latest = next(run for run in runs if scenario in run.verdicts)
     chapter = chapters.title(chapters.key(latest.chapters[scenario]))
     parts = [
         f"{scenario}  {latest.names[scenario]}\n{chapter}, {latest.cluster}, {latest.target}",
-        _state(scenario, runs),
-        "\n".join(_history(scenario, runs)),
-        "\n".join(_last_red(scenario, results, incidents)),
-        "\n".join(_findings(scenario, runs)),
-        "\n".join(_causes(scenario, runs)),
+        _describe_state(scenario, runs),
+        "\n".join(_format_history(scenario, runs)),
+        "\n".join(_describe_last_failure(scenario, results, incidents)),
+        "\n".join(_describe_findings(scenario, runs)),
+        "\n".join(_count_causes(scenario, runs)),
     ]
     return "\n\n".join(filter(None, parts))
 
 
-def _headed(word: str, run: Past) -> str:
+def _format_run_heading(word: str, run: Past) -> str:
     return f"{word:<5} {text.shown_time(run.started)}  {run.id}  {run.cluster}, {run.target}: {run.sentence}"
 
 
-def _slower(then: Mapping[str, float], now: Mapping[str, float], titles: Mapping[str, str]) -> Iterator[str]:
+def _list_slowdowns(
+    then: Mapping[str, float], now: Mapping[str, float], titles: Mapping[str, str]
+) -> Iterator[str]:
     for name, seconds in now.items():
         if trends.is_slower(before := then.get(name, seconds), seconds):
             yield f"{titles.get(name, name)}: {text.duration(before)} → {text.duration(seconds)}"
 
 
-def _state(scenario: str, runs: Sequence[Past]) -> str:
+def _describe_state(scenario: str, runs: Sequence[Past]) -> str:
     """Describe a scenario's latest verdict, and when it started failing or last failed."""
-    seen = [each for each in runs if scenario in each.verdicts]
-    now = seen[0].verdicts[scenario]
+    relevant_runs = [run for run in runs if scenario in run.verdicts]
+    now = relevant_runs[0].verdicts[scenario]
     if now in RED:
-        since = trends.red_since(scenario, seen[1:])
+        since = trends.red_since(scenario, relevant_runs[1:])
     else:
-        last = next((each.started for each in seen if each.verdicts[scenario] in RED), "")
+        last = next((run.started for run in relevant_runs if run.verdicts[scenario] in RED), "")
         since = (
             f"Red for the last time on {text.shown_time(last)}."
             if last
-            else f"Never red in {len(seen)} runs."
+            else f"Never red in {len(relevant_runs)} runs."
         )
-    return f"{now.value}. {since} {trends.tendency_of(scenario, reversed(seen))}".strip()
+    return f"{now.value}. {since} {trends.tendency_of(scenario, reversed(relevant_runs))}".strip()
 
 
-def _history(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
+def _format_history(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
     """Yield a scenario's verdicts as lines of symbols, oldest first, each line with its start date."""
-    shown = [each for each in runs if scenario in each.verdicts][: _LINE * _LINES][::-1]
-    for at in range(0, len(shown), _LINE):
-        line = shown[at : at + _LINE]
-        yield f"  {text.shown_time(line[0].started)[:10]}  {''.join(_MARKS[each.verdicts[scenario]] for each in line)}"
-    used = dict.fromkeys(each.verdicts[scenario] for each in shown)
-    yield f"  {', '.join(f'{_MARKS[each]} {each.value}' for each in used)}"
+    shown = [run for run in runs if scenario in run.verdicts][: _RUNS_PER_LINE * _LINES][::-1]
+    for start in range(0, len(shown), _RUNS_PER_LINE):
+        line = shown[start : start + _RUNS_PER_LINE]
+        yield f"  {text.shown_time(line[0].started)[:10]}  {''.join(_MARKS[run.verdicts[scenario]] for run in line)}"
+    used = dict.fromkeys(run.verdicts[scenario] for run in shown)
+    yield f"  {', '.join(f'{_MARKS[verdict]} {verdict.value}' for verdict in used)}"
 
 
-def _last_red(scenario: str, results: Mapping[str, Any], incidents: Mapping[str, Incident]) -> Iterator[str]:
+def _describe_last_failure(
+    scenario: str, results: Mapping[str, Any], incidents: Mapping[str, Incident]
+) -> Iterator[str]:
     """Describe a scenario's latest failure: expected and observed values, cause, fix and rerun command."""
-    found = next((each for each in results["scenarios"] if each["id"] == scenario), None)
+    record = next((entry for entry in results["scenarios"] if entry["id"] == scenario), None)
     root = next(
-        (each for each in results["roots"] if scenario in (*each["shown"], *each["consequences"])), None
+        (entry for entry in results["roots"] if scenario in (*entry["shown"], *entry["consequences"])), None
     )
-    if found is None or root is None:
+    if record is None or root is None:
         return
-    known = incidents.get(root["slug"], Incident(root["slug"]))
+    incident = incidents.get(root["slug"], Incident(root["slug"]))
     cause: Mapping[str, Any] = root.get("cause") or {}
     suspect = root.get("certainty") == "suspect"
     title = f"{root['title'].removeprefix('Suspect: ')} ({root['slug']})" if root["slug"] else "not known"
-    said = {
+    fields = {
         "In the run": f"{results['run_id']}, {text.shown_time(results['start'])}",
-        "Expected": found["expected"],
-        "Observed": found["observed"] or found["reason"],
-        "From": found["vantage"],
+        "Expected": record["expected"],
+        "Observed": record["observed"] or record["reason"],
+        "From": record["vantage"],
         "Suspect" if suspect else "Cause": title,
-        "To check" if suspect else "Fix": cause.get("remediation") or ("" if suspect else known.cure),
+        "To check" if suspect else "Fix": cause.get("remediation") or ("" if suspect else incident.cure),
         "Changed": cause.get("change"),
         "Revert": cause.get("revert"),
         "Reproduce": root["reproduce"],
     }
-    yield from (f"{name + ':':<11} {value}" for name, value in said.items() if value)
+    yield from (f"{name + ':':<11} {value}" for name, value in fields.items() if value)
 
 
-def _findings(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
+def _describe_findings(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
     """If a scenario's latest run has several findings, say how long each has been present."""
-    seen = [run for run in runs if run.verdicts.get(scenario) in {Verdict.PASS, Verdict.FAIL}]
-    own = [[finding for finding in run.findings if scenario in finding.scenarios] for run in seen]
-    if own and len(own[0]) > 1:
+    relevant_runs = [run for run in runs if run.verdicts.get(scenario) in {Verdict.PASS, Verdict.FAIL}]
+    findings_per_run = [
+        [finding for finding in run.findings if scenario in finding.scenarios] for run in relevant_runs
+    ]
+    if findings_per_run and len(findings_per_run[0]) > 1:
         yield "Findings"
-        for finding in own[0]:
+        for finding in findings_per_run[0]:
             count = next(
-                (number for number, found in enumerate(own) if not is_among(finding, found)), len(own)
+                (
+                    number
+                    for number, run_findings in enumerate(findings_per_run)
+                    if not is_among(finding, run_findings)
+                ),
+                len(findings_per_run),
             )
-            yield f"  {finding}: {text.counted(count, 'run')}, since {text.shown_time(seen[count - 1].started)}"
+            yield (
+                f"  {finding}: {text.counted(count, 'run')}, since "
+                f"{text.shown_time(relevant_runs[count - 1].started)}"
+            )
 
 
-def _causes(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
+def _count_causes(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
     """How often each cause was found, the latest first."""
-    found: dict[str, list[Past]] = {}
-    for each in runs:
-        if each.verdicts.get(scenario) in RED:
-            found.setdefault(each.causes.get(scenario) or "no known cause", []).append(each)
-    if found:
+    runs_by_cause: dict[str, list[Past]] = {}
+    for run in runs:
+        if run.verdicts.get(scenario) in RED:
+            runs_by_cause.setdefault(run.causes.get(scenario) or "no known cause", []).append(run)
+    if runs_by_cause:
         yield f"Causes in {text.counted(len(runs), 'run')}"
-        for cause, those in found.items():
-            yield f"  {cause}: {text.counted(len(those), 'run')}, the last on {text.shown_time(those[0].started)[:10]}"
+        for cause, cause_runs in runs_by_cause.items():
+            yield (
+                f"  {cause}: {text.counted(len(cause_runs), 'run')}, the last on "
+                f"{text.shown_time(cause_runs[0].started)[:10]}"
+            )

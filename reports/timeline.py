@@ -85,27 +85,31 @@ def builds(phases: Sequence[Phase]) -> tuple[Build, ...]:
     groups: dict[str, list[Phase]] = {}
     for phase in phases:
         groups.setdefault(phase.build, []).append(phase)
-    return tuple(_build(name, group) for name, group in groups.items())
+    return tuple(_lay_out_build(name, group) for name, group in groups.items())
 
 
-def _build(name: str, phases: list[Phase]) -> Build:
-    starts = {id(phase): read.timestamp() for phase in phases if (read := text.moment(phase.started))}
-    zero = min(starts.values(), default=0.0)
+def _lay_out_build(name: str, phases: list[Phase]) -> Build:
+    starts = {id(phase): moment.timestamp() for phase in phases if (moment := text.moment(phase.started))}
+    origin = min(starts.values(), default=0.0)
     # A phase without a known start is drawn from the beginning.
-    begin = {id(phase): starts.get(id(phase), zero) - zero for phase in phases}
+    begin = {id(phase): starts.get(id(phase), origin) - origin for phase in phases}
     total = max(begin[id(phase)] + phase.seconds for phase in phases)
-    whole = total or 1.0
+    axis_seconds = total or 1.0
     layers: dict[str, dict[str, list[Phase]]] = {}
-    for phase in sorted(phases, key=lambda each: (each.layer, begin[id(each)], each.unit)):
+    for phase in sorted(phases, key=lambda phase: (phase.layer, begin[id(phase)], phase.unit)):
         layers.setdefault(phase.layer, {}).setdefault(phase.unit, []).append(phase)
     bands = tuple(
         Band(
             layer,
             tuple(
-                Lane(unit, tuple(_bar(each, begin[id(each)], whole) for each in own))
-                for unit, own in units.items()
+                Lane(
+                    unit, tuple(_lay_out_bar(phase, begin[id(phase)], axis_seconds) for phase in unit_phases)
+                )
+                for unit, unit_phases in units.items()
             ),
-            _span([(begin[id(each)], each.seconds) for own in units.values() for each in own]),
+            _span(
+                [(begin[id(phase)], phase.seconds) for unit_phases in units.values() for phase in unit_phases]
+            ),
         )
         for layer, units in layers.items()
     )
@@ -115,16 +119,16 @@ def _build(name: str, phases: list[Phase]) -> Build:
         seconds=total,
         work=sum(phase.seconds for phase in phases),
         bands=bands,
-        ticks=_ticks(whole),
-        slowest=max(phases, key=lambda each: each.seconds),
+        ticks=_choose_ticks(axis_seconds),
+        slowest=max(phases, key=lambda phase: phase.seconds),
         failed=tuple(phase for phase in phases if phase.outcome in _FAILED),
         units=len({(phase.layer, phase.unit) for phase in phases}),
         idle=len({(phase.layer, phase.unit) for phase in phases if phase.outcome in _IDLE}),
     )
 
 
-def _bar(phase: Phase, begin: float, whole: float) -> Bar:
-    left, width = 100 * begin / whole, 100 * phase.seconds / whole
+def _lay_out_bar(phase: Phase, begin: float, axis_seconds: float) -> Bar:
+    left, width = 100 * begin / axis_seconds, 100 * phase.seconds / axis_seconds
     kind = "failed" if phase.outcome in _FAILED else "idle" if phase.outcome in _IDLE else "ready"
     seconds = text.duration(phase.seconds)
     end = left + width
@@ -147,16 +151,18 @@ def _span(parts: list[tuple[float, float]]) -> float:
     return max(begin + seconds for begin, seconds in parts) - min(begin for begin, _ in parts)
 
 
-def _ticks(whole: float) -> tuple[Tick, ...]:
+def _choose_ticks(axis_seconds: float) -> tuple[Tick, ...]:
     """Ticks at round times, at most ``_TICKS`` after zero."""
-    raw = whole / _TICKS
+    raw = axis_seconds / _TICKS
     if raw > _ROUND[0]:
-        step = next((each for each in _ROUND if each >= raw), math.ceil(raw / 3600) * 3600)
+        step = next((interval for interval in _ROUND if interval >= raw), math.ceil(raw / 3600) * 3600)
     else:
         magnitude = 10 ** math.floor(math.log10(raw))
         step = next(factor * magnitude for factor in (1, 2, 5, 10) if factor * magnitude >= raw)
-    count = int(whole / step + 1e-9)
-    return tuple(Tick(100 * at * step / whole, _tick_label(at * step)) for at in range(count + 1))
+    count = int(axis_seconds / step + 1e-9)
+    return tuple(
+        Tick(100 * index * step / axis_seconds, _tick_label(index * step)) for index in range(count + 1)
+    )
 
 
 def _tick_label(seconds: float) -> str:

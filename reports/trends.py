@@ -15,7 +15,7 @@ RECENT, BEFORE = 14, 30
 """The number of recent runs, and the number of earlier runs that they are compared with."""
 CERTAIN = 0.01
 """The significance level: a lower p-value means that the failure rate has changed."""
-_MUCH, _SECONDS = 1.5, 2.0
+_SLOWER_FACTOR, _SLOWER_SECONDS = 1.5, 2.0
 """A duration counts as slower if it exceeds the usual one by both this factor and this many seconds."""
 REGRESSED, FLAPPING = "regressed", "flapping"
 
@@ -50,22 +50,24 @@ def tendency(reds: Sequence[bool]) -> Tendency:
     recent, before = reds[-RECENT:], reds[-RECENT - BEFORE : -RECENT]
     counts = sum(recent), len(recent), sum(before), len(before)
     chance = fisher(counts[0], counts[1] - counts[0], counts[2], counts[3] - counts[2])
-    more = counts[0] * len(before) > counts[2] * len(recent)
+    has_increased = counts[0] * len(before) > counts[2] * len(recent)
     both = (*before, *recent)
-    times = sum(now and not then for then, now in zip((False, *both), both, strict=False))
-    kind = REGRESSED if more and chance < CERTAIN else FLAPPING if times > 1 and counts[0] else ""
+    onsets = sum(now and not then for then, now in zip((False, *both), both, strict=False))
+    kind = REGRESSED if has_increased and chance < CERTAIN else FLAPPING if onsets > 1 and counts[0] else ""
     return Tendency(kind, *counts, chance)
 
 
 def fisher(red: int, green: int, red_before: int, green_before: int) -> float:
     """Return the two-sided p-value of Fisher's exact test."""
-    runs, reds, every = red + green, red + red_before, red + green + red_before + green_before
+    runs, reds, total = red + green, red + red_before, red + green + red_before + green_before
 
     def ways(count: int) -> int:
-        return math.comb(reds, count) * math.comb(every - reds, runs - count)
+        return math.comb(reds, count) * math.comb(total - reds, runs - count)
 
-    possible = range(max(0, runs + reds - every), min(runs, reds) + 1)
-    return sum(each for each in map(ways, possible) if each <= ways(red)) / math.comb(every, runs)
+    possible = range(max(0, runs + reds - total), min(runs, reds) + 1)
+    return sum(combinations for combinations in map(ways, possible) if combinations <= ways(red)) / math.comb(
+        total, runs
+    )
 
 
 def tendency_of(scenario: str, runs: Iterable[Past], now: Verdict | None = None) -> Tendency:
@@ -73,26 +75,28 @@ def tendency_of(scenario: str, runs: Iterable[Past], now: Verdict | None = None)
 
     Only observations count: no verdict of a run that was interrupted, and no scenario that was not run.
     """
-    verdicts = [each.verdicts.get(scenario) for each in runs if each.finished]
-    seen = (Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN)
-    return tendency([each is not Verdict.PASS for each in (*verdicts, now) if each in seen])
+    verdicts = [run.verdicts.get(scenario) for run in runs if run.finished]
+    observed_verdicts = (Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN)
+    return tendency(
+        [verdict is not Verdict.PASS for verdict in (*verdicts, now) if verdict in observed_verdicts]
+    )
 
 
 def is_slower(usually: float, now: float) -> bool:
     """Whether something takes much longer than usual, in seconds."""
-    return now > usually * _MUCH and now > usually + _SECONDS
+    return now > usually * _SLOWER_FACTOR and now > usually + _SLOWER_SECONDS
 
 
 def streak(scenario: str, history: Sequence[Past]) -> list[Past]:
     """The runs before this one, newest first, in which the scenario has been red without interruption."""
-    seen = (each for each in history if scenario in each.verdicts)
-    return list(itertools.takewhile(lambda each: each.verdicts[scenario] in RED, seen))
+    relevant_runs = (run for run in history if scenario in run.verdicts)
+    return list(itertools.takewhile(lambda run: run.verdicts[scenario] in RED, relevant_runs))
 
 
 def red_since(scenario: str, history: Sequence[Past]) -> str:
     """How long a scenario that is red now has been red, in words; ``""`` without history, which is newest first."""
     if red := streak(scenario, history):
         return f"Red for {len(red) + 1} runs, since {text.shown_time(red[-1].started)}."
-    if any(scenario in each.verdicts for each in history):
+    if any(scenario in run.verdicts for run in history):
         return "New: it was not red in the previous run."
     return "Not seen before." if history else ""

@@ -64,8 +64,8 @@ class Group:
     @property
     def counts(self) -> Mapping[str, int]:
         """The number of scenarios in each state that occurs."""
-        found = Counter(row.state for row in self.rows)
-        return {state: found[state] for state in _STATES if found[state]}
+        totals = Counter(row.state for row in self.rows)
+        return {state: totals[state] for state in _STATES if totals[state]}
 
     @property
     def decided(self) -> int:
@@ -97,27 +97,27 @@ def is_decided(scenario: Scenario) -> bool:
 def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Past | None = None) -> str:
     """The page, for the folder of the run. last: the newest run that has finished, to which it links."""
     judged = judge(replace(run, scenarios=tuple(filter(is_decided, run.scenarios))))
-    results = {each.scenario.id: each for each in judged.results}
-    rows = [_row(each, results.get(each.id)) for each in run.scenarios]
-    found = roots.roots(run, judged)
+    results = {result.scenario.id: result for result in judged.results}
+    rows = [_row(scenario, results.get(scenario.id)) for scenario in run.scenarios]
+    root_causes = roots.roots(run, judged)
     builds = timeline.builds(run.phases)
     failed = [row.result for row in rows if row.result and row.red and row.state != Verdict.NOT_RUN.value]
-    whole, problems = Group("", rows), set(map(text.sentence, run.problems))
+    all_rows, problems = Group("", rows), set(map(text.sentence, run.problems))
     return pages.template("unfinished.html").render(
-        **_frame(run, now),
-        whole=whole,
-        red=bool(whole.red or run.problems or (bootstrap and bootstrap.failure)),
-        down=summary.down(found),
-        problems=[each for each in roots.own_reasons(judged, found) if each in problems],
+        **_build_base_context(run, now),
+        whole=all_rows,
+        red=bool(all_rows.red or run.problems or (bootstrap and bootstrap.failure)),
+        down=summary.down(root_causes),
+        problems=[reason for reason in roots.own_reasons(judged, root_causes) if reason in problems],
         bootstrap=bootstrap,
         first_build=builds[0] if bootstrap and builds else None,
         builds=builds,
-        profiles=[*_profiles(rows)],
-        chapters=_chapters(rows),
-        running=[(row, _seconds(row.scenario.started, now)) for row in rows if row.state == RUNNING],
-        roots=found[:_IN_DETAIL],
-        causes_in_all=len(found),
-        in_detail={each.scenario.id: view.without_evidence(each) for each in failed[:_IN_DETAIL]},
+        profiles=[*_group_by_profile(rows)],
+        chapters=_group_by_category(rows),
+        running=[(row, _seconds_since(row.scenario.started, now)) for row in rows if row.state == RUNNING],
+        roots=root_causes[:_IN_DETAIL],
+        causes_in_all=len(root_causes),
+        in_detail={result.scenario.id: view.without_evidence(result) for result in failed[:_IN_DETAIL]},
         last=last,
         withheld="",
     )
@@ -125,15 +125,15 @@ def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Pa
 
 def withheld(run: Run, now: datetime, why: str) -> str:
     """Render a page that shows only why the run's content is withheld."""
-    return pages.template("unfinished.html").render(**_frame(run, now), red=False, withheld=why)
+    return pages.template("unfinished.html").render(**_build_base_context(run, now), red=False, withheld=why)
 
 
-def _frame(run: Run, now: datetime) -> dict[str, object]:
+def _build_base_context(run: Run, now: datetime) -> dict[str, object]:
     script = pages.script("place", "unfinished")
     return {
         "run": run,
         "written": text.timestamp(now),
-        "seconds": _seconds(run.started, now),
+        "seconds": _seconds_since(run.started, now),
         "every": EVERY,
         "silence": SILENCE,
         "style": pages.style("shared", "style", "causes", "unfinished"),
@@ -148,22 +148,22 @@ def _row(scenario: Scenario, result: Result | None) -> Row:
     return Row(scenario, KNOWN if result.known else result.verdict.value, result)
 
 
-def _profiles(rows: Sequence[Row]) -> Iterable[Group]:
+def _group_by_profile(rows: Sequence[Row]) -> Iterable[Group]:
     for tag, title in ((SMOKE, "Smoke"), ("bootstrap", "Bootstrap scenarios")):
-        if own := [row for row in rows if tag in row.scenario.tags]:
-            yield Group(title, own)
+        if tagged := [row for row in rows if tag in row.scenario.tags]:
+            yield Group(title, tagged)
 
 
-def _chapters(rows: Sequence[Row]) -> list[Group]:
-    found: dict[str, list[Row]] = {}
+def _group_by_category(rows: Sequence[Row]) -> list[Group]:
+    by_category: dict[str, list[Row]] = {}
     for row in rows:
-        found.setdefault(chapters.key(row.scenario.chapter), []).append(row)
+        by_category.setdefault(chapters.key(row.scenario.chapter), []).append(row)
     return [
-        Group(chapters.title(key), found[key], view.anchor_of_chapter(key))
-        for key in sorted(found, key=chapters.place)
+        Group(chapters.title(key), by_category[key], view.anchor_of_chapter(key))
+        for key in sorted(by_category, key=chapters.place)
     ]
 
 
-def _seconds(since: str, now: datetime) -> float:
+def _seconds_since(since: str, now: datetime) -> float:
     begin = text.moment(since)
     return max((now - begin).total_seconds(), 0.0) if begin else 0.0

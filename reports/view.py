@@ -24,11 +24,11 @@ _NOT_COVERED = "Not covered:"
 _IMAGES = frozenset({"image/png", "image/jpeg", "image/gif", "image/webp", "image/svg+xml"})
 _PAGE_BUDGET = 3 * 1024 * 1024
 """Bytes of evidence that one page embeds; the rest stays in the run's folder, and the page says so."""
-_OF_A_RED = 8 * 1024
+_BYTES_PER_FAILURE = 8 * 1024
 """Bytes of that budget reserved for the steps of each failed scenario."""
-_TEXT = 6000
+_MAX_TEXT_LENGTH = 6000
 """Maximum characters of one text on the page."""
-_VALUE = 400
+_MAX_VALUE_LENGTH = 400
 """Maximum characters of one observation."""
 _OPEN_UP_TO = 150
 """All features start expanded if the run has at most this many scenarios."""
@@ -141,43 +141,43 @@ class AttachmentReader:
     def __init__(self, folder: Path, redactor: Redactor, reds: int) -> None:
         self._folder = folder
         self._redactor = redactor
-        self._left = max(_PAGE_BUDGET - reds * _OF_A_RED, _PAGE_BUDGET // 8)
+        self._left = max(_PAGE_BUDGET - reds * _BYTES_PER_FAILURE, _PAGE_BUDGET // 8)
         self._shown: dict[bytes, str] = {}
 
     def show(self, attachment: Attachment) -> AttachmentView:
         """Read an attachment and return its view, charging its size to the page's budget."""
         name, note = attachment.name, attachment.note
-        found = attachments.content(self._folder, attachment)
+        content = attachments.content(self._folder, attachment)
         size = text.size(attachment.size) if attachment.size else ""
-        if found is None:
+        if content is None:
             return AttachmentView(
                 name, size, note or ("The file no longer exists." if attachment.path else "It is empty.")
             )
-        digest = hashlib.sha256(found).digest()
+        digest = hashlib.sha256(content).digest()
         if before := self._shown.get(digest):
             return AttachmentView(name, size, f"{note} The same as {before}.".strip())
         text_only = attachments.is_text(attachment.media_type) and attachment.media_type not in _IMAGES
         # Base64 needs a third more.
-        needed = min(len(found), _TEXT) if text_only else len(found) * 4 // 3
-        data = "json" in attachment.media_type and len(found) > _TEXT
-        if needed > self._left or data:
-            where = attachment.path or "run.json"
-            return AttachmentView(name, size, f"{note} Too large for this page; see {where}.".strip())
+        needed = min(len(content), _MAX_TEXT_LENGTH) if text_only else len(content) * 4 // 3
+        is_large_json = "json" in attachment.media_type and len(content) > _MAX_TEXT_LENGTH
+        if needed > self._left or is_large_json:
+            location = attachment.path or "run.json"
+            return AttachmentView(name, size, f"{note} Too large for this page; see {location}.".strip())
         self._left -= needed
-        if len(found) > _VALUE:
+        if len(content) > _MAX_VALUE_LENGTH:
             self._shown[digest] = f"“{name}” above" + (f", {attachment.path}" if attachment.path else "")
         if attachment.media_type in _IMAGES:
             if attachments.is_text(attachment.media_type):
-                found = self._redactor.text(text.decoded(found)[0]).encode()
-            encoded = base64.b64encode(found).decode("ascii")
+                content = self._redactor.text(text.decoded(content)[0]).encode()
+            encoded = base64.b64encode(content).decode("ascii")
             return AttachmentView(name, size, note, image=f"data:{attachment.media_type};base64,{encoded}")
         if not attachments.is_text(attachment.media_type):
             return AttachmentView(name, size, f"{note} See {attachment.path} in the run's folder.".strip())
-        shown = attachments.pretty(attachment.media_type, self._redactor.text(text.decoded(found)[0]))
+        shown = attachments.pretty(attachment.media_type, self._redactor.text(text.decoded(content)[0]))
         lines = len(shown.splitlines())
-        if len(shown) > _TEXT:
-            shown, cut = text.truncated(shown, _TEXT)
-            note = f"{note} {cut} The whole text is in {attachment.path or 'run.json'}.".strip()
+        if len(shown) > _MAX_TEXT_LENGTH:
+            shown, truncation_note = text.truncated(shown, _MAX_TEXT_LENGTH)
+            note = f"{note} {truncation_note} The whole text is in {attachment.path or 'run.json'}.".strip()
         return AttachmentView(name, size, note, text=shown, lines=lines)
 
 
@@ -189,25 +189,29 @@ def chapters(
     stories: Mapping[str, Story],
 ) -> tuple[ChapterView, ...]:
     """Group all scenarios by category and feature, in the roadmap's order, with their histories."""
-    reds = sum(each.red for each in judged.results)
+    reds = sum(result.red for result in judged.results)
     reader = AttachmentReader(folder, redactor, reds)
     small = len(judged.results) <= _OPEN_UP_TO and reds <= _RED_OPEN_UP_TO
-    found: dict[str, dict[tuple[str, str], list[Result]]] = {}
-    for each in judged.results:
-        features = found.setdefault(names.key(each.scenario.chapter), {})
-        features.setdefault((each.scenario.feature_file, each.scenario.feature), []).append(each)
+    by_category: dict[str, dict[tuple[str, str], list[Result]]] = {}
+    for result in judged.results:
+        features = by_category.setdefault(names.key(result.scenario.chapter), {})
+        features.setdefault((result.scenario.feature_file, result.scenario.feature), []).append(result)
     return tuple(
         ChapterView(
             anchor=anchor_of_chapter(key),
             title=names.title(key),
             strip=strips.get(key),
             features=tuple(
-                _feature(key, own, reader, stories, small=small, few=reds <= _RED_OPEN_UP_TO)
-                for own in found[key].values()
+                _build_feature_view(
+                    key, feature_results, reader, stories, small=small, few=reds <= _RED_OPEN_UP_TO
+                )
+                for feature_results in by_category[key].values()
             ),
-            counts=_counts(each for own in found[key].values() for each in own),
+            counts=_count_verdicts(
+                result for feature_results in by_category[key].values() for result in feature_results
+            ),
         )
-        for key in sorted(found, key=names.place)
+        for key in sorted(by_category, key=names.place)
     )
 
 
@@ -236,20 +240,25 @@ def without_evidence(result: Result) -> ScenarioView:
     """A scenario with its steps and observations, for which no file is read."""
     steps = tuple(replace(step, attachments=()) for step in result.scenario.steps)
     bare = replace(result, scenario=replace(result.scenario, steps=steps, attachments=()))
-    return _scenario(bare, AttachmentReader(Path(), Redactor(), 0), None, few=False)
+    return _build_scenario_view(bare, AttachmentReader(Path(), Redactor(), 0), None, few=False)
 
 
 def facts(run: Run) -> list[tuple[str, str]]:
     """Facts as names and values in readable units."""
-    return [_fact(name, value) for name, value in run.facts.items()]
+    return [_format_fact(name, value) for name, value in run.facts.items()]
 
 
 def not_covered(shown: Sequence[ChapterView]) -> list[tuple[FeatureView, str]]:
     """The “Not covered:” part of each feature's description."""
-    return [(each, each.not_covered) for chapter in shown for each in chapter.features if each.not_covered]
+    return [
+        (feature, feature.not_covered)
+        for chapter in shown
+        for feature in chapter.features
+        if feature.not_covered
+    ]
 
 
-def _feature(
+def _build_feature_view(
     chapter: str,
     results: Sequence[Result],
     reader: AttachmentReader,
@@ -259,24 +268,31 @@ def _feature(
     few: bool,
 ) -> FeatureView:
     first = results[0].scenario
-    paragraphs, uncovered = _described(first.feature_description)
-    counts = _counts(results)
+    paragraphs, uncovered = _split_description(first.feature_description)
+    counts = _count_verdicts(results)
     return FeatureView(
         anchor=f"f-{text.slug(f'{chapter} {first.feature_file} {first.feature}')}",
         name=first.feature,
         file=first.feature_file,
         paragraphs=paragraphs,
         not_covered=uncovered,
-        scenarios=tuple(_scenario(each, reader, stories.get(each.scenario.id), few=few) for each in results),
+        scenarios=tuple(
+            _build_scenario_view(result, reader, stories.get(result.scenario.id), few=few)
+            for result in results
+        ),
         counts=counts,
-        open=small or any(counts[verdict] for verdict in RED) or any(each.planned_passes for each in results),
+        open=small
+        or any(counts[verdict] for verdict in RED)
+        or any(result.planned_passes for result in results),
     )
 
 
-def _scenario(result: Result, reader: AttachmentReader, story: Story | None, *, few: bool) -> ScenarioView:
+def _build_scenario_view(
+    result: Result, reader: AttachmentReader, story: Story | None, *, few: bool
+) -> ScenarioView:
     scenario = result.scenario
     # A scenario that was not run has only a reason, shown above.
-    shown = few and result.verdict in {Verdict.FAIL, Verdict.UNKNOWN}
+    is_expanded = few and result.verdict in {Verdict.FAIL, Verdict.UNKNOWN}
     return ScenarioView(
         anchor=anchor_of(scenario),
         result=result,
@@ -291,55 +307,61 @@ def _scenario(result: Result, reader: AttachmentReader, story: Story | None, *, 
                 took=text.duration(step.seconds) if step.seconds >= 0.01 else "",  # noqa: PLR2004 - shorter ones are noise
                 error=""
                 if result.observed and step.error.startswith(result.observed)
-                else text.truncated(step.error.strip("\n"), _TEXT)[0],
+                else text.truncated(step.error.strip("\n"), _MAX_TEXT_LENGTH)[0],
                 table=step.table,
                 docstring=step.docstring,
-                observations=tuple(_seen(each, scenario.started, step.vantage) for each in step.observations),
+                observations=tuple(
+                    _build_observation_view(observation, scenario.started, step.vantage)
+                    for observation in step.observations
+                ),
                 evidence=tuple(map(reader.show, step.attachments)),
             )
             for step in scenario.steps
         ),
-        observations=tuple(_seen(each, scenario.started, "") for each in scenario.observations),
+        observations=tuple(
+            _build_observation_view(observation, scenario.started, "")
+            for observation in scenario.observations
+        ),
         evidence=tuple(map(reader.show, scenario.attachments)),
-        open=shown or result.planned_passes,
+        open=is_expanded or result.planned_passes,
     )
 
 
-def _seen(seen: Observation, started: str, vantage: str) -> ObservationView:
-    begin, at = text.moment(started), text.moment(seen.at)
+def _build_observation_view(observation: Observation, started: str, vantage: str) -> ObservationView:
+    begin, at = text.moment(started), text.moment(observation.at)
     offset = f"+{text.duration(max(0.0, (at - begin).total_seconds()))}" if begin and at else ""
-    value = text.truncated(seen.value, _VALUE)[0]
-    waited = f"after {text.duration(seen.waited)}" if seen.waited or seen.within else ""
-    limit = f" of {text.duration(seen.within)}" if seen.within else ""
-    place = seen.vantage if seen.vantage != vantage else ""
-    return ObservationView(offset, seen.what, value, place, waited + limit)
+    value = text.truncated(observation.value, _MAX_VALUE_LENGTH)[0]
+    waited = f"after {text.duration(observation.waited)}" if observation.waited or observation.within else ""
+    limit = f" of {text.duration(observation.within)}" if observation.within else ""
+    place = observation.vantage if observation.vantage != vantage else ""
+    return ObservationView(offset, observation.what, value, place, waited + limit)
 
 
-def _described(description: str) -> tuple[tuple[str, ...], str]:
+def _split_description(description: str) -> tuple[tuple[str, ...], str]:
     """The paragraphs of a description, and the text after “Not covered:”."""
     paragraphs: list[list[str]] = [[]]
     uncovered: list[str] = []
-    into = paragraphs[-1]
-    for line in (each.strip() for each in description.splitlines()):
+    current = paragraphs[-1]
+    for line in (raw_line.strip() for raw_line in description.splitlines()):
         if line.startswith(_NOT_COVERED):
-            into = uncovered
+            current = uncovered
         elif not line:
             paragraphs.append([])
-            into = paragraphs[-1]
+            current = paragraphs[-1]
         if content := line.removeprefix(_NOT_COVERED).strip():
-            into.append(content)
-    return tuple(" ".join(each) for each in paragraphs if each), " ".join(uncovered)
+            current.append(content)
+    return tuple(" ".join(paragraph) for paragraph in paragraphs if paragraph), " ".join(uncovered)
 
 
-def _counts(results: Iterable[Result]) -> dict[Verdict, int]:
-    found = Counter(each.verdict for each in results)
-    return {verdict: found[verdict] for verdict in Verdict}
+def _count_verdicts(results: Iterable[Result]) -> dict[Verdict, int]:
+    totals = Counter(result.verdict for result in results)
+    return {verdict: totals[verdict] for verdict in Verdict}
 
 
-def _fact(name: str, value: str | float) -> tuple[str, str]:
+def _format_fact(name: str, value: str | float) -> tuple[str, str]:
     shown = str(value) if isinstance(value, str | int) else f"{value:,.4g}"
-    for ending, say in (("_bytes", text.size), ("_seconds", text.duration)):
+    for ending, formatter in (("_bytes", text.size), ("_seconds", text.duration)):
         if name.endswith(ending) and not isinstance(value, str):
-            name, shown = name.removesuffix(ending), say(float(value))
+            name, shown = name.removesuffix(ending), formatter(float(value))
     name = name.replace("_", " ")
     return name[:1].upper() + name[1:], shown

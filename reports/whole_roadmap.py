@@ -61,17 +61,17 @@ class Place:
         """Add an older run's results for the scenarios that no newer run includes."""
         run = source.run
         self.roadmap = self.roadmap or run.roadmap
-        promised = roadmap.promised(run)
-        kept = replace(source, run=replace(run, scenarios=(), pins={}, roadmap=None))
+        pinned_ids = roadmap.promised(run)
+        slim_source = replace(source, run=replace(run, scenarios=(), pins={}, roadmap=None))
         # A rebuild that only shows its plan ends early too.
-        is_whole = bool(run.finished) and not run.interrupted
+        is_complete = bool(run.finished) and not run.interrupted
         # If a scenario was recorded twice, use the failed record.
-        for result in sorted(map(judge_scenario, run.scenarios), key=lambda each: not each.red):
+        for result in sorted(map(judge_scenario, run.scenarios), key=lambda candidate: not candidate.red):
             name = result.scenario.id
-            is_not_reached = not is_whole and result.scenario.verdict is Verdict.NOT_RUN
+            is_not_reached = not is_complete and result.scenario.verdict is Verdict.NOT_RUN
             if name not in self.results and not is_not_reached:
-                self.results[name], self.sources[name] = result, kept
-                self.pinned |= {name} & promised
+                self.results[name], self.sources[name] = result, slim_source
+                self.pinned |= {name} & pinned_ids
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,7 +98,7 @@ class Outcome:
     @property
     def commits(self) -> tuple[str, ...]:
         """The commits of the contributing runs, newest first."""
-        return tuple(dict.fromkeys(each.commit for each in self.sources))
+        return tuple(dict.fromkeys(source.commit for source in self.sources))
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,8 +111,8 @@ class Row:
     @property
     def state(self) -> str:
         """Red if the line is red in any place, or else its best state in any place."""
-        found = {each.state for each in self.outcomes}
-        return next((state for state in (RED, *LOOKS) if state in found), State.NOT_COVERED.value)
+        states = {outcome.state for outcome in self.outcomes}
+        return next((state for state in (RED, *LOOKS) if state in states), State.NOT_COVERED.value)
 
     @property
     def holds(self) -> bool:
@@ -142,7 +142,7 @@ class Whole:
     def sources(self) -> list[Source]:
         """The runs that decide a line, newest first."""
         return _newest_first(
-            each for row in self.rows for outcome in row.outcomes for each in outcome.sources
+            source for row in self.rows for outcome in row.outcomes for source in outcome.sources
         )
 
     @property
@@ -169,7 +169,8 @@ def merged(sources: Iterable[Source]) -> Whole | None:
         return None
     ordered = tuple(places[name] for name in sorted(places))
     rows = (
-        Row(line, tuple(each for place in ordered for each in _outcome(line, place))) for line in newest.lines
+        Row(line, tuple(outcome for place in ordered for outcome in _evaluate_in_place(line, place)))
+        for line in newest.lines
     )
     return Whole(newest.title, tuple(rows), ordered)
 
@@ -211,14 +212,16 @@ def document(whole: Whole) -> dict[str, Any]:
                 "tested_against": row.provenance.basis.value if row.provenance else None,
                 "places": [
                     {
-                        "place": each.place,
-                        "state": each.state,
-                        "tested_against": each.line.provenance.basis.value if each.line.provenance else None,
-                        "commits": list(each.commits),
-                        "runs": [source.run.id for source in each.sources],
-                        "stand_ins": [one.name for one in each.stand_ins],
+                        "place": outcome.place,
+                        "state": outcome.state,
+                        "tested_against": outcome.line.provenance.basis.value
+                        if outcome.line.provenance
+                        else None,
+                        "commits": list(outcome.commits),
+                        "runs": [source.run.id for source in outcome.sources],
+                        "stand_ins": [substitute.name for substitute in outcome.stand_ins],
                     }
-                    for each in row.outcomes
+                    for outcome in row.outcomes
                 ],
             }
             for row in whole.rows
@@ -226,23 +229,23 @@ def document(whole: Whole) -> dict[str, Any]:
     }
 
 
-def _outcome(newest: RoadmapLine, place: Place) -> Iterator[Outcome]:
+def _evaluate_in_place(newest: RoadmapLine, place: Place) -> Iterator[Outcome]:
     """Evaluate a line using the place's own roadmap. The newest roadmap can fail it there, never pass it."""
     conventions = place.roadmap is None or place.roadmap.conventions
 
-    def judged(written: RoadmapLine) -> Line:
+    def evaluate(written: RoadmapLine) -> Line:
         return roadmap.line(written, place.results, place.pinned, conventions=conventions)
 
-    own = [
-        judged(each)
-        for each in (place.roadmap.lines if place.roadmap else ())
-        if (each.section, each.text) == (newest.section, newest.text)
+    local_lines = [
+        evaluate(candidate)
+        for candidate in (place.roadmap.lines if place.roadmap else ())
+        if (candidate.section, candidate.text) == (newest.section, newest.text)
     ]
-    red = [each for each in (*own, judged(newest)) if each.red]
+    red = [candidate for candidate in (*local_lines, evaluate(newest)) if candidate.red]
     # If two lines have the same text, do not show one line's result for the other.
-    same = [each for each in own if each.written == newest]
-    for line in (red or same or (own if len(own) == 1 else []))[:1]:
-        sources = _newest_first(place.sources[each.id] for each in line.parts if each.counts and each.result)
+    same = [candidate for candidate in local_lines if candidate.written == newest]
+    for line in (red or same or (local_lines if len(local_lines) == 1 else []))[:1]:
+        sources = _newest_first(place.sources[part.id] for part in line.parts if part.counts and part.result)
         written = replace(line.written, parts=newest.parts, products=newest.products)
         environment = Environment.from_runs([source.run for source in sources])
         traced = roadmap.add_provenance(replace(line, written=written), environment)
@@ -252,5 +255,5 @@ def _outcome(newest: RoadmapLine, place: Place) -> Iterator[Outcome]:
 
 
 def _newest_first(sources: Iterable[Source]) -> list[Source]:
-    found = {each.run.id: each for each in sources}
-    return [found[name] for name in sorted(found, reverse=True)]
+    by_run_id = {source.run.id: source for source in sources}
+    return [by_run_id[name] for name in sorted(by_run_id, reverse=True)]
