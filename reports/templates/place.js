@@ -1,9 +1,9 @@
-// Keeps the reader's place when the page of an unfinished run reloads, also into the final page.
+// Preserves the scroll position and expanded sections when a live report reloads or becomes the final report.
 const place = (() => {
   "use strict";
   const CONTROLS = "a, summary, input";
   const kept = history.state ?? {};
-  // A fold without an id is known by its number below the nearest element that has one.
+  // A details element without an id is identified by its index within the nearest ancestor that has one.
   const folds = () => {
     const numbers = new Map();
     return [...document.querySelectorAll("details")].map((fold) => {
@@ -21,7 +21,7 @@ const place = (() => {
     for (const [key, fold] of folds()) fold.open = kept.folds[key] ?? fold.open;
     const anchor = kept.anchor && document.getElementById(kept.anchor);
     for (let at = anchor?.parentElement; at; at = at.parentElement) if (at.tagName === "DETAILS") at.open = true;
-    // A chapter of the final page has only a guessed height until it is near.
+    // A category on the final page has only an estimated height until it is near the viewport.
     anchor?.closest(".chapter")?.style.setProperty("content-visibility", "visible");
     const scroll = () => {
       anchor?.scrollIntoView();
@@ -31,16 +31,16 @@ const place = (() => {
     scroll();
     const [around, number] = kept.focus ?? [];
     document.getElementById(around)?.querySelectorAll(CONTROLS)[number]?.focus({ preventScroll: true });
-    // The browser goes to the address's fragment until the page has loaded.
+    // The browser keeps scrolling to the URL fragment until the page has loaded.
     addEventListener("load", () => {
       scroll();
-      // For a reload by the reader. Any earlier, and the browser would still apply it to this one.
+      // Needed for a manual reload. If set any earlier, the browser would also apply it to the current load.
       handBack = setTimeout(() => { history.scrollRestoration = "auto"; }, 1000);
     });
     history.replaceState(null, "");
   };
 
-  // Only what the reader has opened or closed stays so: a chapter that turns red opens by itself.
+  // Save only the sections that the reader toggled, so that a category that starts failing still expands.
   const watch = () => {
     for (const [key, fold] of folds()) written.set(key, fold.open);
   };

@@ -1,9 +1,9 @@
-// Reloads the page of an unfinished run, and tells by its age that the run has stopped.
+// Reloads the page of an unfinished run, and detects from the page's age that the run has stopped.
 (() => {
   "use strict";
   const { written, every, silence } = document.body.dataset;
   const HOUR = 3600 * 1000;
-  // The reader's clock may differ from the run's. Once the page has changed under the reader's eyes, only that counts.
+  // The reader's clock may differ from the run's. After the first observed update, use only the reader's clock.
   const before = place.kept.seen;
   const since = !before ? Math.min(Date.now(), Date.parse(written)) : before.written === written ? before.since : Date.now();
   const opened = before?.opened ?? Date.now();
@@ -22,11 +22,11 @@
   addEventListener("hashchange", reveal);
   place.restore();
 
-  // A suspended run may go on, or the next one begin; but a forgotten tab comes to rest.
+  // Keep reloading for a while, because the run may resume or a new one may start. A forgotten tab stops eventually.
   if (Date.now() - Math.max(since, opened) > HOUR) return;
   const wanted = document.querySelector("#reloading input");
   wanted.parentElement.hidden = false;
-  // Not while the reader scrolls, or has selected a text.
+  // Do not reload while the reader is scrolling or has selected text.
   let scrolled = 0;
   addEventListener("scroll", () => { scrolled = Date.now(); });
   const reload = () => {
