@@ -157,7 +157,8 @@ def github(violations: Iterable[Violation]) -> Iterator[str]:
     for violation in violations:
         if not violation.waived:
             kind = _LEVELS.get(violation.level, "warning")
-            location = f"file={_escape_property(violation.file)},line={max(1, violation.line)},title={_escape_property(violation.rule)}"
+            file, title = _escape_property(violation.file), _escape_property(violation.rule)
+            location = f"file={file},line={max(1, violation.line)},title={title}"
             yield f"::{kind} {location}::{_escape_data(message(violation))}"
 
 
