@@ -98,11 +98,11 @@ def stories(runs: Sequence[Past]) -> dict[str, Story]:
 
 
 def _build_story(name: str, now: Past, history: Sequence[Past]) -> Story:
-    shown = (*history[1 - SHOWN :], now)
+    recent_runs = (*history[1 - SHOWN :], now)
     reds = [now, *trends.streak(name, history[::-1])] if now.verdicts[name] in RED else []
     return Story(
-        strip=strip([past.verdicts.get(name) for past in shown]),
-        tendency=trends.tendency_of(name, shown),
+        strip=strip([past.verdicts.get(name) for past in recent_runs]),
+        tendency=trends.tendency_of(name, recent_runs),
         reds=len(reds),
         since=reds[-1].started if reds else "",
     )

@@ -213,12 +213,12 @@ class _Writer:
     def entries(self, entries: Sequence[Entry], kind: str, colour: str) -> Iterator[list[str]]:
         groups = [[entry] for entry in entries] if self.style.verbose else folding.folded(entries)
         duplicates = {id(first): others for first, *others in groups}
-        shown = folding.varied(
+        visible = folding.varied(
             [first for first, *_ in groups], len(groups) if self.style.verbose else _ENTRIES_SHOWN
         )
-        for entry in shown:
+        for entry in visible:
             yield [*self.entry(entry, kind, colour), *self._format_duplicates(duplicates[id(entry)])]
-        if rest := len(entries) - sum(1 + len(duplicates[id(entry)]) for entry in shown):
+        if rest := len(entries) - sum(1 + len(duplicates[id(entry)]) for entry in visible):
             yield [self.style.painted(f"{self.marks[kind]} and {rest:,} more (use -v to list them)", colour)]
 
     def entry(self, entry: Entry, kind: str, colour: str) -> list[str]:
@@ -296,11 +296,11 @@ class _Writer:
         yield from style.next_step(entry.step)
 
     def _format_locations(self, places: Sequence[str]) -> Iterator[str]:
-        shown = places if self.style.verbose else places[:_ENTRIES_SHOWN]
-        for place in shown:
+        visible = places if self.style.verbose else places[:_ENTRIES_SHOWN]
+        for place in visible:
             yield from self.style.paragraph(place, further="    ")
-        if len(places) > len(shown):
-            yield f"  and {len(places) - len(shown):,} more (use -v to list them)"
+        if len(places) > len(visible):
+            yield f"  and {len(places) - len(visible):,} more (use -v to list them)"
 
     def _format_evidence(self, entry: Entry) -> Iterator[str]:
         style, cause = self.style, entry.cause

@@ -286,9 +286,9 @@ def unsupported(results: Sequence[Result]) -> Iterator[NotJudged]:
         by_beginning.setdefault(f"{beginning}{no}", []).append((noun, result.scenario.id))
     for beginning, group in sorted(by_beginning.items(), key=lambda item: -len(item[1])):
         nouns = [noun for noun, _ in Counter(noun for noun, _ in group if noun).most_common()]
-        shown = ", no ".join(nouns[:_NOUNS_SHOWN]) + (", …" if len(nouns) > _NOUNS_SHOWN else "")
+        noun_list = ", no ".join(nouns[:_NOUNS_SHOWN]) + (", …" if len(nouns) > _NOUNS_SHOWN else "")
         ids = tuple(scenario for _, scenario in group)
-        yield NotJudged(len(ids), text.counted(len(ids), "scenario"), f"{beginning}{shown}", ids)
+        yield NotJudged(len(ids), text.counted(len(ids), "scenario"), f"{beginning}{noun_list}", ids)
 
 
 def _collect_accepted(judged: Judged) -> tuple[Cause, ...]:

@@ -136,11 +136,11 @@ def _describe_state(scenario: str, runs: Sequence[Past]) -> str:
 
 def _format_history(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
     """Yield a scenario's verdicts as lines of symbols, oldest first, each line with its start date."""
-    shown = [run for run in runs if scenario in run.verdicts][: _RUNS_PER_LINE * _LINES][::-1]
-    for start in range(0, len(shown), _RUNS_PER_LINE):
-        line = shown[start : start + _RUNS_PER_LINE]
+    recent_runs = [run for run in runs if scenario in run.verdicts][: _RUNS_PER_LINE * _LINES][::-1]
+    for start in range(0, len(recent_runs), _RUNS_PER_LINE):
+        line = recent_runs[start : start + _RUNS_PER_LINE]
         yield f"  {text.shown_time(line[0].started)[:10]}  {''.join(_MARKS[run.verdicts[scenario]] for run in line)}"
-    used = dict.fromkeys(run.verdicts[scenario] for run in shown)
+    used = dict.fromkeys(run.verdicts[scenario] for run in recent_runs)
     yield f"  {', '.join(f'{_MARKS[verdict]} {verdict.value}' for verdict in used)}"
 
 

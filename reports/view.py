@@ -173,12 +173,14 @@ class AttachmentReader:
             return AttachmentView(name, size, note, image=f"data:{attachment.media_type};base64,{encoded}")
         if not attachments.is_text(attachment.media_type):
             return AttachmentView(name, size, f"{note} See {attachment.path} in the run's folder.".strip())
-        shown = attachments.pretty(attachment.media_type, self._redactor.text(text.decoded(content)[0]))
-        lines = len(shown.splitlines())
-        if len(shown) > _MAX_TEXT_LENGTH:
-            shown, truncation_note = text.truncated(shown, _MAX_TEXT_LENGTH)
+        display_text = attachments.pretty(
+            attachment.media_type, self._redactor.text(text.decoded(content)[0])
+        )
+        lines = len(display_text.splitlines())
+        if len(display_text) > _MAX_TEXT_LENGTH:
+            display_text, truncation_note = text.truncated(display_text, _MAX_TEXT_LENGTH)
             note = f"{note} {truncation_note} The whole text is in {attachment.path or 'run.json'}.".strip()
-        return AttachmentView(name, size, note, text=shown, lines=lines)
+        return AttachmentView(name, size, note, text=display_text, lines=lines)
 
 
 def chapters(
@@ -359,9 +361,9 @@ def _count_verdicts(results: Iterable[Result]) -> dict[Verdict, int]:
 
 
 def _format_fact(name: str, value: str | float) -> tuple[str, str]:
-    shown = str(value) if isinstance(value, str | int) else f"{value:,.4g}"
+    formatted = str(value) if isinstance(value, str | int) else f"{value:,.4g}"
     for ending, formatter in (("_bytes", text.size), ("_seconds", text.duration)):
         if name.endswith(ending) and not isinstance(value, str):
-            name, shown = name.removesuffix(ending), formatter(float(value))
+            name, formatted = name.removesuffix(ending), formatter(float(value))
     name = name.replace("_", " ")
-    return name[:1].upper() + name[1:], shown
+    return name[:1].upper() + name[1:], formatted
