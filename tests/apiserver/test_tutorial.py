@@ -260,8 +260,8 @@ def test_a_night_of_smoke_names_what_its_role_refuses_and_what_matches_nothing(c
     )
     assert night.returncode == 0, night.stdout + night.stderr
     notification = night.stdout.partition("\nhome is green in ")[2]
-    assert re.search(r"(?m)^not judged: .*may not list.*Service", notification), notification
-    assert re.search(r"(?m)^not judged: 7 scenarios: the user may not list Ingress", notification), (
+    assert re.search(r"(?m)^not checked: .*may not list.*Service", notification), notification
+    assert re.search(r"(?m)^not checked: 7 scenarios: the user may not list Ingress", notification), (
         notification
     )
     assert "“wiki/wikki” matches nothing" in notification

@@ -47,7 +47,7 @@ def decisions(suite: Suite) -> Suite:
 def test_without_a_repository_it_is_said_what_to_give(decisions: Suite) -> None:
     result = decisions.run("-m", "decision")
     assert result.ret == pytest.ExitCode.USAGE_ERROR
-    result.stderr.fnmatch_lines(["ERROR: decisions need a repository: give --repository=PATH, or *"])
+    result.stderr.fnmatch_lines(["ERROR: repository checks need a repository: give --repository=PATH, or *"])
     assert decisions.built == 0
 
 

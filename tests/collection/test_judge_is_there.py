@@ -30,7 +30,7 @@ def test_scenarios_that_nothing_would_judge_do_not_run(pots: Suite, monkeypatch:
     monkeypatch.setattr("clusterspec.runner.options.asks_for_the_specification", lambda _config: False)
     result = pots.run()
     assert result.ret == pytest.ExitCode.USAGE_ERROR
-    assert "these scenarios would not be judged" in result.stderr.str()
+    assert "these scenarios would not be evaluated" in result.stderr.str()
     assert pots.built == 0
 
 

@@ -14,7 +14,7 @@ from clusterspec.reports.__main__ import main
 from tests.collection.conftest import FEATURE, STEPS, Suite
 
 SMOKE = FEATURE.replace("@conformance", "@conformance @smoke")
-NAMED = "the page, while the run goes on: reports/out/index.html"
+NAMED = "live report: reports/out/index.html"
 DECIDED = re.compile(r"\d:\d\d the page has the bootstrap and smoke decided, at \d{4}-\S+Z$", re.MULTILINE)
 HOT = 'assert kettle["degrees"] > 90'
 

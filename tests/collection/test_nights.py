@@ -162,4 +162,4 @@ def test_nights_take_the_drills_in_turn_and_miss_no_pinned_one(tmp_path: Path) -
         assert done.returncode == 0, done.stdout + done.stderr
         results = json.loads((tmp_path / "reports/out/results.json").read_text())
         assert [scenario["id"] for scenario in results["scenarios"] if "restore" in scenario["id"]] == [taken]
-        assert f"Other nights run these drills: {left}." in done.stdout
+        assert f"These restore tests are deferred to other nightly runs: {left}." in done.stdout

@@ -97,7 +97,7 @@ def test_smoke_names_what_a_check_would_not_judge(pots: Suite, tags: str, profil
     pots.pin(f"{KETTLE}: run", f"{POT}: run", "water-dry-3: run")
     result = pots.run("-m", profile)
     assert result.ret == status
-    assert "not judged: 1 scenario: there is no water" in result.stdout.str()
+    assert "not checked: 1 scenario: there is no water" in result.stdout.str()
 
 
 def test_as_pinned_is_green_and_the_record_has_the_pins(pots: Suite) -> None:
@@ -159,7 +159,7 @@ def test_one_more_unsupported_is_red_and_unsupported_is_listed_by_reason(pots: S
     result.stdout.fnmatch_lines(
         [
             "✖ water-cold-3 is unsupported, but pinned as run: this target does not allow: power.",
-            "not judged: 2 scenarios: this target does not allow: power",
+            "not checked: 2 scenarios: this target does not allow: power",
         ]
     )
 
@@ -365,7 +365,7 @@ def test_a_plan_that_names_no_scenario_is_refused(pots: Suite) -> None:
     plan(pots, "water/pots")
     result = pots.run()
     assert (result.ret, pots.built) == (COLLECTION_FAILED, 0)
-    said = "cluster.planned: no scenario, feature or chapter is called water/pots; did you mean water/pot"
+    said = "cluster.planned: no scenario, feature or category is called water/pots; did you mean water/pot"
     assert said in result.stdout.str()
 
 

@@ -169,7 +169,7 @@ def test_a_selection_that_is_refused_is_one_plain_error(suite: Suite) -> None:
     ring(suite, "ab")
     result = suite.run_alone("-n", "8", "--scenario", "kettel")
     assert (result.ret, suite.built) == (pytest.ExitCode.USAGE_ERROR, 0)
-    assert result.stderr.str().startswith("ERROR: no scenario, feature or chapter is called kettel")
+    assert result.stderr.str().startswith("ERROR: no scenario, feature or category is called kettel")
     assert "Traceback" not in result.stdout.str() + result.stderr.str()
 
 

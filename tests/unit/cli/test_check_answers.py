@@ -87,7 +87,7 @@ def test_what_is_down_comes_first_then_other_problems_warnings_and_the_passes(ch
             "  Next: *",
             "✖ Deployment batch/worker  OOMKilled*",
             "▲ Deployment wiki/web  PublicUrlInternal  (warning)",
-            "not judged: * scenarios: *",
+            "not checked: * scenarios: *",
             "red: * scenarios passed; * unsupported",
         ]
     )
@@ -184,8 +184,8 @@ def test_what_is_starting_and_logs_that_were_refused_are_counted(check):
     unread = [UnreadLog(Ref("Pod", "wiki", "web-0"), "app", "the user may not read them")]
     status, said = check([website("wiki", READY), starting()], unread_logs=unread)
     assert status == 0
-    assert "not judged: 1 workload: still starting (Deployment new/web)" in said
-    assert "not judged: 1 log: the user may not read them" in said
+    assert "not checked: 1 workload: still starting (Deployment new/web)" in said
+    assert "not checked: 1 log: the user may not read them" in said
 
 
 def test_nothing_but_a_start_is_no_pass(check):

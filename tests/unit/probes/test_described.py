@@ -48,7 +48,7 @@ def test_every_module_that_speaks_to_a_product_is_in_its_conversation(product):
 def test_reports_name_the_product_as_never_met_in_the_version_of_its_description(product):
     known = facts.document(product)
     recorded = tomllib.loads((ROOT / f"tests/recorded/{product}.toml").read_text(encoding="utf-8"))
-    (said,) = (each for each in limits.of_a_cluster("existing") if "only answers were tested" in each)
+    (said,) = (each for each in limits.of_a_cluster("existing") if "tested only with sample responses" in each)
     assert f"{recorded['product']} {known['version']}," in said
     assert "package" not in known or metadata.version(known["package"]) == known["version"]
 

@@ -84,7 +84,7 @@ def test_a_run_of_which_only_the_verdicts_are_left_is_one_clear_error(
     save(tmp_path, runs(PASS)[0])
     archive.thin_out(tmp_path, evidence=0)
     assert main([str(tmp_path / "runs" / named(0))]) == 2
-    assert f"Of {named(0)} only the verdicts are left, in " in capsys.readouterr().err
+    assert f"run {named(0)} was pruned; only the verdicts are left, in " in capsys.readouterr().err
 
 
 def test_runs_from_elsewhere_are_imported_once(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

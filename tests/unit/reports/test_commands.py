@@ -100,7 +100,7 @@ def test_a_known_cause_has_its_cure(said: Callable[..., str], out: Path) -> None
     red = scenario("it resolves", FAIL, id="resolves", causes=("worker-dual-ip",))
     save(out, run(red, id="20251205T030000Z-0000", started=at(86400 * 5), incidents=(CAUSE,)))
     shown = said("why", "resolves")
-    assert "Cause:      worker-dual-ip (worker-dual-ip)\nCure:       Remove the address" in shown
+    assert "Cause:      worker-dual-ip (worker-dual-ip)\nFix:        Remove the address" in shown
     assert "has more than one IPv4 address" in said("compare")
 
 

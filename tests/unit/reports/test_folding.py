@@ -32,8 +32,8 @@ def test_it_begins_with_a_count_for_each_reason_and_folds_equal_findings():
     lines = printed(CROWD)
     assert lines[:2] == ["home: 79 problems", "✖ 76 Unschedulable, 3 NotFound"]
     assert sum(line.startswith("✖") for line in lines[2:]) == 3
-    assert any(line.startswith("  Likewise 74 more: Deployment team1/web, ") for line in lines)
-    assert "  Down by these: h1.example.org and h2.example.org" in lines
+    assert any(line.startswith("  Same for 74 more: Deployment team1/web, ") for line in lines)
+    assert "  Also down: h1.example.org and h2.example.org" in lines
     assert "  it needs a GPU" in lines
 
 
@@ -46,7 +46,7 @@ def test_a_few_findings_and_the_verbose_form_are_not_folded():
 def test_a_rare_reason_is_not_cut_off_by_a_frequent_one():
     unlike = [entry(n, "ImagePullBackOff", f"cannot pull app{n}") for n in range(300)]
     found = digest(*unlike, entry(0, "OOMKilled", "it needs more"))
-    assert {"  it needs more", "✖ and 281 more, which -v lists"} <= set(printed(found))
+    assert {"  it needs more", "✖ and 281 more (use -v to list them)"} <= set(printed(found))
     assert folding.varied(found.problems, 200) == [*unlike[:199], found.problems[-1]]
 
 

@@ -140,7 +140,7 @@ def test_texts_that_runs_have_in_common_are_stored_once(tmp_path: Path) -> None:
     index = History(tmp_path, ":memory:")
     for day in range(1, 29):
         index.add(earlier(a_run(day, settings={"long": "x" * 1000}, started=at(day))))
-    (texts,) = index._rows.execute("select sum(length(content)) from texts").fetchone()
+    (texts,) = index._database.execute("select sum(length(content)) from texts").fetchone()
     assert texts < 1500
     index.close()
 

@@ -345,7 +345,7 @@ NOTES = {
     ),
     "as known": (
         run(HOLDS, scenario("x", FAIL, causes=("mtu",)), pins=pins(HOLDS, x=pin("known-failure", "mtu"))),
-        "steps/made.py::x fails by its known cause mtu: it is neither green nor red.",
+        "steps/made.py::x fails because of the known issue mtu: it is neither green nor red.",
     ),
 }
 
@@ -423,7 +423,7 @@ def test_how_long_a_scenario_has_been_red() -> None:
 
 def test_injected_faults_are_named() -> None:
     assert (
-        "Injected for this run: api_down. It is no part of the history."
+        "Injected for this run: api_down. The run is excluded from the history."
         in judge(run(HOLDS, faults=("api_down",))).attention
     )
 

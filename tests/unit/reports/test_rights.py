@@ -126,7 +126,7 @@ def test_a_scenario_that_is_tagged_readonly_and_is_not_makes_the_run_red() -> No
     honest, other = (scenario(one, tags=tags, rights=(one,)) for one in ("list pods", "create pods in *"))
     assert not judge(run(honest)).red
     (wrong,) = judge(run(honest, other)).failures
-    assert wrong.reason == "It has the tag @readonly, but needed the right to create pods in *."
+    assert wrong.reason == "It has the tag @readonly, but needed permission to create pods in *."
 
 
 def test_the_command_prints_a_manifest_or_updates_the_folder(

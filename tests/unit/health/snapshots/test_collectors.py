@@ -222,7 +222,7 @@ def test_what_is_left_out_is_printed_and_saved(tmp_path, capsys):
     health.save(snapshot, tmp_path / "saved")
     assert main(["check", "-v", f"--snapshot={tmp_path}/saved"]) == 0
     said = " ".join(capsys.readouterr().out.split())
-    assert "not judged: 3 manifests: no uid" in said
+    assert "not checked: 3 manifests: no uid" in said
     assert "1 file: no Kubernetes object, and no log of a container (inspection-report/k8s/get-all)" in said
 
 
