@@ -1,4 +1,4 @@
-"""The section about backups: the rows that the scenario about them has recorded."""
+"""Builds the report's backup table from the observations of the backup scenario."""
 
 from __future__ import annotations
 
@@ -7,31 +7,39 @@ from typing import Any
 from clusterspec.reports.model import Run, Verdict
 
 OBSERVATION = "the claims and databases, with their backups"
-"""Its fact is a list of `health.backups.table.Row`, as JSON."""
+"""Name of the observation whose fact is a JSON list of `health.backups.table.Row`."""
 PROVEN = "the restore is proven"
-"""Of a drill. Its fact has ``data``, each like "PersistentVolumeClaim wiki/data", and ``seconds``."""
+"""Name of a passed restore test's observation.
+
+Its fact has ``seconds`` and ``data``, a list of entries like "PersistentVolumeClaim wiki/data".
+"""
 
 
 def rows(run: Run) -> list[dict[str, Any]]:
-    """Return the rows of a run, the failing ones first; none if it has not run that scenario.
+    """Return the table rows, failing ones first. The list is empty if the backup scenario did not run.
 
-    The drills of the run itself count, also those that have passed after the rows were recorded.
+    Restore tests of this run are included, even if they passed after the rows were recorded.
     """
     steps = (step for scenario in run.scenarios for step in scenario.steps)
-    facts = (seen.fact for step in steps for seen in step.observations if seen.what == OBSERVATION)
-    found: list[dict[str, Any]] = next(facts, None) or []
-    proofs = {
-        data: {"at": seen.at, "seconds": seen.fact["seconds"], "scenario": scenario.id}
+    facts = (
+        observation.fact
+        for step in steps
+        for observation in step.observations
+        if observation.what == OBSERVATION
+    )
+    recorded_rows: list[dict[str, Any]] = next(facts, None) or []
+    restores = {
+        data: {"at": observation.at, "seconds": observation.fact["seconds"], "scenario": scenario.id}
         for scenario in run.scenarios
         if scenario.verdict is Verdict.PASS
-        for seen in scenario.observations
-        if seen.what == PROVEN
-        for data in seen.fact["data"]
+        for observation in scenario.observations
+        if observation.what == PROVEN
+        for data in observation.fact["data"]
     }
-    proven = (
-        {**row, "last_proven_restore": proof}
-        if (proof := proofs.get(f"{row['kind']} {row['namespace']}/{row['name']}"))
+    updated_rows = (
+        {**row, "last_proven_restore": restore}
+        if (restore := restores.get(f"{row['kind']} {row['namespace']}/{row['name']}"))
         else row
-        for row in found
+        for row in recorded_rows
     )
-    return sorted(proven, key=lambda row: row["state"] != "failing")
+    return sorted(updated_rows, key=lambda row: row["state"] != "failing")

@@ -1,7 +1,7 @@
-"""The result of a run in the one order that the terminal, the page, notifications and JSON share.
+"""The digest: a run's result in the order that the terminal, HTML, notifications and JSON all use.
 
-First what is down for users; then each other cause once, the gravest first; what could not be observed; warnings; what
-was not judged; and last the passes.
+Outages that affect users come first, then the other causes by severity, scenarios that could not be observed,
+warnings, unchecked objects, and finally the pass counts.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _COMMAND_AT_THE_END = re.compile(r"(?s)(?P<words>.*?)(?:^|[:.,;]\s+)`(?P<command
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """What to do next: in words, as a command, or both."""
+    """The next step for the user: a description, a command, or both."""
 
     words: str = ""
     command: str = ""
@@ -34,8 +34,8 @@ class Step:
     @classmethod
     def of(cls, remediation: str) -> Step:
         """Split a remediation whose command stands in backticks at its end."""
-        found = _COMMAND_AT_THE_END.fullmatch(remediation.strip())
-        return cls(found["words"], found["command"]) if found else cls(remediation.strip())
+        match = _COMMAND_AT_THE_END.fullmatch(remediation.strip())
+        return cls(match["words"], match["command"]) if match else cls(remediation.strip())
 
     def __bool__(self) -> bool:
         return bool(self.words or self.command)
@@ -48,9 +48,10 @@ class Step:
 class Entry:
     """One problem, one warning, or one reason why nothing could be observed.
 
-    cause: without an object if none is known; its message is then what was observed.
-    scenarios: the ids of those that it concerns. root: how they show it, unless it is a warning.
-    is_new: the previous run had other findings that are still there, but not this one.
+    cause: has no object if the cause is unknown; its message is then the observation.
+    scenarios: the ids of the affected scenarios.
+    root: the group of failed scenarios with this cause; None for a warning.
+    is_new: this finding is new since the previous run, while other findings of that run persist.
     """
 
     cause: Cause
@@ -76,12 +77,12 @@ class Entry:
 
     @property
     def step(self) -> Step:
-        """What to do next."""
+        """The remediation, split into a description and a command."""
         return Step.of(self.cause.remediation)
 
     @property
     def places(self) -> list[str]:
-        """The lines of the repository at which its decision is violated, or cannot be judged."""
+        """The repository lines that violate the entry's rule or could not be checked."""
         results = self.root.results if self.root else ()
         findings = (
             finding for result in results for finding in result.scenario.findings if not finding.waived
@@ -102,14 +103,14 @@ class Entry:
 
     @property
     def outage(self) -> str:
-        """What users cannot use: "a.example.org and b.example.org are down"; "" if nothing is known."""
+        """The outage as in "a.example.org and b.example.org are down", or "" if none is known."""
         hosts = list(self.cause.affects)
         return f"{text.listed(hosts, 4)} {'is' if len(hosts) == 1 else 'are'} down" if hosts else ""
 
 
 @dataclass(frozen=True, slots=True)
 class Digest:
-    """A judged run.
+    """The summary of an evaluated run.
 
     Attributes:
         place: the cluster, with its version and the namespace that was checked.
@@ -117,13 +118,13 @@ class Digest:
         problems: the causes of failed scenarios.
         unobserved: why scenarios are unknown, or were not run.
         flaws: why the run as a whole is not green.
-        warnings: what rests on a log or a heuristic alone, and what is broken beside the failures.
-        gaps: the objects, kinds and logs that were not judged, each with its count and reason.
-        unsupported: likewise the scenarios.
-        accepted: the findings that the owner accepts.
+        warnings: findings based only on a log or a heuristic, and problems unrelated to the failures.
+        gaps: the objects, kinds and logs that were not checked, each with its count and reason.
+        unsupported: the scenarios that were not checked, grouped by reason.
+        accepted: the findings that match an ``[[accepted]]`` entry.
         notes: sentences about the run, such as an entry of ``[[accepted]]`` that matches nothing.
         passes: the counts of scenarios, in one line.
-        scope: what a narrowed run has looked at, such as "12 scenarios of smoke"; "" for a whole run or a check.
+        scope: the extent of a partial run, such as "12 scenarios of smoke"; "" for a whole run or a check.
         to_pin: how the pins differ from the specification, and what to do; "" if they do not.
 
     """
@@ -144,46 +145,48 @@ class Digest:
 
     @property
     def not_judged(self) -> tuple[NotJudged, ...]:
-        """The gaps, then the scenarios."""
+        """Everything that was not checked: objects first, then unsupported scenarios."""
         return (*self.gaps, *self.unsupported)
 
     @property
     def headline(self) -> str:
-        """Such as "2 problems, 1 warning"."""
-        unseen = sum(len(entry.scenarios) for entry in self.unobserved)
+        """The one-line result, such as "2 problems, 1 warning"."""
+        undecided = sum(len(entry.scenarios) for entry in self.unobserved)
         parts = [text.counted(len(self.problems), "problem")] if self.problems else []
-        parts += [f"{text.counted(unseen, 'scenario')} could not be decided"] if unseen else []
-        none = f"no problems in {self.scope}" if self.scope else "no problems"
-        parts = parts or [none if self.colour == "green" else "no verdict"]
+        parts += [f"{text.counted(undecided, 'scenario')} could not be decided"] if undecided else []
+        all_clear = f"no problems in {self.scope}" if self.scope else "no problems"
+        parts = parts or [all_clear if self.colour == "green" else "no verdict"]
         parts += [text.counted(len(self.warnings), "warning")] if self.warnings else []
         return "; ".join(filter(None, (", ".join(parts), self.to_pin)))
 
 
 def digest(run: Run, judged: Judged) -> Digest:
-    """Return the digest of a judged run."""
-    found = roots(run, judged)
+    """Build the digest of an evaluated run."""
+    root_causes = roots(run, judged)
     compared = judged.changes.findings
     new = {identity(finding) for finding in compared.new if compared.still_there}
-    entries = [replace(entry, is_new=identity(entry.cause) in new) for entry in map(_entry, found)]
+    entries = [replace(entry, is_new=identity(entry.cause) in new) for entry in map(_make_entry, root_causes)]
     problems = [entry for entry in entries if _has_failed(entry)]
     return Digest(
-        place=_place(run),
-        colour=_colour(run, judged),
-        problems=tuple(sorted(problems, key=_gravest_first)),
+        place=_describe_cluster(run),
+        colour=_choose_colour(run, judged),
+        problems=tuple(sorted(problems, key=_rank_severity)),
         unobserved=tuple(entry for entry in entries if not _has_failed(entry)),
-        flaws=tuple(flaw for flaw in own_reasons(judged, found) if not (entries and flaw == NOTHING_PASSED)),
-        warnings=_warnings(judged, found),
-        gaps=tuple(_gaps(judged)),
+        flaws=tuple(
+            flaw for flaw in own_reasons(judged, root_causes) if not (entries and flaw == NOTHING_PASSED)
+        ),
+        warnings=_collect_warnings(judged, root_causes),
+        gaps=tuple(_collect_gaps(judged)),
         unsupported=tuple(unsupported(judged.results)),
-        accepted=_accepted(judged),
+        accepted=_collect_accepted(judged),
         notes=judged.attention,
-        passes=_passes(judged, 0 if run.kind == CHECK else run.left_out),
-        scope=_scope(run, judged),
+        passes=_format_counts(judged, 0 if run.kind == CHECK else run.left_out),
+        scope=_describe_scope(run, judged),
         to_pin=pins.to_renew(run),
     )
 
 
-def _scope(run: Run, judged: Judged) -> str:
+def _describe_scope(run: Run, judged: Judged) -> str:
     if run.kind == CHECK or not run.selection:
         return ""
     decided = text.counted(judged.counts[Verdict.PASS] + judged.counts[Verdict.FAIL], "scenario")
@@ -191,25 +194,25 @@ def _scope(run: Run, judged: Judged) -> str:
     return f"{decided} of {profile}" if profile in {*PROFILES, *TIERS} else decided
 
 
-def _place(run: Run) -> str:
+def _describe_cluster(run: Run) -> str:
     version = run.versions.get("kubernetes")
     cluster = f"{run.cluster} ({version})" if version else run.cluster
     return f"{cluster}, namespace {run.namespace}" if run.namespace else cluster
 
 
-def _colour(run: Run, judged: Judged) -> str:
+def _choose_colour(run: Run, judged: Judged) -> str:
     if not judged.red:
         return "green"
-    unseen = judged.counts[Verdict.UNKNOWN] or judged.counts[Verdict.NOT_RUN] or not run.finished
-    return "unknown" if (unseen or run.kind == CHECK) and not judged.counts[Verdict.FAIL] else "red"
+    undecided = judged.counts[Verdict.UNKNOWN] or judged.counts[Verdict.NOT_RUN] or not run.finished
+    return "unknown" if (undecided or run.kind == CHECK) and not judged.counts[Verdict.FAIL] else "red"
 
 
-def _entry(root: Root) -> Entry:
+def _make_entry(root: Root) -> Entry:
     scenarios = tuple(result.scenario.id for result in root.results)
-    cure = root.incident.cure if root.incident else ""
+    remediation = root.incident.cure if root.incident else ""
     if root.cause is None:
-        return Entry(Cause("", "", root.title, cure), scenarios, root)
-    same = [
+        return Entry(Cause("", "", root.title, remediation), scenarios, root)
+    occurrences = [
         cause
         for result in root.results
         for cause in result.scenario.diagnosis
@@ -217,28 +220,28 @@ def _entry(root: Root) -> Entry:
     ]
     cause = replace(
         root.cause,
-        remediation=cure,
-        effects=tuple(dict.fromkeys(effect for cause in same for effect in cause.effects)),
-        latent=all(cause.latent for cause in same or [root.cause]),
+        remediation=remediation,
+        effects=tuple(dict.fromkeys(effect for cause in occurrences for effect in cause.effects)),
+        latent=all(cause.latent for cause in occurrences or [root.cause]),
     )
     return Entry(cause, scenarios, root)
 
 
 def _has_failed(entry: Entry) -> bool:
-    """Whether it is a problem: a scenario has failed by it, or it is a confirmed cause of an unknown one."""
+    """Return whether an entry is a problem: it failed a scenario, or is a confirmed cause."""
     results = entry.root.results if entry.root else ()
     confirmed = bool(entry.cause.object) and not entry.cause.suspect
     return confirmed or any(result.verdict is Verdict.FAIL for result in results)
 
 
-def _gravest_first(entry: Entry) -> tuple[bool, ...]:
-    """Within each grade the order of `roots` stays: what explains most comes first."""
+def _rank_severity(entry: Entry) -> tuple[bool, ...]:
+    """Return a severity sort key. Ties keep their order, so causes that explain more scenarios come first."""
     cause = entry.cause
     return not cause.affects, not cause.object, cause.blamed, cause.warning, cause.latent, cause.suspect
 
 
-def _warnings(judged: Judged, found: Sequence[Root]) -> tuple[Entry, ...]:
-    problems = {(root.cause.object, root.cause.reason) for root in found if root.cause}
+def _collect_warnings(judged: Judged, root_causes: Sequence[Root]) -> tuple[Entry, ...]:
+    problems = {(root.cause.object, root.cause.reason) for root in root_causes if root.cause}
     entries: dict[tuple[str, str], Entry] = {}
     for scenario in (result.scenario for result in judged.results):
         for cause in scenario.warnings:
@@ -246,19 +249,19 @@ def _warnings(judged: Judged, found: Sequence[Root]) -> tuple[Entry, ...]:
             entries[cause.object, cause.reason] = replace(
                 earlier, scenarios=(*earlier.scenarios, scenario.id)
             )
-    for cause in also_broken(judged, found):
+    for cause in also_broken(judged, root_causes):
         entries.setdefault((cause.object, cause.reason), Entry(cause, ()))
     return _newest_first([entry for key, entry in entries.items() if key not in problems])
 
 
 def _newest_first(entries: Sequence[Entry]) -> tuple[Entry, ...]:
-    """What people have lived with for long is less urgent. An entry without a time counts as the newest."""
+    """Sort entries newest first, since old warnings are less urgent. Undated entries count as newest."""
     newest = max((entry.cause.since for entry in entries), default="")
     return tuple(sorted(entries, key=lambda entry: entry.cause.since or newest, reverse=True))
 
 
-def _gaps(judged: Judged) -> Iterator[NotJudged]:
-    """Several scenarios have the same gaps; of those with one reason, the widest."""
+def _collect_gaps(judged: Judged) -> Iterator[NotJudged]:
+    """Yield the largest gap for each reason, because several scenarios report the same gaps."""
     widest: dict[str, NotJudged] = {}
     for gap in (gap for result in judged.results for gap in result.scenario.not_judged):
         if gap.why not in widest or widest[gap.why].count < gap.count:
@@ -267,7 +270,10 @@ def _gaps(judged: Judged) -> Iterator[NotJudged]:
 
 
 def unsupported(results: Sequence[Result]) -> Iterator[NotJudged]:
-    """Those that were judged in part are explained by their gaps. Reasons that differ only in a noun are one."""
+    """Group unsupported scenarios by reason, merging reasons that differ only in the missing noun.
+
+    Partly checked scenarios are omitted, because their gaps already explain them.
+    """
     scenarios = [
         result
         for result in results
@@ -280,12 +286,12 @@ def unsupported(results: Sequence[Result]) -> Iterator[NotJudged]:
         by_beginning.setdefault(f"{beginning}{no}", []).append((noun, result.scenario.id))
     for beginning, group in sorted(by_beginning.items(), key=lambda item: -len(item[1])):
         nouns = [noun for noun, _ in Counter(noun for noun, _ in group if noun).most_common()]
-        shown = ", no ".join(nouns[:_NOUNS_SHOWN]) + (", …" if len(nouns) > _NOUNS_SHOWN else "")
+        noun_list = ", no ".join(nouns[:_NOUNS_SHOWN]) + (", …" if len(nouns) > _NOUNS_SHOWN else "")
         ids = tuple(scenario for _, scenario in group)
-        yield NotJudged(len(ids), text.counted(len(ids), "scenario"), f"{beginning}{shown}", ids)
+        yield NotJudged(len(ids), text.counted(len(ids), "scenario"), f"{beginning}{noun_list}", ids)
 
 
-def _accepted(judged: Judged) -> tuple[Cause, ...]:
+def _collect_accepted(judged: Judged) -> tuple[Cause, ...]:
     causes = (
         cause
         for result in judged.results
@@ -295,7 +301,7 @@ def _accepted(judged: Judged) -> tuple[Cause, ...]:
     return tuple({(cause.object, cause.reason): cause for cause in causes}.values())
 
 
-def _passes(judged: Judged, left_out: int) -> str:
+def _format_counts(judged: Judged, left_out: int) -> str:
     passed = judged.counts[Verdict.PASS]
     decided = passed + sum(result.red for result in judged.results)
     in_part = sum(
@@ -303,7 +309,7 @@ def _passes(judged: Judged, left_out: int) -> str:
         for result in judged.results
     )
     others = {
-        "judged in part": in_part,
+        "partly checked": in_part,
         "unsupported": judged.counts[Verdict.UNSUPPORTED] - in_part,
         "planned": judged.counts[Verdict.PLANNED],
         "known to fail": len(judged.known),

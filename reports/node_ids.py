@@ -1,4 +1,4 @@
-"""Runs that name their scenarios by pytest's node ids, read under the ids of today, so that they join the history."""
+"""Translates the pytest node ids in early releases' runs to current scenario ids, for the history."""
 
 from __future__ import annotations
 
@@ -13,28 +13,30 @@ from clusterspec.reports.model import Run
 
 @cache
 def ids() -> Mapping[str, str]:
-    """The id of each scenario, by the node id under which such runs have recorded it."""
+    """Return the current scenario id for each legacy node id."""
     lines = Path(__file__).with_suffix(".tsv").read_text(encoding="utf-8").splitlines()
     return {node: name for node, _, name in (line.partition("\t") for line in lines)}
 
 
-def _today(name: str) -> str:
+def _translate_id(name: str) -> str:
     return ids().get(name, name) if "::" in name else name
 
 
-def run(found: Run) -> Run:
-    """The record with the ids of today."""
+def run(record: Run) -> Run:
+    """Return a run record with current scenario ids."""
     scenarios = tuple(
-        each if _today(each.id) == each.id else replace(each, id=_today(each.id), node=each.id)
-        for each in found.scenarios
+        scenario
+        if _translate_id(scenario.id) == scenario.id
+        else replace(scenario, id=_translate_id(scenario.id), node=scenario.id)
+        for scenario in record.scenarios
     )
-    return replace(found, scenarios=scenarios)
+    return replace(record, scenarios=scenarios)
 
 
-def results(found: Any) -> Any:
-    """Parsed ``results.json``, or a part of it, with the ids of today wherever it names a scenario."""
-    if isinstance(found, dict):
-        return {key: results(each) for key, each in found.items()}  # pyright: ignore[reportUnknownVariableType]
-    if isinstance(found, list):
-        return [results(each) for each in found]  # pyright: ignore[reportUnknownVariableType]
-    return _today(found) if isinstance(found, str) else found
+def results(document: Any) -> Any:
+    """Recursively replace legacy node ids in a parsed ``results.json``."""
+    if isinstance(document, dict):
+        return {key: results(value) for key, value in document.items()}  # pyright: ignore[reportUnknownVariableType]
+    if isinstance(document, list):
+        return [results(value) for value in document]  # pyright: ignore[reportUnknownVariableType]
+    return _translate_id(document) if isinstance(document, str) else document

@@ -16,7 +16,7 @@ from clusterspec import text
 from clusterspec.reports import console, folding, view
 
 MOST_ENTRIES = 200
-"""Problems, and likewise warnings, on one page."""
+"""Maximum number of problems, and of warnings, on one page."""
 _TEMPLATES = Path(__file__).with_name("templates")
 
 
@@ -27,22 +27,22 @@ def template(name: str) -> Template:
 
 @cache
 def file(name: str) -> Markup:
-    """A file of this package, such as a style, as it is."""
+    """Return a static file from the templates folder, unescaped."""
     return Markup((_TEMPLATES / name).read_text("utf-8"))  # noqa: S704 - without data
 
 
 def style(*names: str) -> Markup:
-    """The styles of these names as one."""
+    """Concatenate the named stylesheets."""
     return Markup("").join(file(f"{name}.css") for name in names)
 
 
 def script(*names: str) -> Markup:
-    """The scripts of these names as one."""
+    """Concatenate the named scripts."""
     return Markup("").join(file(f"{name}.js") for name in names)
 
 
 def hash_of(code: str) -> str:
-    """The SHA-256 by which a page's policy permits this script."""
+    """Return a script's SHA-256 hash for the page's Content-Security-Policy."""
     return base64.b64encode(hashlib.sha256(code.encode()).digest()).decode("ascii")
 
 
@@ -62,13 +62,13 @@ def _environment() -> Environment:
     filters.update(
         duration=text.duration,
         when=text.shown_time,
-        minute=_minute,
-        day=_day,
+        minute=_format_minute,
+        day=_format_day,
         counted=text.counted,
         sentence=text.sentence,
         first_line=text.first_line,
-        listed=_listed,
-        few=_few,
+        listed=_format_long_list,
+        few=_format_short_list,
         shortened=console.shortened,
         reasons=folding.counts,
         varied=folding.varied,
@@ -79,19 +79,19 @@ def _environment() -> Environment:
     return environment
 
 
-def _listed(items: Iterable[str]) -> str:
+def _format_long_list(items: Iterable[str]) -> str:
     return text.listed(list(items), limit=50)
 
 
-def _few(items: Iterable[str]) -> str:
+def _format_short_list(items: Iterable[str]) -> str:
     return text.listed(list(items))
 
 
-def _minute(stamp: str) -> str:
+def _format_minute(stamp: str) -> str:
     return text.shown_time(stamp)[:16]
 
 
-def _day(stamp: str) -> str:
+def _format_day(stamp: str) -> str:
     return text.shown_time(stamp)[:10]
 
 

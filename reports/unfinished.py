@@ -1,7 +1,7 @@
-"""``index.html`` of a run that has not ended: what is decided so far, what runs, and what waits.
+"""Renders ``index.html`` for a run in progress, with its finished, running and waiting scenarios.
 
-It is written every few seconds, so it has no history and no evidence, and the steps only of the first red scenarios.
-Its anchors are those of the final page.
+The page is rewritten every few seconds, so it omits history and evidence and shows steps only for the first failures.
+It uses the same anchors as the final page.
 """
 
 from __future__ import annotations
@@ -21,13 +21,13 @@ from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED
 SMOKE = "smoke"
 RUNNING, WAITING, KNOWN = "running", "waiting", "known"
 EVERY = 5.0
-"""Seconds between two versions of the page, at least, and between two reloads."""
+"""Minimum seconds between page updates, and between browser reloads."""
 SILENCE = 60.0
-"""A page that is so many seconds old is of a run that has stopped."""
+"""If the page is this many seconds old, the run is considered stopped."""
 _UNDECIDED = {UNFINISHED: RUNNING, NOT_REACHED: WAITING}
 _STATES = (*(verdict.value for verdict in html.SHOWN_ORDER), KNOWN, RUNNING, WAITING)
 _IN_DETAIL = 12
-"""So many causes are shown, and the steps of so many red scenarios."""
+"""Maximum number of causes, and of failed scenarios with steps, on the page."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +55,7 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """The scenarios of a chapter, of a profile, or of the run."""
+    """The scenarios of a category, a profile or the whole run."""
 
     title: str
     rows: Sequence[Row]
@@ -64,8 +64,8 @@ class Group:
     @property
     def counts(self) -> Mapping[str, int]:
         """The number of scenarios in each state that occurs."""
-        found = Counter(row.state for row in self.rows)
-        return {state: found[state] for state in _STATES if found[state]}
+        totals = Counter(row.state for row in self.rows)
+        return {state: totals[state] for state in _STATES if totals[state]}
 
     @property
     def decided(self) -> int:
@@ -79,7 +79,7 @@ class Group:
 
     @property
     def state(self) -> str:
-        """That of the whole: red at once, but a pass only when all are decided, and one of them has passed."""
+        """The group's state: red on the first failure, but pass only once all have finished and one has passed."""
         counts = self.counts
         red = {row.state for row in self.rows if row.red}
         if red:
@@ -90,50 +90,50 @@ class Group:
 
 
 def is_decided(scenario: Scenario) -> bool:
-    """Whether the record has its verdict, and not the one that stands in case the run is killed."""
+    """Return whether a scenario has its final verdict rather than the placeholder for a killed run."""
     return scenario.reason not in _UNDECIDED
 
 
 def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Past | None = None) -> str:
     """The page, for the folder of the run. last: the newest run that has finished, to which it links."""
     judged = judge(replace(run, scenarios=tuple(filter(is_decided, run.scenarios))))
-    results = {each.scenario.id: each for each in judged.results}
-    rows = [_row(each, results.get(each.id)) for each in run.scenarios]
-    found = roots.roots(run, judged)
+    results = {result.scenario.id: result for result in judged.results}
+    rows = [_row(scenario, results.get(scenario.id)) for scenario in run.scenarios]
+    root_causes = roots.roots(run, judged)
     builds = timeline.builds(run.phases)
     failed = [row.result for row in rows if row.result and row.red and row.state != Verdict.NOT_RUN.value]
-    whole, problems = Group("", rows), set(map(text.sentence, run.problems))
+    all_rows, problems = Group("", rows), set(map(text.sentence, run.problems))
     return pages.template("unfinished.html").render(
-        **_frame(run, now),
-        whole=whole,
-        red=bool(whole.red or run.problems or (bootstrap and bootstrap.failure)),
-        down=summary.down(found),
-        problems=[each for each in roots.own_reasons(judged, found) if each in problems],
+        **_build_base_context(run, now),
+        whole=all_rows,
+        red=bool(all_rows.red or run.problems or (bootstrap and bootstrap.failure)),
+        down=summary.down(root_causes),
+        problems=[reason for reason in roots.own_reasons(judged, root_causes) if reason in problems],
         bootstrap=bootstrap,
         first_build=builds[0] if bootstrap and builds else None,
         builds=builds,
-        profiles=[*_profiles(rows)],
-        chapters=_chapters(rows),
-        running=[(row, _seconds(row.scenario.started, now)) for row in rows if row.state == RUNNING],
-        roots=found[:_IN_DETAIL],
-        causes_in_all=len(found),
-        in_detail={each.scenario.id: view.without_evidence(each) for each in failed[:_IN_DETAIL]},
+        profiles=[*_group_by_profile(rows)],
+        chapters=_group_by_category(rows),
+        running=[(row, _seconds_since(row.scenario.started, now)) for row in rows if row.state == RUNNING],
+        roots=root_causes[:_IN_DETAIL],
+        causes_in_all=len(root_causes),
+        in_detail={result.scenario.id: view.without_evidence(result) for result in failed[:_IN_DETAIL]},
         last=last,
         withheld="",
     )
 
 
 def withheld(run: Run, now: datetime, why: str) -> str:
-    """The page without any text of the run, but with the reason for that."""
-    return pages.template("unfinished.html").render(**_frame(run, now), red=False, withheld=why)
+    """Render a page that shows only why the run's content is withheld."""
+    return pages.template("unfinished.html").render(**_build_base_context(run, now), red=False, withheld=why)
 
 
-def _frame(run: Run, now: datetime) -> dict[str, object]:
+def _build_base_context(run: Run, now: datetime) -> dict[str, object]:
     script = pages.script("place", "unfinished")
     return {
         "run": run,
         "written": text.timestamp(now),
-        "seconds": _seconds(run.started, now),
+        "seconds": _seconds_since(run.started, now),
         "every": EVERY,
         "silence": SILENCE,
         "style": pages.style("shared", "style", "causes", "unfinished"),
@@ -148,22 +148,22 @@ def _row(scenario: Scenario, result: Result | None) -> Row:
     return Row(scenario, KNOWN if result.known else result.verdict.value, result)
 
 
-def _profiles(rows: Sequence[Row]) -> Iterable[Group]:
+def _group_by_profile(rows: Sequence[Row]) -> Iterable[Group]:
     for tag, title in ((SMOKE, "Smoke"), ("bootstrap", "Bootstrap scenarios")):
-        if own := [row for row in rows if tag in row.scenario.tags]:
-            yield Group(title, own)
+        if tagged := [row for row in rows if tag in row.scenario.tags]:
+            yield Group(title, tagged)
 
 
-def _chapters(rows: Sequence[Row]) -> list[Group]:
-    found: dict[str, list[Row]] = {}
+def _group_by_category(rows: Sequence[Row]) -> list[Group]:
+    by_category: dict[str, list[Row]] = {}
     for row in rows:
-        found.setdefault(chapters.key(row.scenario.chapter), []).append(row)
+        by_category.setdefault(chapters.key(row.scenario.chapter), []).append(row)
     return [
-        Group(chapters.title(key), found[key], view.anchor_of_chapter(key))
-        for key in sorted(found, key=chapters.place)
+        Group(chapters.title(key), by_category[key], view.anchor_of_chapter(key))
+        for key in sorted(by_category, key=chapters.place)
     ]
 
 
-def _seconds(since: str, now: datetime) -> float:
+def _seconds_since(since: str, now: datetime) -> float:
     begin = text.moment(since)
     return max((now - begin).total_seconds(), 0.0) if begin else 0.0

@@ -27,9 +27,9 @@ from clusterspec.runner.verdicts import Outcome
 from clusterspec.suites import FEATURES
 
 Keep = Callable[[str, str, str | bytes, str], Attachment]
-"""Writes evidence: scenario id, name, content, media type."""
+"""A function that stores an attachment, given the scenario id, name, content and media type."""
 _MARKS = {verdict: f"{verdict.value:>11}" for verdict in Verdict}
-_SHORT = 300
+_MAX_OBSERVED_LENGTH = 300
 
 
 class Log:
@@ -39,10 +39,10 @@ class Log:
         self.scenario = scenario
         self.rights = set[str]()
         self.failing: object = None
-        """Of the last observation of a failed wait, the part that does not meet the condition."""
-        self._keep = keep
+        """The part of a failed wait's last observation that does not meet the condition."""
+        self._store_attachment = keep
         self._steps = list(scenario.steps)
-        self._at = -1
+        self._step_index = -1
         self._running = False
         self._begun = self._step_begun = time.monotonic()
 
@@ -56,43 +56,51 @@ class Log:
         waited: float = 0.0,
         within: float = 0.0,
     ) -> None:
-        """Add an observation to the step that made it: as text, and as data. waited, within: as in the record."""
+        """Add an observation to the current step, as text and as data. `Observation` describes the fields."""
         self._add(observation=Observation(what, value, vantage, now(), fact, waited, within))
 
     def attach(self, name: str, content: str | bytes, media_type: str = "text/plain") -> None:
-        """Keep evidence longer than a line, with the step that made it."""
-        self._add(attachment=self._keep(self.scenario.id, name, content, media_type))
+        """Attach multi-line or binary evidence to the current step."""
+        self._add(attachment=self._store_attachment(self.scenario.id, name, content, media_type))
 
     def refer(self, attachment: Attachment) -> None:
-        """Add evidence that is kept already, for several scenarios."""
+        """Link to an attachment that is already stored and shared by several scenarios."""
         self._add(attachment=attachment)
 
     def find(self, *findings: Violation) -> None:
-        """Add findings in the repository, each once."""
-        fresh = tuple(each for each in dict.fromkeys(findings) if each not in self.scenario.findings)
+        """Record repository violations, ignoring duplicates."""
+        fresh = tuple(
+            violation for violation in dict.fromkeys(findings) if violation not in self.scenario.findings
+        )
         self.scenario = replace(self.scenario, findings=(*self.scenario.findings, *fresh))
 
-    def remark(self, found: Sorted[Finding]) -> None:
-        """Keep the findings that do not fail the scenario, each once: warnings, and those that are accepted."""
+    def remark(self, findings: Sorted[Finding]) -> None:
+        """Record warnings and accepted findings, ignoring duplicates. Neither fails the scenario."""
         scenario = self.scenario
         known = {(cause.object, cause.reason) for cause in (*scenario.warnings, *scenario.accepted)}
-        warnings = [cause_of(each) for each in found.warnings if (each.object, each.reason) not in known]
+        warnings = [
+            cause_of(finding)
+            for finding in findings.warnings
+            if (finding.object, finding.reason) not in known
+        ]
         accepted = [
-            cause_of(each, why) for each, why in found.accepted if (each.object, each.reason) not in known
+            cause_of(finding, justification)
+            for finding, justification in findings.accepted
+            if (finding.object, finding.reason) not in known
         ]
         self.scenario = replace(
             scenario,
             warnings=(*scenario.warnings, *warnings),
             accepted=(*scenario.accepted, *accepted),
-            matched=tuple(sorted({*scenario.matched, *found.matched})),
+            matched=tuple(sorted({*scenario.matched, *findings.matched})),
         )
         for cause in accepted:
-            # As text: a recorded finding would be named as a cause.
+            # Store plain text, because a structured finding would be reported as a root cause.
             line = f"{cause.object}: {cause.reason} ({cause.accepted})"
             self.observe(ACCEPTED, line, fact=line)
 
     def leave_out(self, *gaps: NotJudged) -> None:
-        """Keep what the scenario could not judge."""
+        """Record the parts that the scenario could not check."""
         self.scenario = replace(
             self.scenario, not_judged=tuple(dict.fromkeys((*self.scenario.not_judged, *gaps)))
         )
@@ -100,26 +108,26 @@ class Log:
     @property
     def current(self) -> Step:
         """The step that runs, or ran last."""
-        return self._steps[self._at]
+        return self._steps[self._step_index]
 
     def waits_from(self, vantage: str) -> None:
         """Record the vantage point of a wait that has failed."""
         if self._running and vantage:
-            self._change(vantage=vantage)
+            self._update_step(vantage=vantage)
 
     def step_begins(self) -> None:
         """Continue with the next step."""
-        self._at += 1
+        self._step_index += 1
         self.failing = None
         self._running = True
         self._step_begun = time.monotonic()
-        self._change(verdict=Verdict.UNKNOWN)
+        self._update_step(verdict=Verdict.UNKNOWN)
 
     def step_ends(self, error: BaseException | None = None, compared: tuple[str, str] | None = None) -> None:
         """Record the outcome of the step. compared: what a failed assertion observed and expected."""
-        self._change(seconds=time.monotonic() - self._step_begun)
+        self._update_step(seconds=time.monotonic() - self._step_begun)
         if error is None:
-            self._change(verdict=Verdict.PASS)
+            self._update_step(verdict=Verdict.PASS)
         else:
             self._add_error(error, compared)
         self._running = False
@@ -128,50 +136,56 @@ class Log:
         details: dict[str, Any] = {}
         message = verdicts.described(error)
         if finding := overload.get_finding(error):
-            self._change(verdict=Verdict.UNKNOWN, error=message)
+            self._update_step(verdict=Verdict.UNKNOWN, error=message)
             self.scenario = replace(self.scenario, diagnosis=(cause_of(finding),))
             return
         if isinstance(error, NeverHappened | NeverObserved):
             last = error.history[-1].value if error.history else "nothing"
             details = {
                 "expected": text.first_line(error.expected),
-                "observed": _short(last if self.failing is None else self.failing),
+                "observed": _format_truncated(last if self.failing is None else self.failing),
                 "fact": facts.encode(last),
             }
         elif isinstance(error, CannotObserve):
             details = {"fact": facts.encode(error)}
         elif isinstance(error, Found):
-            details = {"observed": _short(error.findings), "fact": facts.encode(error.findings)}
+            details = {"observed": _format_truncated(error.findings), "fact": facts.encode(error.findings)}
         elif isinstance(error, AssertionError):
-            details, message = self._asserted(verdicts.message_of(error), compared)
-        self._change(verdict=verdicts.of(error), error=message, **details)
+            details, message = self._describe_assertion(verdicts.message_of(error), compared)
+        self._update_step(verdict=verdicts.of(error), error=message, **details)
         if finding := blamed(error):
-            cause = cause_of(replace(finding, message=_in_one_line(self.current)))
-            self._change(blamed=replace(cause, blamed=True))
+            cause = cause_of(replace(finding, message=_summarize_step(self.current)))
+            self._update_step(blamed=replace(cause, blamed=True))
         if not isinstance(error, AssertionError) and verdicts.of(error) is Verdict.UNKNOWN:
             # Only an error of the suite's own code needs its traceback.
             self.attach("traceback", "".join(traceback.format_exception(error)))
 
-    def _asserted(self, message: str, compared: tuple[str, str] | None) -> tuple[dict[str, Any], str]:
-        """What a failed assertion observed and expected, and both as a sentence.
+    def _describe_assertion(
+        self, message: str, compared: tuple[str, str] | None
+    ) -> tuple[dict[str, Any], str]:
+        """Return the observed and expected values of a failed assertion, and a message that combines them.
 
-        Observed is its message, the compared value, or else the last observation.
+        The observed value is the assertion's message, the compared value, or else the last observation.
         """
-        step = self._steps[self._at]
+        step = self._steps[self._step_index]
         observed, expected = compared or ("", "")
         if not (message or compared):
-            earlier = (each for one in reversed(self._steps) for each in reversed(one.observations))
+            earlier = (
+                observation
+                for earlier_step in reversed(self._steps)
+                for observation in reversed(earlier_step.observations)
+            )
             last = next(earlier, None)
             observed = f"{last.what}: {last.value}" if last else "the opposite"
         observed = message or observed
         if expected in {"", "nothing"}:
             return {"observed": observed}, observed
-        whole = step.text if expected in step.text else f"{step.text}: {expected}"
-        return {"observed": observed, "expected": whole}, message or f"{observed}, expected {expected}"
+        expectation = step.text if expected in step.text else f"{step.text}: {expected}"
+        return {"observed": observed, "expected": expectation}, message or f"{observed}, expected {expected}"
 
     def summary(self) -> str:
         """The steps so far, each with its verdict."""
-        return "\n".join(f"{_MARKS[each.verdict]} {each.keyword} {each.text}" for each in self._steps)
+        return "\n".join(f"{_MARKS[step.verdict]} {step.keyword} {step.text}" for step in self._steps)
 
     def so_far(self) -> Scenario:
         """The record with what the steps have observed until now."""
@@ -182,30 +196,30 @@ class Log:
         return replace(
             self.so_far(),
             verdict=outcome.verdict,
-            reason=self._contradiction(outcome) or outcome.reason,
+            reason=self._describe_failure(outcome) or outcome.reason,
             broken=outcome.broken,
             seconds=time.monotonic() - self._begun,
             worker=worker,
             rights=tuple(sorted(self.rights)),
         )
 
-    def _contradiction(self, outcome: Outcome) -> str:
+    def _describe_failure(self, outcome: Outcome) -> str:
         """The observation that contradicts the specification, or that ended a wait; else ""."""
-        step = next((each for each in self._steps if each.error and each.verdict is outcome.verdict), None)
-        return _in_one_line(step) if step and (_has_waited(step) or step.verdict is Verdict.FAIL) else ""
+        step = next((step for step in self._steps if step.error and step.verdict is outcome.verdict), None)
+        return _summarize_step(step) if step and (_has_waited(step) or step.verdict is Verdict.FAIL) else ""
 
-    def _change(self, **changes: Any) -> None:
-        self._steps[self._at] = replace(self._steps[self._at], **changes)
+    def _update_step(self, **changes: Any) -> None:
+        self._steps[self._step_index] = replace(self._steps[self._step_index], **changes)
 
     def _add(self, observation: Observation | None = None, attachment: Attachment | None = None) -> None:
-        holder = self._steps[self._at] if self._running else self.scenario
-        seen = (*holder.observations, observation) if observation else holder.observations
-        kept = (*holder.attachments, attachment) if attachment else holder.attachments
+        holder = self._steps[self._step_index] if self._running else self.scenario
+        observations = (*holder.observations, observation) if observation else holder.observations
+        attachments = (*holder.attachments, attachment) if attachment else holder.attachments
         if isinstance(holder, Scenario):
-            self.scenario = replace(holder, observations=seen, attachments=kept)
+            self.scenario = replace(holder, observations=observations, attachments=attachments)
         else:
             vantage = holder.vantage or (observation.vantage if observation else "")
-            self._change(observations=seen, attachments=kept, vantage=vantage)
+            self._update_step(observations=observations, attachments=attachments, vantage=vantage)
 
 
 INCIDENT = "incident"
@@ -220,23 +234,23 @@ def log_of(item: pytest.Item) -> Log:
 
 def skeleton(item: pytest.Item) -> Scenario:
     """The record of a scenario before it runs: the contents of its feature file."""
-    found = scenarios.rendered(item)
+    scenario = scenarios.rendered(item)
     file = scenarios.file_of(item)
     tags = tuple(sorted(tag for tag in scenarios.tags(item) if not tag.startswith(scenarios.ID)))
     return Scenario(
         id=str(scenarios.name(item)),
         node=item.nodeid,
-        feature=found.feature.name,
+        feature=scenario.feature.name,
         name=scenarios.title(item),
         verdict=Verdict.NOT_RUN,
         chapter=Path(file).stem if Path(file).parent.name == FEATURES else Path(file).parent.name,
         feature_file=file,
-        feature_description=found.feature.description.strip(),
-        rule=found.rule.name if found.rule else "",
-        description=found.description.strip(),
+        feature_description=scenario.feature.description.strip(),
+        rule=scenario.rule.name if scenario.rule else "",
+        description=scenario.description.strip(),
         tags=tags,
-        line=found.line_number,
-        steps=tuple(map(_step, found.steps)),
+        line=scenario.line_number,
+        steps=tuple(map(_make_step_record, scenario.steps)),
         incidents=tuple(tag.partition(":")[2] for tag in tags if tag.startswith(f"{INCIDENT}:")),
     )
 
@@ -245,20 +259,20 @@ def _has_waited(step: Step) -> bool:
     return step.error.startswith("expected: ") and bool(step.observed)
 
 
-def _in_one_line(step: Step) -> str:
-    """What a step that did not pass has observed, and what it expected."""
+def _summarize_step(step: Step) -> str:
+    """Summarise the observed and expected values of a failed step in one line."""
     if not _has_waited(step):
         return text.first_line(step.error)
     verb = "observed " * (step.verdict is Verdict.FAIL)
     return f"{verb}{text.first_line(step.observed)}; {text.first_line(step.error)}"
 
 
-def _short(observed: object) -> str:
+def _format_truncated(observed: object) -> str:
     words = asserted.in_words(observed)
-    return words if len(words) <= _SHORT else f"{words[: _SHORT - 4]} ..."
+    return words if len(words) <= _MAX_OBSERVED_LENGTH else f"{words[: _MAX_OBSERVED_LENGTH - 4]} ..."
 
 
-def _step(step: BddStep) -> Step:
+def _make_step_record(step: BddStep) -> Step:
     return Step(
         keyword=step.keyword.strip(),
         text=step.name,

@@ -10,15 +10,18 @@ MARKERS = (
     "conformance: observes, or changes only objects of its own; runs in parallel",
     "decision: checks the owner's repository against an architecture decision; needs no cluster",
     "destroys: a bootstrap scenario that destroys the platform, and builds it a second time",
-    "disruptive: breaks and restores something; runs last, and not beside others that touch the same",
-    "health: holds on any healthy cluster, and asks only its API server; `clusterspec check` runs these",
+    (
+        "disruptive: breaks and restores something; runs last, and never concurrently with others that "
+        "touch the same resource"
+    ),
+    "health: passes on any healthy cluster and queries only the API server; `clusterspec check` runs these",
     "incident(slug): a known cause that this scenario may reveal",
     "next-node: must hold before a node is drained and restarted; changes nothing",
     "planned: an item of the roadmap that is not built yet",
     "readonly: needs only the read-only role of deploy/rbac; its requests to the API server were recorded",
     "requires(capability): a capability that the target must have",
-    "smoke: what a check sees, and what a user notices first: names, certificates, websites, logins",
-    "thorough: takes minutes of a processor; `make run` leaves it to `make bootstrap`",
+    "smoke: the health checks, plus DNS records, certificates, websites and logins",
+    "thorough: takes minutes of CPU time; runs in `make bootstrap` but not in `make run`",
     "touches(name): what a disruptive scenario needs exclusively; without it, everything",
 )
 

@@ -1,4 +1,4 @@
-"""The display of a run, in the process that owns it: stages, waits, failures as they happen, and the time left."""
+"""The xdist controller's progress display: stages, waits, failures as they happen, and remaining time."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ from clusterspec.text import first_line
 
 DETAILS = "progress.log"
 """The file in a run's folder with every line of its progress."""
-_IDLE = {"decision": 0.0, "bootstrap": 0.3, "conformance": 0.4, "disruptive": 0.8}
+_IDLE_FRACTIONS = {"decision": 0.0, "bootstrap": 0.3, "conformance": 0.4, "disruptive": 0.8}
 """Rough shares of waiting for timers in each phase. They matter only until the phase itself has been observed."""
-_ENOUGH = 10
-"""So many finished scenarios say how long scenarios without a known duration take."""
+_MIN_SAMPLES = 10
+"""Number of scenarios that must finish before unknown durations can be estimated."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -50,55 +50,57 @@ class _Phase:
 def phases(tasks: Sequence[Task], workers: int) -> dict[str, _Phase]:
     """The stage of each phase that has scenarios, in order."""
     forecasts = {
-        name: Forecast({each.id: each for each in tasks if each.phase == name}, workers)
+        name: Forecast({task.id: task for task in tasks if task.phase == name}, workers)
         for name in scenarios.PHASES
     }
     return {
-        name: _Phase(name, each, each.left(), _IDLE[name]) for name, each in forecasts.items() if each.tasks
+        name: _Phase(name, forecast, forecast.left(), _IDLE_FRACTIONS[name])
+        for name, forecast in forecasts.items()
+        if forecast.tasks
     }
 
 
 class Terminal:
     """Shows a run from its first line to its last scenario and its clean-up. Its hooks work while it is open."""
 
-    def __init__(self, config: pytest.Config, selected: Sequence[Selected], meeting: Shared) -> None:
+    def __init__(self, config: pytest.Config, selected: Sequence[Selected], shared_state: Shared) -> None:
         self._config = config
-        self._selected = {each.scenario.node: each for each in selected}
+        self._selected = {entry.scenario.node: entry for entry in selected}
         self._phases = phases(
-            [durations.task_of(config, each) for each in selected], durations.workers(config)
+            [durations.task_of(config, entry) for entry in selected], durations.workers(config)
         )
         self._removal = Span("removing the lab", reference.load().removal)
-        self._news = meeting.follow(progress.TOPIC)
+        self._read_new_messages = shared_state.follow(progress.TOPIC)
         self._red: dict[str, str] = {}
         self._verbosity: int = getattr(config.option, "verbose", 0)
-        self._opened = contextlib.ExitStack()
+        self._exit_stack = contextlib.ExitStack()
         self.details = options.settings(config).folder / DETAILS
         self.display = self._open()
 
     def _open(self) -> Display:
-        config, enter = self._config, self._opened.enter_context
+        config, enter = self._config, self._exit_stack.enter_context
         reporter: Any = config.pluginmanager.getplugin("terminalreporter")
         prints = reporter is not None and self._verbosity > progress.SILENT
         outlook = Outlook(self._phases.values())
         outlook.guessed = self._is_guessed()
-        self._opened.callback(self._redact_again)
+        self._exit_stack.callback(self._redact_again)
         display = Display(
             enter(streams.beside(reporter)) if prints else None,
             outlook,
-            # What steps print or ask must not be drawn over.
+            # A live display would overwrite uncaptured output and prompts.
             live=self._verbosity <= 0 and config.getoption("capture", "no") != "no",
             colours=getattr(reporter, "hasmarkup", False),
             details=self.details,
             redact=redactor(config).text,
-            poll=self._hear_workers,
+            poll=self._poll_workers,
         )
         if prints and self._verbosity <= 0:
             streams.without_letters(reporter)
         if display.is_live:
             enter(streams.diverted(reporter, display.say))
-        config.stash[progress.SINK] = self._hear
-        self._opened.callback(config.stash.__delitem__, progress.SINK)
-        self._opened.callback(
+        config.stash[progress.SINK] = self._show_message
+        self._exit_stack.callback(config.stash.__delitem__, progress.SINK)
+        self._exit_stack.callback(
             config.pluginmanager.unregister, name=config.pluginmanager.register(self, "clusterspec-terminal")
         )
         self.display = display
@@ -107,24 +109,25 @@ class Terminal:
     def _is_guessed(self) -> bool:
         """Whether most durations are unknown, of the run or of a long phase, and too few of them were observed."""
         known = durations.known(self._config)
-        unknown = Counter(each.phase for each in self._selected.values() if each.scenario.id not in known)
+        unknown = Counter(entry.phase for entry in self._selected.values() if entry.scenario.id not in known)
         if unknown.total() > len(self._selected) / 2:
-            return sum(each.forecast.over for each in self._phases.values()) < _ENOUGH
+            return sum(phase.forecast.over for phase in self._phases.values()) < _MIN_SAMPLES
         return any(
-            unknown[name] > max(len(each.forecast.tasks) / 2, _ENOUGH) and each.forecast.over < _ENOUGH
-            for name, each in self._phases.items()
+            unknown[name] > max(len(phase.forecast.tasks) / 2, _MIN_SAMPLES)
+            and phase.forecast.over < _MIN_SAMPLES
+            for name, phase in self._phases.items()
         )
 
     def close(self) -> None:
         """Leave the terminal to pytest's summary. It may be called again."""
-        self._opened.close()
+        self._exit_stack.close()
 
     @contextlib.contextmanager
     def building(self, total: int, *, from_nothing: bool, removed: bool) -> Generator[None]:
-        """Show the build of the lab, of so many units; ``removed``: whether the run ends with its removal."""
+        """Show the lab build, which has ``total`` units. ``removed``: whether the run removes the lab at the end."""
         from clusterspec.provisioning.lab.artifacts import watching  # noqa: PLC0415 - only a lab has artifacts
 
-        stage = Units("using the lab that runs", 0.0, {}, total)
+        stage = Units("using the running lab", 0.0, {}, total)
         if from_nothing:
             stage = units.stage(total, durations.known(self._config)[BUILD])
         with self.display.lock:
@@ -139,7 +142,7 @@ class Terminal:
             del self._config.stash[listening.WATCH]
 
     def removing(self) -> None:
-        """The removal of the lab begins."""
+        """Show that the lab is being removed."""
         self._removal.count = "after a second Ctrl-C, the next run removes it"
         with self.display.lock:
             self.display.outlook.guessed = True
@@ -147,7 +150,7 @@ class Terminal:
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtest_logstart(self, nodeid: str) -> None:
-        """A scenario starts, and perhaps a phase."""
+        """Show that a scenario has started, and advance to its phase if necessary."""
         if (selected := self._selected.get(nodeid)) is None:
             return
         phase = self._phases[selected.phase]
@@ -161,7 +164,7 @@ class Terminal:
         """Print a failure at once; a scenario ends with its teardown, or with its worker."""
         if (selected := self._selected.get(report.nodeid)) is None:
             return
-        self._hear_workers()
+        self._poll_workers()
         verdict = getattr(report, "verdict", "unknown")
         if report.failed:
             self._red.setdefault(report.nodeid, verdict)
@@ -192,19 +195,19 @@ class Terminal:
         self.close()
 
     def pytest_keyboard_interrupt(self) -> None:
-        """Nothing runs any more but the clean-up."""
+        """Clear the running scenarios from the display and show the clean-up stage."""
         with self.display.lock:
             self.display.outlook.guessed = True
-            for each in self.display.status().rows:
-                self.display.ends(each.what)
+            for row in self.display.status().rows:
+                self.display.ends(row.what)
             self.display.stage(Span("cleaning up", 0.0))
 
-    def _hear_workers(self) -> None:
+    def _poll_workers(self) -> None:
         with self.display.lock:
-            for record in self._news():
-                self._hear(Message(**record))
+            for record in self._read_new_messages():
+                self._show_message(Message(**record))
 
-    def _hear(self, message: Message) -> None:
+    def _show_message(self, message: Message) -> None:
         if message.what:
             self.display.waits(message.what, message.awaited, message.elapsed)
         if message.is_detail and self._verbosity <= 0:
@@ -213,8 +216,10 @@ class Terminal:
             self.display.say(message.line)
 
     def _redact_again(self) -> None:
-        """Remove the secrets that became known after their line was written; or the file, if one is left."""
-        known = redactor(self._config)
+        """Redact secrets that were learned after they were logged. The log is deleted if one remains."""
+        run_redactor = redactor(self._config)
         with contextlib.suppress(OSError, store.SecretFound):
             text = self.details.read_text(encoding="utf-8")
-            store.write(self.details, known.text(text), known, lambda: ["the progress of the run"])
+            store.write(
+                self.details, run_redactor.text(text), run_redactor, lambda: ["the progress of the run"]
+            )

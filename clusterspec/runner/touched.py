@@ -1,4 +1,4 @@
-"""The selection of ``clusterspec verify``: the scenarios whose path differs between two fingerprints, if quick."""
+"""Selects scenarios for ``clusterspec verify``: the quick ones that depend on a changed object."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from clusterspec.runner.promises import Promises
 from clusterspec.state import atomic
 from clusterspec.websites.promises import ANSWER, CERTIFICATES, LOGINS, RESOLVE
 
-_OF_ALL_WEBSITES = (RESOLVE, ANSWER, CERTIFICATES, LOGINS, "logins-reach-provider")
-"""Something that no path shows may break them all."""
+_WEBSITE_SCENARIOS = (RESOLVE, ANSWER, CERTIFICATES, LOGINS, "logins-reach-provider")
+"""Scenarios about all websites, which can break through a dependency that the graph does not show."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -31,22 +31,22 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Deselect the other scenarios."""
-    kept = list(items)
+    """Deselect scenarios that are unaffected by the change or too slow."""
+    selected = list(items)
     if files := config.getoption("touched"):
-        kept = _touched(config, kept, files)
+        selected = _select_affected(config, selected, files)
     if seconds := config.getoption("slow_from"):
-        slow = [item for item in scenarios.among(kept) if _is_slow(item, seconds)]
-        kept = [item for item in kept if item not in slow]
+        slow = [item for item in scenarios.among(selected) if _is_slow(item, seconds)]
+        selected = [item for item in selected if item not in slow]
         if file := config.getoption("slow_ones"):
             atomic.write(file, "".join(f"{scenarios.name(item)}\n" for item in slow).encode())
-    if len(kept) < len(items):
-        config.hook.pytest_deselected(items=[item for item in items if item not in kept])
-        items[:] = kept
+    if len(selected) < len(items):
+        config.hook.pytest_deselected(items=[item for item in items if item not in selected])
+        items[:] = selected
 
 
 def _is_slow(item: pytest.Item, seconds: float) -> bool:
-    """What a user notices first, and what the owner has written, is worth its time."""
+    """Return whether a scenario is too slow to run. Smoke scenarios and the user's own are exempt."""
     is_shipped = (
         Path(scenarios.rendered(item).feature.filename).resolve().is_relative_to(paths.FEATURES.resolve())
     )
@@ -54,7 +54,7 @@ def _is_slow(item: pytest.Item, seconds: float) -> bool:
     return is_shipped and is_long and "smoke" not in scenarios.tags(item)
 
 
-def _touched(config: pytest.Config, items: list[pytest.Item], files: list[Path]) -> list[pytest.Item]:
+def _select_affected(config: pytest.Config, items: list[pytest.Item], files: list[Path]) -> list[pytest.Item]:
     if len(files) != len(("before", "after")):
         raise pytest.UsageError(
             "give --touched twice: the fingerprint before a change, then the one after it"
@@ -63,9 +63,9 @@ def _touched(config: pytest.Config, items: list[pytest.Item], files: list[Path])
         before, after = map(changes.load, files)
     except changes.Unreadable as error:
         raise pytest.UsageError(str(error)) from None
-    written = {item: log.skeleton(item) for item in scenarios.among(items)}
-    promises = Promises(after, flattened(options.inventory(config)), before)
+    records = {item: log.skeleton(item) for item in scenarios.among(items)}
+    dependencies = Promises(after, flattened(options.inventory(config)), before)
     changed = (difference.object for difference in changes.differences(before, after))
-    touched = {scenario.node for scenario in promises.touched(written.values(), changed)}
-    always = _OF_ALL_WEBSITES if config.getoption("with_websites") else ()
-    return [item for item, scenario in written.items() if scenario.node in touched or scenario.id in always]
+    touched = {scenario.node for scenario in dependencies.touched(records.values(), changed)}
+    always = _WEBSITE_SCENARIOS if config.getoption("with_websites") else ()
+    return [item for item, scenario in records.items() if scenario.node in touched or scenario.id in always]
