@@ -1,4 +1,4 @@
-"""Findings about the objects of any cluster, and the walk from what failed to its cause."""
+"""Health findings for the objects of any cluster, and root-cause analysis of failures."""
 
 from __future__ import annotations
 

@@ -1,9 +1,8 @@
-"""All findings of a snapshot, one for each object and reason.
+"""Run all analyzers on a snapshot and keep one finding per object and reason.
 
-An analyzer is a module in a folder of this package with one of these functions; no list names them.
-
-``analyze(snapshot)`` yields what fails. ``analyze_further(snapshot, known)`` runs after all of those, and gets what
-they have found. It yields what they leave unexplained, and what has not failed yet and so must explain nothing.
+Analyzers are discovered automatically: any module in a subpackage that defines one of two functions.
+``analyze(snapshot)`` yields current failures. ``analyze_further(snapshot, known)`` runs afterwards and receives those
+findings. It yields failures that are still unexplained, and latent problems, which must not be treated as causes.
 """
 
 from __future__ import annotations
@@ -39,7 +38,10 @@ def analyzers(name: str) -> tuple[Callable[..., Iterable[Finding]], ...]:
 
 
 def by_object(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
-    """Return every finding, also the young ones and those of no scenario; of one object the gravest first."""
+    """Return all findings by object, most severe first.
+
+    Includes findings within their grace period and findings that no scenario reports.
+    """
     first = [finding for analyze in analyzers("analyze") for finding in analyze(snapshot)]
     further = [finding for analyze in analyzers("analyze_further") for finding in analyze(snapshot, first)]
     merged: dict[Finding, Finding] = {}
@@ -57,7 +59,7 @@ def by_object(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
 
 
 def _rank(finding: Finding) -> tuple[bool, ...]:
-    """Sorts the findings of one object: the most certain and the nearest to the cause first."""
+    """Return a sort key that puts an object's most certain and most direct findings first."""
     return (
         finding.suspect,
         finding.young,
@@ -65,14 +67,14 @@ def _rank(finding: Finding) -> tuple[bool, ...]:
         finding.check == "other",
         finding.level == "warning",
         finding.outdated,
-        # What a pod says is nearer to the cause than what its operator says of it.
+        # A pod's own status is closer to the root cause than its operator's conditions.
         finding.check == "conditions",
         finding.rule is not None and finding.rule.symptom,
     )
 
 
 def _merged(earlier: Finding, later: Finding) -> Finding:
-    """Return the graver of two findings with one object and reason, with what the other adds."""
+    """Merge two findings with the same object and reason into the more severe one."""
     graver, other = sorted((earlier, later), key=_rank)
     # A second quotation under the same heading, such as "event", only repeats the first.
     headings = {quote.source.partition(" ")[0] for quote in graver.evidence}
@@ -88,7 +90,7 @@ def _merged(earlier: Finding, later: Finding) -> Finding:
 
 
 def settled(finding: Finding) -> bool:
-    """Whether a cause will not pass until somebody changes something. Pass the deepest finding of a walk."""
+    """Whether a root cause will persist until someone intervenes. Pass the last finding of a cause chain."""
     if finding.young or finding.suspect:
         return False
     by_rule = finding.rule is not None and finding.rule.permanent

@@ -1,4 +1,4 @@
-"""The parts of objects that several analyzers read."""
+"""Accessors for the Kubernetes object fields that several analyzers read."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ SCRATCH = re.compile(r"clusterspec-[0-9a-f]{8}-")
 _MANAGED_BY = "app.kubernetes.io/managed-by"
 _LONGEST_MESSAGE = 600
 _MOST_OWNERS = 8
-"""In a chain of owner references, which may be a cycle."""
+"""Maximum number of owner references to follow, because they may form a cycle."""
 
 
 def line(text: object) -> str:
-    """Return a message as one line; of a long one the beginning and the end, where its reason stands."""
+    """Collapse a message to one line. A long message keeps its error, or else its beginning and end."""
     found = " ".join(str(text or "").split())
     half = _LONGEST_MESSAGE // 2
     if len(found) <= _LONGEST_MESSAGE:
@@ -34,13 +34,13 @@ def line(text: object) -> str:
 
 
 def of_condition(ref: Ref, said: JsonObject) -> Evidence:
-    """Quote a condition."""
+    """Return a status condition as evidence."""
     state = "=".join(str(said[key]) for key in ("type", "status") if key in said)
     return Evidence(f"condition {state} of {ref}", _words(said))
 
 
 def of_event(ref: Ref, event: JsonObject) -> Evidence:
-    """Quote an Event."""
+    """Return an Event as evidence."""
     return Evidence(f"event of {ref}", _words(event))
 
 
@@ -78,7 +78,7 @@ def containers(pod: JsonObject) -> list[JsonObject]:
 
 
 def is_alive(pod: JsonObject) -> bool:
-    """Whether a pod has neither ended nor been deleted."""
+    """Whether a pod has neither terminated nor been deleted."""
     ended = part(pod, "status").get("phase") in {"Succeeded", "Failed"}
     return not ended and "deletionTimestamp" not in pod["metadata"]
 
@@ -95,7 +95,7 @@ def owner(snapshot: Snapshot, ref: Ref) -> Ref | None:
         return None
     controller = max(owners, key=lambda reference: bool(reference.get("controller")))
     kind, name = kind_of(controller["kind"], controller.get("apiVersion")), controller["name"]
-    # An owner may belong to no namespace, and its group may be misspelt by hand.
+    # An owner may be cluster-scoped, and a hand-written reference may misspell its API group.
     candidates = (
         Ref(kind, ref.namespace, name),
         Ref(kind, "", name),
@@ -105,11 +105,11 @@ def owner(snapshot: Snapshot, ref: Ref) -> Ref | None:
 
 
 class Pods:
-    """The pods of a snapshot by their workloads and labels: `snapshot.derived(Pods)`.
+    """Index of pods by workload and label. Obtain it with `snapshot.derived(Pods)`.
 
     Attributes:
-        workload: of each pod; a pod that nothing in the snapshot controls is its own.
-        of: the pods of each workload, also those that have ended.
+        workload: each pod's workload; a pod without a controller in the snapshot maps to itself.
+        of: the pods of each workload, including terminated pods.
         owned: the objects that each object owns.
 
     """
@@ -134,7 +134,7 @@ class Pods:
                     self._labelled[ref.namespace, *pair].append(ref)
 
     def top(self, ref: Ref) -> Ref:
-        """Return the workload of a pod, a ReplicaSet or a Job; any other object is its own."""
+        """Return the workload that owns a pod, ReplicaSet or Job. Any other object is returned unchanged."""
         if ref not in self._tops:
             self._tops[ref] = self._find_top(ref)
         return self._tops[ref]
@@ -145,7 +145,7 @@ class Pods:
             return ref
         if above in snapshot.objects:
             return self.top(above) if above.kind != ref.kind else ref
-        # A Deployment names its ReplicaSets by itself and a hash.
+        # A ReplicaSet's name is its Deployment's name plus a hash.
         own = labels(snapshot.get(ref))
         name, _, suffix = above.name.rpartition("-")
         deployment = Ref("Deployment", ref.namespace, name)
@@ -160,7 +160,7 @@ class Pods:
         return [ref for ref in fewest if wanted.items() <= labels(template(self._snapshot.get(ref))).items()]
 
     def alive(self, workload: Ref) -> Iterator[tuple[Ref, JsonObject]]:
-        """Yield the pods of a workload that have neither ended nor been deleted."""
+        """Yield the pods of a workload that have neither terminated nor been deleted."""
         every = ((ref, self._snapshot.get(ref)) for ref in self.of.get(workload, ()))
         return ((ref, pod) for ref, pod in every if is_alive(pod))
 
@@ -171,7 +171,7 @@ def desired(ref: Ref, item: JsonObject) -> int:
 
 
 def is_scratch(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether a scenario made an object, or a controller made it for such an object."""
+    """Whether an object was created by a scenario, or is owned by such an object."""
     found: Ref | None = ref
     for _ in range(_MOST_OWNERS):
         if found is None:

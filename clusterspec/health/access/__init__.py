@@ -1,1 +1,1 @@
-"""What RBAC grants and refuses."""
+"""RBAC checks: excessive permissions and denied requests."""

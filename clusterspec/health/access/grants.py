@@ -1,4 +1,4 @@
-"""What RBAC grants to everybody, to every account, and to the accounts of pods."""
+"""Find excessive RBAC permissions of anonymous users, ServiceAccount groups and pods."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from clusterspec.probes.cluster.roles import rule_text
 
 ANONYMOUS_ACCESS = Rule(
     "AnonymousAccess",
-    summary="A binding lets a client without credentials change objects or read Secrets; other reading is a warning.",
-    remediation="Bind the role only to the accounts that need it.",
+    summary="A binding lets anonymous users change objects or read Secrets. Other read access is a warning.",
+    remediation="Bind the role only to the users or ServiceAccounts that need it.",
     failing="`cluster-admin` is bound to `system:anonymous`.",
     harmless="Anonymous clients may get the ConfigMap `cluster-info`, as with kubeadm.",
     check="grants",
@@ -24,8 +24,8 @@ ANONYMOUS_ACCESS = Rule(
 )
 GRANTED_TO_EVERY_ACCOUNT = Rule(
     "GrantedToEveryAccount",
-    summary="A binding lets every pod, or a namespace's default account, change objects or read Secrets.",
-    remediation="Bind the role only to the accounts that need it.",
+    summary="A binding lets every pod, or a namespace's default ServiceAccount, change objects or read Secrets.",
+    remediation="Bind the role only to the users or ServiceAccounts that need it.",
     failing="`edit` is bound to `system:serviceaccounts`.",
     harmless="`view` is bound to `system:authenticated`.",
     check="grants",
@@ -34,10 +34,10 @@ GRANTED_TO_EVERY_ACCOUNT = Rule(
 )
 POD_ADMINISTERS_CLUSTER = Rule(
     "PodAdministersCluster",
-    summary="A pod outside kube-system and the namespace of Flux may do everything in the cluster.",
-    remediation="Bind a role with only what the application needs.",
-    failing="`cluster-admin` is bound to the account of an application.",
-    harmless="`cluster-admin` is bound to the account of kustomize-controller.",
+    summary="A pod outside kube-system and the Flux namespace has cluster-admin permissions.",
+    remediation="Bind a role with only the permissions that the application needs.",
+    failing="`cluster-admin` is bound to the ServiceAccount of an application.",
+    harmless="`cluster-admin` is bound to the ServiceAccount of kustomize-controller.",
     check="administrators",
     needs=("ClusterRoleBinding", "Pod"),
     permanent=True,
@@ -76,12 +76,12 @@ _SHIPPED_WITHOUT_A_MARK = frozenset(
         ("docker-for-desktop-binding", "system:serviceaccounts:kube-system"),
     }
 )
-"""Each binding with its subject."""
+"""Binding name and subject name of distribution defaults that have no identifying label or annotation."""
 _REVIEWS = frozenset({"selfsubjectaccessreviews", "selfsubjectrulesreviews", "selfsubjectreviews"})
 _SENSITIVE = frozenset(
     {"*", "secrets", "pods/log", "pods/exec", "pods/attach", "pods/portforward", "pods/proxy", "nodes/proxy"}
 )
-"""Resources of which even reading reveals secrets, or runs commands."""
+"""Resources where read access alone reveals secrets or allows running commands."""
 _PUBLIC = ("/healthz", "/livez", "/readyz", "/version", "/api", "/openapi", "/openid", "/.well-known")
 _ESCALATING = frozenset({"*", "bind", "escalate", "impersonate"})
 _POWERFUL = frozenset({"*", "clusterroles", "users", "groups"})
@@ -96,18 +96,18 @@ _DEFAULT_ROLES: dict[str, JsonObject] = {
     "edit": _EDITING,
     "view": {"apiGroups": [""], "resources": ["configmaps", "pods"], "verbs": ["get", "list"]},
 }
-"""A part of what the ClusterRoles of every cluster allow, for a file that has only their bindings."""
+"""A subset of the built-in ClusterRoles' rules, for dumps that contain only the bindings."""
 _RULES_SHOWN = 10
 
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield those that every check looks for; a scenario asks for the others."""
+    """Yield the RBAC findings that are always checked. The remaining RBAC rules run only in a scenario."""
     yield from granted_to_anybody(snapshot)
 
 
 def granted_to_anybody(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the bindings by which an anonymous client may see or do anything, or any account do harm."""
-    # Of several findings about one binding the first is kept.
+    """Yield findings for bindings that allow anonymous access or give all ServiceAccounts harmful access."""
+    # Only the first finding per binding is kept, so problems must come first.
     return iter(sorted(_granted(snapshot), key=lambda finding: finding.level != "problem"))
 
 
@@ -125,7 +125,7 @@ def _granted(snapshot: Snapshot) -> Iterator[Finding]:
                 yield Finding.of(
                     ANONYMOUS_ACCESS if anonymous else GRANTED_TO_EVERY_ACCOUNT,
                     ref,
-                    f"by the {role.kind} {role.name}, {who} may {_permitted(excess[0])}"
+                    f"{role.kind} {role.name} allows {who} to {_permitted(excess[0])}"
                     + ("; the binding comes with the distribution" if shipped else ""),
                     *(Evidence(f"rule of {role}", rule_text(rule)) for rule in excess[1:_RULES_SHOWN]),
                     remediation="" if shipped else None,
@@ -147,22 +147,22 @@ def _rules(snapshot: Snapshot, role: Ref) -> list[JsonObject]:
 
 
 def _crowd(subject: JsonObject, namespace: str) -> str:
-    """Who a subject is, if it is nobody in particular."""
+    """Describe a subject that covers many clients; return "" for a specific user or ServiceAccount."""
     name = subject["name"]
     if subject.get("kind") == "ServiceAccount":
         within = subject.get("namespace", namespace)
-        return f"each pod of {within} without an account of its own" if name == "default" else ""
+        return f"every pod in {within} that uses the default ServiceAccount" if name == "default" else ""
     if name in _ANONYMOUS:
-        return "a client without credentials"
+        return "anonymous users"
     if name in {"system:authenticated", "system:serviceaccounts"}:
         return "every pod"
-    return f"every pod of {name.rpartition(':')[2]}" if name.startswith("system:serviceaccounts:") else ""
+    return f"every pod in {name.rpartition(':')[2]}" if name.startswith("system:serviceaccounts:") else ""
 
 
 def _does_harm(rule: JsonObject, *, anonymous: bool) -> bool:
-    """Whether it changes objects, or reveals secrets."""
+    """Whether an RBAC rule allows changing objects or reading secrets."""
     verbs, resources = set(rule.get("verbs") or ()), set(rule.get("resources") or ())
-    # Products publish single objects so: sealed-secrets its certificate.
+    # Some products publish a single object this way, as sealed-secrets does with its certificate.
     if rule.get("resourceNames") and resources == {"services/proxy"} and not anonymous:
         return False
     writes = not verbs.isdisjoint(_WRITING) and not all(map(_is_review, resources))
@@ -176,12 +176,12 @@ def _is_secret(rule: JsonObject) -> bool:
 
 
 def _is_review(resource: str) -> bool:
-    """To create one asks a question, and stores nothing."""
+    """Whether a resource is an access or token review. Creating a review stores nothing."""
     return resource.endswith(("accessreviews", "rulesreviews", "subjectreviews", "tokenreviews"))
 
 
 def _is_doubtful(rule: JsonObject, *, anonymous: bool) -> bool:
-    """Whether a rule that does no harm by itself tells strangers too much, or lifts the limits of pods."""
+    """Whether an otherwise harmless rule exposes data to anonymous users or allows privileged pods."""
     resources, names = set(rule.get("resources") or ()), rule.get("resourceNames") or ()
     if "use" in (rule.get("verbs") or ()):
         return not names or any("privileged" in name and "unprivileged" not in name for name in names)
@@ -192,7 +192,11 @@ def _is_doubtful(rule: JsonObject, *, anonymous: bool) -> bool:
 
 
 def _is_of_the_distribution(binding: JsonObject, subject: JsonObject, harmful: list[JsonObject]) -> bool:
-    """A subject that somebody has added to a shipped binding keeps its marks, so they do not excuse every power."""
+    """Whether the Kubernetes distribution ships this binding with this subject.
+
+    A shipped binding keeps its labels when someone adds a subject, so labels alone do not excuse the most dangerous
+    permissions.
+    """
     metadata = binding["metadata"]
     if (metadata["name"], subject["name"]) in _SHIPPED_WITHOUT_A_MARK:
         return True
@@ -203,9 +207,9 @@ def _is_of_the_distribution(binding: JsonObject, subject: JsonObject, harmful: l
 
 
 def administering_pods(snapshot: Snapshot, trusted: Collection[str] | None = None) -> Iterator[Finding]:
-    """Yield the bindings by which a pod may do everything in the cluster.
+    """Yield findings for bindings that give a pod cluster-admin permissions.
 
-    trusted: the namespaces whose pods may; by default kube-system and that of Flux.
+    trusted: the exempt namespaces; by default kube-system and the Flux namespace.
     """
     if trusted is None:
         of_flux = (ref for ref in snapshot.of("Deployment") if SCENARIOS["flux"].judges(snapshot, ref))
@@ -223,13 +227,13 @@ def administering_pods(snapshot: Snapshot, trusted: Collection[str] | None = Non
                 yield Finding.of(
                     POD_ADMINISTERS_CLUSTER,
                     ref,
-                    f"the account {pod.namespace}/{subject['name']} may {_permitted(powers[0])}",
-                    Evidence(str(pod), f"has this account, to which {role.name} is bound"),
+                    f"ServiceAccount {pod.namespace}/{subject['name']} may {_permitted(powers[0])}",
+                    Evidence(str(pod), f"uses this ServiceAccount, to which {role.name} is bound"),
                 )
 
 
 def _permitted(rule: JsonObject) -> str:
-    """Return what a rule permits, as the end of "it may …"."""
+    """Describe the permissions of an RBAC rule as a verb phrase, such as "do anything"."""
     unlimited = all("*" in (rule.get(field) or ()) for field in ("verbs", "resources", "apiGroups"))
     return "do anything" if unlimited and not rule.get("resourceNames") else rule_text(rule)
 

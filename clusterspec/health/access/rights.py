@@ -1,4 +1,4 @@
-"""What the roles of a cluster say of a request that the API has refused."""
+"""Compare a request that the API server denied with the cluster's current RBAC rules."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 FORBIDDEN = re.compile(r'User \\*"system:serviceaccount:([\w-]+):([\w.-]+)\\*" cannot .*')
-"""How the API refuses a pod."""
+"""The API server's error for a request that a ServiceAccount may not make."""
 # pods "web" is forbidden: User "…" cannot get resource "pods/log" in API group "" in the namespace "shop"
 _REQUEST = re.compile(
     r'(?:"(?P<name>[^"\s]+)" is forbidden: )?User "system:serviceaccount:(?P<home>[\w-]+):(?P<account>[\w.-]+)" '
@@ -21,7 +21,7 @@ _REQUEST = re.compile(
 
 
 def denial(snapshot: Snapshot, line: str) -> Literal["confirmed", "granted", "unknown"]:
-    """Return whether the roles confirm the refusal in a line, or grant that request by now."""
+    """Return whether the current RBAC rules confirm the denial in a log line or now grant the request."""
     request = _REQUEST.search(line.replace("\\", ""))
     if not request:
         return "unknown"

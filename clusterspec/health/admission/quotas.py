@@ -1,4 +1,4 @@
-"""The quotas that may have kept an absent object from being created. The refusal itself leaves no trace."""
+"""Find ResourceQuotas that may have prevented an object's creation. The rejection is not recorded."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from clusterspec.kube.quantities import quantity
 
 
 def with_quota(snapshot: Snapshot, absent: Finding) -> Finding:
-    """Return the finding that an object is absent, with the first quota that is a suspect for it."""
+    """Add the first ResourceQuota that may be responsible to a finding about a missing object."""
     for quota, figures in _suspects(snapshot, absent.object):
         return replace(
             absent,
@@ -26,7 +26,7 @@ def with_quota(snapshot: Snapshot, absent: Finding) -> Finding:
 
 
 def told_by(snapshot: Snapshot, quota: Ref, known: Iterable[Finding]) -> Iterator[Ref]:
-    """Yield the objects whose findings already say that a quota is full: itself, or what it keeps from existing."""
+    """Yield the objects whose findings already report a full quota: the quota, or objects that it blocks."""
     for finding in known:
         is_firm = finding.level == "problem" and not (finding.suspect or finding.latent)
         if finding.rule is QUOTA_EXCEEDED and finding.object == quota:
@@ -38,9 +38,10 @@ def told_by(snapshot: Snapshot, quota: Ref, known: Iterable[Finding]) -> Iterato
 
 
 def _suspects(snapshot: Snapshot, absent: Ref) -> Iterator[tuple[Ref, str]]:
-    """Yield each such quota with its figures, such as "services: 11 of 11 used".
+    """Yield each quota that may block an object, with its usage, such as "services: 11 of 11 used".
 
-    A count is a suspect when it is used up. A limit on storage always is, as the size of an absent claim is unknown.
+    A count quota is suspected when exhausted. A storage quota is always suspected, because the size of a missing PVC
+    is unknown.
     """
     kind = absent.kind.partition(".")[0].lower()
     plurals = {f"{kind}s", f"{kind}es", f"{kind[:-1]}ies"}

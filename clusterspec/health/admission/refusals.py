@@ -1,4 +1,4 @@
-"""Why the API refuses the pods of a workload: quotas, Pod Security, policies and webhooks."""
+"""Explain why the API server rejects a workload's pods: quotas, Pod Security, policies or webhooks."""
 
 from __future__ import annotations
 
@@ -19,45 +19,45 @@ from clusterspec.kube.conditions import condition
 
 FAILED_CREATE = Rule(
     "FailedCreate",
-    summary="The API refuses the pods of a workload.",
+    summary="The API server rejects a workload's pods.",
     remediation="Read its status and Events: `kubectl describe`",
     failing="The ServiceAccount of its pods does not exist.",
-    harmless="It refused a pod once, and the workload has all its pods now.",
+    harmless="A pod was rejected once, and the workload has all its pods now.",
     check="workloads",
 )
 QUOTA_NEEDS_RESOURCES = Rule(
     "QuotaNeedsResources",
-    summary="A quota refuses pods that do not state the resources which it counts.",
-    remediation="Give each container these resources.",
+    summary="A ResourceQuota rejects pods that do not set the requests or limits that it tracks.",
+    remediation="Set these requests or limits on every container.",
     failing="A quota counts `limits.cpu`, and a container has no such limit.",
-    harmless="It refused a pod once, and the workload has all its pods now.",
+    harmless="A pod was rejected once, and the workload has all its pods now.",
     check="workloads",
     permanent=True,
 )
 POD_SECURITY_VIOLATION = Rule(
     "PodSecurityViolation",
-    summary="The Pod Security level of a namespace refuses the pods of a workload.",
+    summary="A namespace's Pod Security level rejects a workload's pods.",
     remediation="Give its pods the securityContext that the message names.",
     failing="A pod may run as root in a namespace with the level `restricted`.",
-    harmless="It refused a pod once, and the workload has all its pods now.",
+    harmless="A pod was rejected once, and the workload has all its pods now.",
     check="workloads",
     permanent=True,
 )
 ADMISSION_DENIED = Rule(
     "AdmissionDenied",
     summary="An admission policy or webhook denies the pods of a workload.",
-    remediation="Meet the policy that the message names.",
+    remediation="Change the workload to comply with the policy named in the message.",
     failing="A webhook denies images with the tag `latest`.",
-    harmless="It denied a pod once, and the workload has all its pods now.",
+    harmless="A pod was denied once, and the workload has all its pods now.",
     check="workloads",
     permanent=True,
 )
 WEBHOOK_FAILS = Rule(
     "WebhookFails",
-    summary="The API refuses an object because it cannot call a webhook.",
-    remediation="Mend the server of the webhook, or its caBundle.",
-    failing="The pods of a Deployment are refused, as the webhook's server does not answer.",
-    harmless="It refused a pod once, and the workload has all its pods now.",
+    summary="The API server rejects an object because it cannot call an admission webhook.",
+    remediation="Fix the webhook's server or its caBundle.",
+    failing="A Deployment's pods are rejected because the webhook server does not respond.",
+    harmless="A pod was rejected once, and the workload has all its pods now.",
 )
 
 # pods "web-x" is forbidden: failed quota: compute: must specify limits.cpu for: app
@@ -67,7 +67,7 @@ _DENIED = re.compile(r"denied (?:the )?request")
 
 
 def refused(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    """Yield why the API refuses the pods of a workload or a Job, and the finding of what refuses them."""
+    """Yield a finding for a workload or Job whose pods are rejected, and one for the object rejecting them."""
     refusal = next(_refusals(snapshot, ref), None)
     if refusal is None:
         return
@@ -91,7 +91,7 @@ def refused(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
 
 def _refusals(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[JsonObject, Evidence, str]]:
-    """Yield the conditions and the current Events that tell of a refusal, each with its quotation and its time."""
+    """Yield each condition or current Event that reports a rejection, with its evidence and timestamp."""
     pods = snapshot.derived(Pods)
     replica_sets = (owned for owned in pods.owned.get(ref, ()) if owned.kind == "ReplicaSet")
     creators = [ref, *(owned for owned in replica_sets if desired(owned, snapshot.get(owned)))]
@@ -116,7 +116,7 @@ def _rule_and_source(message: str, namespace: str) -> tuple[Rule, list[Ref]]:
 
 
 def refusers(snapshot: Snapshot, victim: Ref, message: str, evidence: Evidence) -> Iterator[Finding]:
-    """Yield the quota that a message says is used up, and the webhook that it says cannot be called."""
+    """Yield findings for the exhausted quota or unreachable webhook named in an error message."""
     for quota in messages.blamed(snapshot, message, victim.namespace):
         if quota.kind == "ResourceQuota" and "exceeded quota" in message:
             yield Finding.of(
@@ -124,7 +124,7 @@ def refusers(snapshot: Snapshot, victim: Ref, message: str, evidence: Evidence) 
                 quota,
                 f"{victim} is refused: {message[message.index('exceeded quota') :]}",
                 evidence,
-                remediation=f"Ask for less, or raise it; see what is used: `{quota.kubectl('describe')}`",
+                remediation=f"Lower the requests or raise the quota. Check its usage: `{quota.kubectl('describe')}`",
                 related=(victim,),
                 needed_by=(victim,),
             )

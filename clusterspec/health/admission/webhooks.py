@@ -1,4 +1,4 @@
-"""Admission webhooks that must admit their own pods: once all of these are gone, none is created again."""
+"""Find admission webhooks that block pod creation, including the creation of their own pods."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ from clusterspec.text import listed
 
 WEBHOOK_STOPS_PODS = Rule(
     "WebhookStopsPods",
-    summary="An admission webhook that fails closed has no ready pod, so no evicted pod would be created again.",
-    remediation="Get its pods ready, or delete the webhook if its program is gone.",
+    summary="A fail-closed admission webhook has no ready pod, so evicted pods could not be recreated.",
+    remediation="Get its pods ready, or delete the webhook if its application was uninstalled.",
     failing="The program behind a webhook for all new pods was uninstalled.",
     harmless="That webhook has `failurePolicy: Ignore`.",
     check="admission",
@@ -25,10 +25,10 @@ WEBHOOK_STOPS_PODS = Rule(
 )
 WEBHOOK_BLOCKS_ITSELF = Rule(
     "WebhookBlocksItself",
-    summary="An admission webhook that fails closed must admit its own pods, so none returns once all are gone.",
-    remediation="Leave its own namespace out by the webhook's namespaceSelector.",
+    summary="A fail-closed admission webhook intercepts its own pods, so it cannot recover once all of them are gone.",
+    remediation="Exclude the webhook's own namespace in its namespaceSelector.",
     failing="A webhook for all new pods has `failurePolicy: Fail` and no selector.",
-    harmless="Its namespaceSelector leaves its own namespace out.",
+    harmless="The webhook's namespaceSelector excludes its own namespace.",
     check="webhooks",
     needs=("Namespace", "Pod", "Service"),
     permanent=True,
@@ -38,12 +38,12 @@ _FOR_NEW_PODS = {"operations": {"CREATE", "*"}, "apiGroups": {"", "*"}, "resourc
 
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield those that every check looks for; a scenario asks for the others."""
+    """Yield the webhook findings that are always checked. The remaining rule runs only in a scenario."""
     yield from in_their_own_way(snapshot)
 
 
 def in_their_own_way(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the configurations with such a webhook."""
+    """Yield findings for fail-closed webhooks that intercept their own pods."""
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
             for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):
@@ -53,14 +53,14 @@ def in_their_own_way(snapshot: Snapshot) -> Iterator[Finding]:
                         ref,
                         f"{webhook['name']} must admit its own pods, and refuses every pod while none of them runs",
                         Evidence("its pods", listed([pod.name for pod in own])),
-                        remediation=f"Leave the namespace {own[0].namespace} out by the webhook's namespaceSelector.",
+                        remediation=f"Exclude namespace {own[0].namespace} in the webhook's namespaceSelector.",
                         latent=True,
                         aside=True,
                     )
 
 
 def stopping_moved_pods(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the webhooks that refuse new pods now, and those that would for ever once their only node is drained."""
+    """Yield findings for webhooks that reject new pods now, or would after their only node is drained."""
     in_own_way = {finding.object: finding for finding in in_their_own_way(snapshot)}
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
@@ -84,7 +84,7 @@ def _service(webhook: JsonObject) -> Ref:
 
 
 def _nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | None:
-    """Return None if the objects do not say: for a URL, or a Service without a selector."""
+    """Return the nodes with a ready pod of the Service; None for a URL or a Service without a selector."""
     if service.name and snapshot.lacks(service):
         return set()
     selector = part(snapshot.get(service), "spec", "selector")
@@ -99,7 +99,7 @@ def _nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | None:
 
 
 def _admitted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
-    """Return "pod of Deployment shop/wiki" for a ready pod whose successor the webhook would be asked about."""
+    """Return "pod of Deployment shop/wiki" for a ready pod whose replacement the webhook would intercept."""
     of_namespaces = part(webhook, "namespaceSelector")
     for ref, pod in snapshot.of("Pod").items():
         namespace, workload = (
@@ -114,7 +114,11 @@ def _admitted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
 
 
 def _stops_new_pods(webhook: JsonObject) -> bool:
-    """Match conditions are not evaluated, and may well leave its own pods out."""
+    """Whether a webhook intercepts pod creation and fails closed.
+
+    Webhooks with matchConditions are skipped: the conditions are not evaluated and may exclude the webhook's own
+    pods.
+    """
     if webhook.get("failurePolicy") == "Ignore" or webhook.get("matchConditions"):
         return False
     return any(
@@ -131,7 +135,7 @@ def _own_pods_to_admit(snapshot: Snapshot, webhook: JsonObject) -> list[Ref]:
         snapshot.get(Ref("Namespace", "", service.namespace)),
         part(webhook, "namespaceSelector"),
     )
-    # Without its object, the labels of the namespace are unknown.
+    # The namespace's labels are unknown if the snapshot lacks the Namespace object.
     if not selector or (of_namespaces and not (namespace and selects(of_namespaces, labels(namespace)))):
         return []
     return [

@@ -1,1 +1,1 @@
-"""What is nearly full."""
+"""Capacity checks for resources that are nearly exhausted."""

@@ -1,4 +1,4 @@
-"""Quotas, nodes, pools and ConfigMaps that are nearly full today. Their growth is the business of a run's history."""
+"""Find nearly full quotas, nodes, address pools and ConfigMaps. The run history tracks their growth."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ from clusterspec.probes.capacity.levels import Level
 
 
 def analyze_further(snapshot: Snapshot, known: Sequence[Finding] = ()) -> Iterator[Finding]:
-    """Yield one finding for each object and reason, with all its levels that are nearly full.
+    """Yield one finding per object and reason, listing every nearly exhausted resource.
 
-    known: the present failures. A quota that one of them names is part of that cause.
+    known: the current findings. A quota that one of them mentions is grouped under that finding.
     """
     full = defaultdict[tuple[Ref, Rule], list[Level]](list)
     for level in (*of_quotas(snapshot), *of_addresses(snapshot)):
@@ -40,14 +40,17 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding] = ()) -> Iterat
 
 
 def of_quotas(snapshot: Snapshot) -> Iterable[Level]:
-    """Return each resource of each ResourceQuota."""
+    """Return the usage of every resource in every ResourceQuota."""
     return counts.quotas(snapshot.derived(without_ours))
 
 
 def of_addresses(
     snapshot: Snapshot, pods: IPv4Network | None = None, services: IPv4Network | None = None
 ) -> Iterator[Level]:
-    """Yield the levels of nodes, pools and ConfigMaps. pods, services: their networks, if the owner has named them."""
+    """Yield the usage of nodes, address pools and ConfigMaps.
+
+    pods, services: the pod and Service CIDRs, if configured.
+    """
     objects, ranges = snapshot.derived(without_ours), _pod_ranges(snapshot)
     yield from counts.of_nodes(objects, ranges)
     yield from counts.of_networks(objects, pods, services, ranges)
@@ -56,7 +59,7 @@ def of_addresses(
 
 
 def _pod_ranges(snapshot: Snapshot) -> dict[str, list[str]]:
-    """Return the IPv4 ranges by node. Cilium has a pool of its own by default, and then ignores those of a Node."""
+    """Return the IPv4 pod CIDRs by node. By default Cilium uses its own pool and ignores the Node's CIDRs."""
     ranges: dict[str, list[str]] = {}
     for ref, node in snapshot.of("Node").items():
         of_cilium = table(snapshot.get(Ref("CiliumNode", "", ref.name)), "spec", "ipam").get("podCIDRs")

@@ -1,1 +1,1 @@
-"""Certificates."""
+"""Checks of TLS certificate validity and renewal."""

@@ -1,8 +1,8 @@
-"""Certificates that cert-manager issues again and again.
+"""Find Certificates that cert-manager reissues in a loop.
 
-It renews at notAfter - renewBefore whenever renewBefore is shorter than the lifetime that the authority has granted,
-even by a second, and does not slow down after a success (`pkg/util/pki/renewaltime.go`). Of Certificates that share a
-Secret it issues only one (`CertificateOwnsSecret`), so they do not loop: that is `WrittenTwice`.
+cert-manager renews at notAfter - renewBefore whenever renewBefore is shorter than the lifetime that the CA granted,
+even by a second, and does not back off after a success (`pkg/util/pki/renewaltime.go`). When Certificates share a
+Secret, only one is issued (`CertificateOwnsSecret`), so they do not loop; `WrittenTwice` covers that case.
 """
 
 from __future__ import annotations
@@ -22,9 +22,9 @@ from clusterspec.jsonobjects import JsonObject, table
 
 RENEWAL_LOOP = Rule(
     "RenewalLoop",
-    summary="A Certificate is due again as soon as it is issued, or more often than its authority's limit allows.",
+    summary="A Certificate is due for renewal as soon as it is issued, or more often than the CA's rate limit allows.",
     remediation="Remove its renewBefore: it is then renewed after two thirds of its lifetime.",
-    failing="It asks for a year with `renewBefore: 2159h`, and the authority grants 2160 hours.",
+    failing="A Certificate requests one year with `renewBefore: 2159h`, and the CA grants 2160 hours.",
     harmless="`renewBefore` is longer than the granted lifetime, so cert-manager ignores it.",
     check="references",
     needs=("Certificate",),
@@ -32,10 +32,10 @@ RENEWAL_LOOP = Rule(
 )
 REISSUED_OFTEN = Rule(
     "ReissuedOften",
-    summary="A Certificate is issued far more often than it is due, as when something else replaces its Secret.",
-    remediation=f"Read in its Events why it is issued: {DESCRIBE}",
-    failing="It is two days old, is due after 60, and has just reached revision 40.",
-    harmless="It has reached revision 40 in as many days, and is due every day.",
+    summary="A Certificate is reissued far more often than scheduled, for example because its Secret is overwritten.",
+    remediation=f"Check its Events for the reason it is reissued: {DESCRIBE}",
+    failing="A two-day-old Certificate that renews every 60 days has just reached revision 40.",
+    harmless="A Certificate that renews daily has reached revision 40 in 40 days.",
     check="references",
     level="warning",
     needs=("Certificate",),
@@ -44,18 +44,18 @@ REISSUED_OFTEN = Rule(
 _HOUR = 3600
 _DAY = 24 * _HOUR
 _BACKDATED_SECONDS = _HOUR
-"""By so much the notBefore of Let's Encrypt precedes the issuance."""
+"""Let's Encrypt backdates notBefore by this much."""
 _AT_ONCE_SECONDS = 300
 _ISSUANCES_A_WEEK = 5
-"""The limit of Let's Encrypt for one set of names."""
+"""The Let's Encrypt rate limit for one set of hostnames."""
 _WITHIN_THE_LIMIT_SECONDS = 7 * _DAY / _ISSUANCES_A_WEEK
 _HARDLY_USED = 0.05
-"""The share of its lifetime before which nobody means to replace a certificate. Short lifetimes are no mistake."""
+"""Renewal before this fraction of the lifetime is assumed to be unintended. Short lifetimes are fine."""
 
 
 @dataclass(frozen=True, slots=True)
 class _Term:
-    """Seconds from the notBefore of the present certificate: to its end, to its renewal, and until now."""
+    """Seconds from the current certificate's notBefore to its expiry, to its renewal and to now."""
 
     lifetime: float
     due: float
@@ -99,18 +99,18 @@ def _due_at_once(snapshot: Snapshot, ref: Ref, item: JsonObject, term: _Term) ->
     is_limited = is_acme and "staging" not in server and (is_hardly_used or "letsencrypt.org" in server)
     exhausts = is_limited and rest < _WITHIN_THE_LIMIT_SECONDS
     loops = is_hardly_used and rest <= _AT_ONCE_SECONDS
-    # An authority of one's own has no limit, and a daily renewal may be meant.
+    # A private CA has no rate limit, and daily renewal may be intended.
     if not (exhausts or loops or (is_hardly_used and rest <= (_HOUR if settings else _DAY))):
         return
     spec = table(item, "spec")
     field = next((name for name in ("renewBefore", "renewBeforePercentage") if spec.get(name)), "")
-    by = f", by its {field} of {spec[field]}" if field else ""
-    limit = f", which uses up the limit of {issuer}" if exhausts else ""
+    by = f" ({field}: {spec[field]})" if field else ""
+    limit = f", which exhausts the rate limit of {issuer}" if exhausts else ""
     yield Finding.of(
         RENEWAL_LOOP,
         ref,
-        f"its certificate is valid for {_span(term.lifetime)}, and due for renewal {_span(term.due)} "
-        f"after that begins{by}; so it is issued again and again{limit}",
+        f"its certificate is valid for {_span(term.lifetime)} and due for renewal {_span(term.due)} "
+        f"into that period{by}, so it is reissued continuously{limit}",
         remediation=f"Remove its {field}: it is then renewed after two thirds of its lifetime."
         if field
         else "",
@@ -121,7 +121,10 @@ def _due_at_once(snapshot: Snapshot, ref: Ref, item: JsonObject, term: _Term) ->
 
 
 def _reissued(snapshot: Snapshot, ref: Ref, item: JsonObject, term: _Term) -> Iterator[Finding]:
-    """Each issuance raises the revision. An edit of the Certificate, which raises its generation, explains one."""
+    """Report a Certificate that has more revisions than renewals and edits explain.
+
+    Each issuance increments the revision. Each edit increments the generation and explains one issuance.
+    """
     revision = table(item, "status").get("revision")
     if not (isinstance(revision, int) and created(item)) or term.age > _BACKDATED_SECONDS + _HOUR:
         return

@@ -1,4 +1,4 @@
-"""Certificates that are in use and have expired, do not fit, or will fail although they are still Ready."""
+"""Find certificates in use that have expired, do not match their host, or will fail despite being Ready."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ CERTIFICATE_EXPIRED = Rule(
     "CertificateExpired",
     summary="A certificate that is in use has expired.",
     remediation="Replace the certificate.",
-    failing="An Ingress serves a Secret whose certificate ended a day ago.",
-    harmless="An expired certificate lies in a Secret that nothing uses.",
+    failing="An Ingress serves a Secret whose certificate expired a day ago.",
+    harmless="An expired certificate is in a Secret that nothing uses.",
     check="references",
     needs=("Secret",),
     permanent=True,
@@ -46,26 +46,26 @@ NOT_RENEWED = Rule(
 )
 AUTHORITY_REPLACED = Rule(
     "AuthorityReplaced",
-    summary="A certificate is signed by an earlier key or name of its private authority.",
-    remediation="Have it issued again: `cmctl renew`.",
-    failing="The authority's Secret was made anew, and its Certificates are still Ready with the old signature.",
-    harmless="The authority was renewed with the same key and name.",
+    summary="A certificate was signed with a previous key or name of its private CA.",
+    remediation="Reissue the certificate: `cmctl renew`.",
+    failing="The CA's Secret was recreated, and its Certificates are still Ready with the old signature.",
+    harmless="The CA was renewed with the same key and name.",
     check="references",
     needs=("Secret", "Certificate"),
 )
 AUTHORITY_ENDS_FIRST = Rule(
     "AuthorityEndsFirst",
-    summary="A private authority expires within a month, before a certificate that it has signed is renewed.",
-    remediation="Renew the authority, and then have its certificates issued again.",
-    failing="The authority ends in 9 days, and its certificate is renewed in 200.",
-    harmless="The authority ends in 9 days, and its certificate is renewed in 5.",
+    summary="A private CA expires within a month, before a certificate that it has signed is renewed.",
+    remediation="Renew the CA, then reissue its certificates.",
+    failing="The CA expires in 9 days, and its certificate is renewed in 200.",
+    harmless="The CA expires in 9 days, and its certificate is renewed in 5.",
     check="references",
     needs=("Secret", "Certificate"),
 )
 STALE_CERTIFICATE = Rule(
     "StaleCertificate",
-    summary="A container mounts a certificate by subPath, and has run since before its renewal.",
-    remediation="Mount the Secret as a folder, without subPath.",
+    summary="A container mounts a certificate with subPath and has not restarted since the renewal.",
+    remediation="Mount the Secret as a directory, without subPath.",
     failing="`tls.crt` is mounted by subPath into a container that is older than the certificate.",
     harmless="The whole Secret is mounted, so the kubelet updates the file.",
     check="references",
@@ -80,7 +80,7 @@ Uses = Sequence[tuple[Ref, Reference]]
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield all these findings. Most need the Secrets."""
+    """Yield the certificate validity findings. Most rules require Secrets in the snapshot."""
     for secret, uses in snapshot.derived(References).to.items():
         if secret.kind in {"Secret", "ConfigMap"} and "data" in snapshot.get(secret):
             yield from _in_use(snapshot, secret, uses)
@@ -101,7 +101,7 @@ def _targets(snapshot: Snapshot, ref: Ref, role: Role) -> list[Ref]:
 
 
 def _in_use(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iterator[Finding]:
-    """Yield the gravest flaw of the certificate in a Secret. Scrubbing has put its fields into the status."""
+    """Yield the most severe problem of a Secret's certificate. The scrubber stores its fields in `status`."""
     item = snapshot.get(secret)
     certificate = table(item, "status")
     names: list[str] = certificate.get("dnsNames") or []
@@ -148,7 +148,7 @@ def _of_secret(snapshot: Snapshot, rule: Rule, secret: Ref, message: str, uses: 
 
 
 def _is_orphan(snapshot: Snapshot, secret: Ref, certificate: str) -> bool:
-    """Whether a Secret that no Certificate beside it writes is no copy of one in another namespace."""
+    """Whether a Secret without a Certificate is orphaned, rather than copied from another namespace."""
     originals = (ref for ref in snapshot.of("Certificate") if ref.name == certificate)
     return snapshot.knows("Certificate") and all(ref.namespace == secret.namespace for ref in originals)
 
@@ -166,10 +166,10 @@ def _authority_replaced(
             yield Finding.of(
                 AUTHORITY_REPLACED,
                 certificate,
-                f"it is signed by an earlier {what} of {issuer}, so whoever trusts {authority} rejects it",
-                Evidence(f"certificate in {secret}", f"{what} of the former authority: {signer}"),
+                f"it was signed with a previous {what} of {issuer}, so clients that trust {authority} reject it",
+                Evidence(f"certificate in {secret}", f"{what} of the previous CA: {signer}"),
                 Evidence(f"certificate in {authority}", f"its {what}: {present}"),
-                remediation=f"Have it issued again: `cmctl renew -n {certificate.namespace} {certificate.name}`",
+                remediation=f"Reissue the certificate: `cmctl renew -n {certificate.namespace} {certificate.name}`",
                 related=(secret, issuer, authority),
                 latent=True,
             )
@@ -177,7 +177,11 @@ def _authority_replaced(
 
 
 def _authority_ends_first(snapshot: Snapshot, certificate: Ref, authority: Ref) -> Iterator[Finding]:
-    """cert-manager renews a certificate by its own end alone. An authority that has ended is reported as expired."""
+    """Report a CA that expires before a certificate that it signed is renewed.
+
+    cert-manager schedules renewal from the leaf certificate's expiry alone. `CertificateExpired` covers a CA that has
+    already expired.
+    """
     end = table(snapshot.get(authority), "status").get("notAfter")
     renewal = table(snapshot.get(certificate), "status").get("renewalTime")
     if end and renewal and end < renewal and -_MONTH_SECONDS < snapshot.age(end) <= 0:
@@ -189,7 +193,7 @@ def _authority_ends_first(snapshot: Snapshot, certificate: Ref, authority: Ref) 
 
 
 def _stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterator[Finding]:
-    """The kubelet never updates a file that is mounted by subPath."""
+    """Report containers that still have an old certificate: the kubelet never updates subPath mounts."""
     for workload in dict.fromkeys(user for user, _ in snapshot.derived(References).to.get(secret, ())):
         for pod, item in snapshot.derived(Pods).alive(workload):
             started = {
@@ -212,7 +216,7 @@ def _stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterator[Find
 
 
 def _mounted_by_subpath(pod: JsonObject, container: JsonObject, secret: Ref) -> list[str]:
-    """Return the paths of the Secret's single files, but for ca.crt, which a renewal leaves as it is."""
+    """Return the subPath mount paths of a Secret, except ca.crt, which a renewal does not change."""
     volumes = {
         volume["name"]
         for volume in tables(table(pod, "spec").get("volumes"))

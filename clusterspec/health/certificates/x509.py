@@ -1,4 +1,4 @@
-"""What a snapshot keeps of the certificate in a Secret."""
+"""Extract the public certificate fields that a snapshot keeps from a Secret."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ _KEY_ID_BYTES = 8
 
 
 def public_facts(pem: str) -> JsonObject:
-    """Return what every client is told of a certificate; empty if the text is none."""
+    """Return the public fields of a PEM certificate; empty if the text is not a certificate."""
     with suppress(ValueError, x509.InvalidVersion, x509.DuplicateExtension):
         leaf = x509.load_pem_x509_certificate(pem.encode())
         times = {"notBefore": leaf.not_valid_before_utc, "notAfter": leaf.not_valid_after_utc}

@@ -1,1 +1,1 @@
-"""Flux and Argo CD, and objects with two owners."""
+"""Checks for Flux, Argo CD and objects with conflicting owners."""

@@ -1,4 +1,4 @@
-"""Which object applies which, and the change that came just before a failure."""
+"""Map GitOps resources to the objects they apply, and find the change that preceded a failure."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from clusterspec.kube.objects import kind_of
 from clusterspec.text import listed
 
 _JUST_BEFORE_SECONDS = 900
-"""A Deployment reports a failed rollout after ten minutes. What has worked for longer is no lead."""
+"""Older changes are not suspected. A Deployment takes ten minutes to report a failed rollout."""
 _SLACK_SECONDS = 30
-"""The steps of one change may be so far apart, so the last of them may come after the failure."""
+"""Maximum gap between the writes of one change; the last write may come after the failure."""
 
 
 def _by_applier(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
@@ -39,16 +39,17 @@ def _ref(entry: AppliedObject) -> Ref:
 
 
 def applied(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
-    """Return what a Kustomization, a HelmRelease or an Application of Argo CD has applied."""
+    """Return the objects that a Kustomization, HelmRelease or Argo CD Application has applied."""
     of_argo = map(_ref, argocd.resources(item))
     every = (*inventory(item), *of_argo, *snapshot.derived(_by_applier).get(ref, ()))
     return [other for other in dict.fromkeys(every) if other != ref]
 
 
 def last_change(snapshot: Snapshot, refs: Iterable[Ref], since: str) -> Change | None:
-    """Return the last change of these objects shortly before a time; "": before now.
+    """Return the latest change to these objects shortly before `since` (or now, if `since` is empty).
 
-    It has no revision: Flux tells only its newest one, whichever has changed an object. `clusterspec.changes` finds it.
+    The change has no Git revision, because Flux reports only its latest revision, not the one that changed the
+    object. `clusterspec.changes` finds the commit.
     """
     age = snapshot.age(since) if since else 0
     changes = (
@@ -84,7 +85,7 @@ def _changes(snapshot: Snapshot, ref: Ref) -> Iterator[Change]:
 
 
 def _rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
-    """Say how the last two templates of a Deployment differ, if the last one came at this time."""
+    """Describe how a Deployment's last two pod templates differ, if the latest was created at `time`."""
     owned = snapshot.derived(Pods).owned.get(ref, ())
     replica_sets = sorted((snapshot.get(child) for child in owned if child.kind == "ReplicaSet"), key=created)
     if (

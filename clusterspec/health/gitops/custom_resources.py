@@ -1,6 +1,7 @@
-"""The custom resources that Flux applies, for a wait until each says that it is ready: no grace period applies.
+"""Read the readiness of the custom resources that Flux applies. No grace period applies.
 
-A Kustomization without `wait` is Ready whatever they report, and one with it does not repeat their message.
+A Kustomization without `wait` is Ready regardless of these resources, and one with `wait` does not repeat their error
+messages.
 """
 
 from __future__ import annotations
@@ -26,17 +27,18 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
 TERRAFORM = "infra.contrib.fluxcd.io"
-"""The group of tofu-controller. Its objects count also if no Kustomization has them."""
+"""The API group of tofu-controller. Its objects are checked even if no Kustomization applies them."""
 _ELSEWHERE = (GROUP, ".k8s.io", "cert-manager.io", "external-secrets.io")
-"""Endings of the groups that have scenarios of their own."""
+"""Suffixes of the API groups that have their own scenarios."""
 _TYPES = ("Ready", "Available")
 
 
 @dataclass(frozen=True, slots=True)
 class Conditions:
-    """ready: the objects that are ready, as "Kind NAMESPACE/NAME". unready: the others that have such a condition.
+    """Custom resources grouped by readiness.
 
-    suspended: those whose controller is told to leave them alone, and which are neither.
+    ready: the ready objects, as "Kind NAMESPACE/NAME". unready: a finding for each other object with a readiness
+    condition. suspended: objects whose reconciliation is suspended.
     """
 
     ready: tuple[str, ...] = ()
@@ -55,7 +57,7 @@ def conditions(
 ) -> Conditions:
     """Read the custom resources of these Kustomizations, with one request for each kind. Raises CannotObserve.
 
-    without: endings of the groups that are left out.
+    without: suffixes of the API groups to skip.
     """
     applied = {key for one in kustomizations for key in one.objects}
     kinds = {key.partition(" ")[0] for key in applied}
@@ -82,21 +84,21 @@ def conditions(
 
 
 def _ready(item: JsonObject) -> JsonObject:
-    """Return the condition that says whether it works; nothing if it has none."""
+    """Return the object's Ready or Available condition; empty if it has neither."""
     return next(filter(None, (condition(item, name) for name in _TYPES)), dict[str, object]())
 
 
 def _finding(subject: Ref, item: JsonObject) -> Finding | None:
     ready = _ready(item)
     if not ready:
-        return Finding.of(NOT_RECONCILED, subject, "it has no condition Ready")
+        return Finding.of(NOT_RECONCILED, subject, "it has no Ready condition")
     if ready.get("status") == "True":
         return None
     # During each retry Ready is only "Progressing"; the condition of the step that failed stays.
     failed = (one for one in parts(item, "status", "conditions") if "Fail" in str(one.get("reason")))
     said = ready if ready.get("status") == "False" else next(failed, ready)
     reason, message = str(said.get("reason") or ""), str(said.get("message", ""))
-    advice = "Correct what the message names; its controller's log has more."
+    advice = "Fix the error in the message. The controller's log has details."
     return Finding.of(
         CONDITION_FAILED if reason else NOT_READY, subject, message, reason=reason, remediation=advice
     )

@@ -1,4 +1,4 @@
-"""Controllers of Flux that do not run."""
+"""Find Flux controllers that are scaled to zero."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
 
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Iterator[Finding]:
-    """Yield the controllers of Flux without replicas. Their objects stay Ready, so nothing else shows it."""
+    """Report Flux controllers with zero replicas. Their objects stay Ready, which hides the problem."""
     for ref, deployment in snapshot.of("Deployment").items():
         if (
             SCENARIOS["flux"].judges(snapshot, ref)
@@ -23,7 +23,7 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
             yield Finding.of(
                 SCALED_TO_ZERO,
                 ref,
-                "this controller of Flux is scaled to 0, so its objects are not reconciled",
-                remediation=f"If that is not meant: `{ref.kubectl('scale', '--replicas=1')}`",
+                "this Flux controller is scaled to 0, so its objects are not reconciled",
+                remediation=f"If this is unintended: `{ref.kubectl('scale', '--replicas=1')}`",
                 check="flux",
             )

@@ -1,4 +1,4 @@
-"""Applications of Argo CD that heal the same objects again and again, while each sync succeeds."""
+"""Find Argo CD Applications that self-heal the same objects repeatedly although every sync succeeds."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ from clusterspec.text import listed
 
 NEVER_HEALED = Rule(
     "NeverHealed",
-    summary="An Application of Argo CD heals an object again and again, and it still differs.",
-    remediation="See what differs; declare that value, or list the field in ignoreDifferences: `argocd app diff`",
-    failing="It is OutOfSync after 12 attempts to heal, since a webhook rewrites a field.",
-    harmless="It has healed 12 edits by hand, and is Synced.",
+    summary="An Argo CD Application self-heals an object repeatedly, but the object stays OutOfSync.",
+    remediation="Find the differing field, then commit its live value or add it to ignoreDifferences: `argocd app diff`",
+    failing="An Application is OutOfSync after 12 self-heal attempts because a webhook rewrites a field.",
+    harmless="An Application has reverted 12 manual edits and is Synced.",
     check="conditions",
     level="warning",
     needs=("Application",),
@@ -33,11 +33,11 @@ _ATTEMPTS_OF_A_FIGHT = 3
 """An object that moves from one Application to another is healed once or twice."""
 _ATTEMPTS_IN_VAIN = 5
 _RECENT_SECONDS = 900
-"""By default it waits for at most five minutes between two attempts."""
+"""By default Argo CD waits at most five minutes between self-heal attempts."""
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the objects that several Applications take from each other, and those Applications that heal in vain."""
+    """Report objects that several Applications overwrite, and Applications whose self-heal has no effect."""
     healing = {
         ref: argocd.Application(item)
         for kind in argocd.KINDS
@@ -57,7 +57,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(
                 NEVER_HEALED,
                 ref,
-                f"after {application.attempts_to_heal} attempts to heal, it is still OutOfSync by "
+                f"after {application.attempts_to_heal} self-heal attempts, it is still OutOfSync because of "
                 f"{listed([str(_ref(entry)) for entry in application.differing])}",
                 related=map(_ref, application.differing),
                 remediation=NEVER_HEALED.remediation.replace(
@@ -76,14 +76,14 @@ def _has_just_healed(snapshot: Snapshot, application: argocd.Application) -> boo
 
 
 def _fights(healing: dict[Ref, argocd.Application]) -> dict[tuple[Ref, ...], list[Ref]]:
-    """Return the objects that several of them declare, by these Applications."""
+    """Return the objects that several Applications declare, keyed by those Applications."""
     declaring = defaultdict[AppliedObject, list[Ref]](list)
     for ref, application in sorted(healing.items()):
         for entry in dict.fromkeys(argocd.resources(application.item)):
             declaring[entry].append(ref)
     found = defaultdict[tuple[Ref, ...], list[Ref]](list)
     for entry, refs in declaring.items():
-        # Without the warning, they may be for different clusters.
+        # Without a SharedResourceWarning, the Applications may target different clusters.
         if len(refs) > 1 and any(entry in healing[ref].differing and _shared(healing[ref]) for ref in refs):
             found[tuple(refs)].append(_ref(entry))
     return found

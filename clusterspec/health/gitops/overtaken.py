@@ -1,4 +1,4 @@
-"""The failures of Flux that are about a revision or a specification which has since been replaced."""
+"""Detect Flux failures that refer to a superseded revision or spec."""
 
 from __future__ import annotations
 
@@ -7,13 +7,13 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube import flux
 
 _NEXT_ATTEMPT_SECONDS = 90
-"""A new revision wakes its controller at once. If none has acted after so long, the failure stands."""
+"""A new revision triggers reconciliation at once. After this long without one, the failure counts."""
 
 
 def is_overtaken(snapshot: Snapshot, ref: Ref, edited: str) -> bool:
-    """Whether an object is about to be tried with something newer than what it has failed with.
+    """Whether a failed Flux object is about to be retried with a newer revision or spec.
 
-    edited: when its specification was last written; "" if that is not known.
+    edited: when the spec was last written; "" if unknown.
     """
     item = snapshot.get(ref)
     resource = flux.Resource(item)

@@ -1,4 +1,4 @@
-"""Objects that two others write, while both may report success."""
+"""Find objects with two writers, both of which may report success."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ WRITTEN_TWICE = Rule(
 )
 APPLIED_TWICE = Rule(
     "AppliedTwice",
-    summary="Several Kustomizations, or Applications of Argo CD, apply one object, and keep overwriting each other.",
+    summary="Several Kustomizations or Argo CD Applications apply the same object and keep overwriting each other.",
     remediation="Remove it from all but one, with prune switched off for that change.",
     failing="An object is in two inventories, and was changed for the 17th time a moment ago.",
     harmless="Both apply the same manifest, so its generation stays 1.",
@@ -35,14 +35,14 @@ APPLIED_TWICE = Rule(
 )
 
 _GENERATION_AFTER_A_FIGHT = 3
-"""That of an object that was created, changed, and changed back. Equal manifests leave the generation alone."""
+"""The generation of an object that was created, changed and changed back. Equal manifests do not raise it."""
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the objects of two Kustomizations, and the Secrets of two Certificates."""
+    """Report objects applied by two Kustomizations, and Secrets written by two Certificates."""
     yield from _applied_twice(snapshot)
     for secret, makers in snapshot.derived(References).makers.items():
-        # An ExternalSecret may merge into a Secret, and says itself when it cannot own one.
+        # An ExternalSecret may merge into a Secret, and reports ownership conflicts itself.
         certificates = [maker for maker in makers if maker.kind == "Certificate"]
         if len(certificates) > 1:
             names = listed([*map(str, certificates)])
@@ -72,7 +72,7 @@ def _applied_twice(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _was_just_written(snapshot: Snapshot, ref: Ref, kustomizations: Sequence[Ref]) -> bool:
-    """Whether its last change lies within two intervals of the slowest Kustomization."""
+    """Whether the object was last changed within two intervals of the slowest Kustomization."""
     writes = tables(table(snapshot.get(ref), "metadata").get("managedFields"))
     ages = (snapshot.age(write.get("time")) for write in writes if not write.get("subresource"))
     intervals = (flux.Resource(snapshot.get(kustomization)).interval for kustomization in kustomizations)

@@ -1,4 +1,4 @@
-"""Whether a new cluster has finished: all that Flux applies is Ready, and every workload has its pods."""
+"""Check whether a new cluster has converged: all Flux objects are Ready and all workloads available."""
 
 from __future__ import annotations
 
@@ -16,7 +16,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Settling:
-    """pending: the objects that are not ready, each with its reason. objects: how many were looked at."""
+    """The convergence state of a cluster.
+
+    pending: the objects that are not ready, each with its reason. objects: the number of objects checked.
+    """
 
     pending: tuple[str, ...]
     objects: int = field(compare=False)
@@ -26,10 +29,10 @@ class Settling:
 
 
 def observe(api: Api, root: str = "", *, helm: bool = False) -> Settling:
-    """Look at the objects of Flux that are not suspended, and then at the workloads. Raises CannotObserve.
+    """Check the Flux objects that are not suspended, then the workloads. Raises CannotObserve.
 
-    root: "NAMESPACE/NAME" of the Kustomization that creates the others; "" for a cluster without Flux.
-    helm: it has HelmReleases.
+    root: "NAMESPACE/NAME" of the root Kustomization; "" for a cluster without Flux.
+    helm: whether the cluster has HelmReleases.
     """
     # Flux first, so that whatever a Ready object has created is in a later list.
     of_flux = _of_flux(api, root, helm=helm) if root else Settling((), 0)
@@ -42,7 +45,7 @@ def _of_flux(api: Api, root: str, *, helm: bool) -> Settling:
     reconciled = (*kustomizations, *flux.sources(api), *(flux.helm_releases(api) if helm else ()))
     custom = custom_resources.conditions(api, kustomizations, without=(GROUP, ".k8s.io"))
     waiting = [one for one in reconciled if not one.ready and not one.suspended]
-    # Causes first: a custom resource has the message that its Kustomization lacks, and others only wait for that.
+    # List causes first: a custom resource has the error that its Kustomization lacks, and dependents only wait.
     pending = (
         *([] if any(one.key == root for one in kustomizations) else [f"Kustomization {root} does not exist"]),
         *map(str, custom.unready),

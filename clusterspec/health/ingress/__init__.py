@@ -1,1 +1,1 @@
-"""Ingresses, routes and the way to a website."""
+"""Checks for Ingresses, routes and the request path to a website."""

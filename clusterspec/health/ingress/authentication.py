@@ -1,4 +1,4 @@
-"""What a proxy demands before it passes a request on, by annotations, Traefik's middlewares, filters and policies."""
+"""Read a proxy's access controls from annotations, Traefik middlewares, route filters and policies."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 Middlewares = Mapping[Ref, JsonObject]
-"""Traefik's middlewares with their specs, also those within a chain."""
+"""Traefik middlewares and their specs, including members of chains."""
 
 _LOGIN_ANNOTATIONS = ("auth-url", "auth-type", "auth-idp-oidc")
 _ADDRESS_ANNOTATIONS = ("whitelist-source-range", "allowlist-source-range", "allow-list")
@@ -32,16 +32,16 @@ _LOGIN_POLICIES = {
     "TrafficPolicy": ("oauth2", "basicAuth", "extAuth", "jwtAuth", "apiKeyAuth"),
 }
 _BOT_FILTER = re.compile(r"(?i)crowdsec|bouncer|anubis|geoblock|geoip")
-"""These are called as a login server is, and let an ordinary stranger in."""
+"""Bot filters are configured like authentication servers, but admit ordinary anonymous users."""
 
 
 @dataclass(frozen=True, slots=True)
 class Guard:
-    """A demand of the proxy.
+    """An access control that the proxy enforces.
 
     object: the policy, the Middleware, or the route that has the annotation or filter. setting: its field.
-    demands: a login or a token, a client address from a list, or a client certificate.
-    ranges: that list; empty if it is not known.
+    demands: a login or a token, a client address on an allowlist, or a client certificate.
+    ranges: the allowed CIDRs; empty if unknown.
     """
 
     object: Ref
@@ -61,7 +61,7 @@ def _ranges(written: Iterable[object]) -> tuple[str, ...]:
 
 
 def of_annotations(ingress: Ref, annotations: JsonObject) -> Iterator[Guard]:
-    """Yield the guards in the annotations of an Ingress, as ingress-nginx, HAProxy and AWS spell them."""
+    """Yield the access controls in an Ingress's ingress-nginx, HAProxy or AWS annotations."""
     for key, value in annotations.items():
         name = key.rpartition("/")[2]
         if name in _LOGIN_ANNOTATIONS and value not in ("", "none") and not _BOT_FILTER.search(str(value)):
@@ -73,7 +73,7 @@ def of_annotations(ingress: Ref, annotations: JsonObject) -> Iterator[Guard]:
 
 
 def middlewares_of_ingress(snapshot: Snapshot, ingress: Ref) -> Middlewares:
-    """Return those in the annotation of an Ingress."""
+    """Return the Traefik middlewares listed in an Ingress's annotation."""
     if not snapshot.of("Middleware"):
         return {}
     annotation = table(snapshot.get(ingress), "metadata", "annotations").get(
@@ -83,14 +83,14 @@ def middlewares_of_ingress(snapshot: Snapshot, ingress: Ref) -> Middlewares:
 
 
 def middlewares_of_filters(snapshot: Snapshot, route: Ref, filters: Iterable[JsonObject]) -> Middlewares:
-    """Return those in the filters of a rule of an HTTPRoute."""
+    """Return the Traefik middlewares referenced by the filters of an HTTPRoute rule."""
     extensions = (table(entry, "extensionRef") for entry in filters)
     named = [extension for extension in extensions if extension.get("kind") == "Middleware"]
     return middlewares_named(snapshot, route.namespace, named)
 
 
 def middlewares_named(snapshot: Snapshot, namespace: str, references: Iterable[JsonObject]) -> Middlewares:
-    """Return those that exist, of references by name and namespace or as NAMESPACE-NAME@kubernetescrd."""
+    """Resolve references (name and namespace, or NAMESPACE-NAME@kubernetescrd) to existing middlewares."""
     found: dict[Ref, JsonObject] = {}
     pending = [(namespace, reference) for reference in references]
     while pending:
@@ -111,7 +111,7 @@ def _by_qualified_name(snapshot: Snapshot) -> Mapping[str, Ref]:
 
 
 def of_middlewares(middlewares: Middlewares) -> Iterator[Guard]:
-    """Yield the guards among middlewares."""
+    """Yield the access controls that Traefik middlewares enforce."""
     for middleware, spec in middlewares.items():
         if not _BOT_FILTER.search(f"{middleware.name} {table(spec, 'forwardAuth').get('address')}"):
             yield from (Guard(middleware, field) for field in _LOGIN_MIDDLEWARES if field in spec)
@@ -124,12 +124,12 @@ def of_middlewares(middlewares: Middlewares) -> Iterator[Guard]:
 
 
 def change_paths(middlewares: Middlewares) -> bool:
-    """Whether one of these gives the backend another path."""
+    """Whether any of the middlewares rewrites the request path."""
     return any(_PATH_MIDDLEWARES & spec.keys() for spec in middlewares.values())
 
 
 def of_filters(route: Ref, filters: Iterable[JsonObject]) -> Iterator[Guard]:
-    """Yield the guards among the filters of Gateway API itself, and NGINX Gateway Fabric's."""
+    """Yield the access controls in Gateway API and NGINX Gateway Fabric filters."""
     for entry in filters:
         if entry.get("type") == "ExternalAuth" and not _BOT_FILTER.search(str(entry)):
             yield Guard(route, "the filter ExternalAuth")
@@ -140,7 +140,7 @@ def of_filters(route: Ref, filters: Iterable[JsonObject]) -> Iterator[Guard]:
 
 
 def of_policies(snapshot: Snapshot, route: Ref, rule: str, listener: Listener | None) -> Iterator[Guard]:
-    """Yield the guards of the policies for a rule of a route at one listener.
+    """Yield the access controls that policies apply to a route rule on one listener.
 
     The most specific policy replaces the others, unless it merges with them: rule, route, listener, Gateway.
     """

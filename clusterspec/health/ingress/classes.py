@@ -1,4 +1,4 @@
-"""The controllers of Ingresses that do not read the Secret in `spec.tls`."""
+"""Recognize ingress controllers that ignore the Secret in `spec.tls`."""
 
 from __future__ import annotations
 
@@ -11,16 +11,19 @@ _CERTIFICATES_ELSEWHERE = {
     # From AWS Certificate Manager, by an ARN or by the host.
     "ingress.k8s.aws/alb": "alb",
     "eks.amazonaws.com/alb": "alb",
-    # Its proxy gets one for its name in the tailnet.
+    # The Tailscale proxy obtains a certificate for its tailnet hostname.
     "tailscale.com/ts-ingress": "tailscale",
-    # TLS ends at Cloudflare.
+    # Cloudflare terminates TLS.
     "strrl.dev/cloudflare-tunnel-ingress-controller": "cloudflare-tunnel",
 }
-"""The usual name of the class of each such controller."""
+"""Controllers that obtain certificates elsewhere, each with its usual IngressClass name."""
 
 
 def serves_its_secrets(snapshot: Snapshot, ingress: JsonObject) -> bool:
-    """Whether its controller takes certificates from Secrets. The name of a class counts only without its object."""
+    """Whether an Ingress's controller reads certificates from Secrets.
+
+    The class name is used only when the IngressClass object is unavailable.
+    """
     name = routes.class_name(ingress)
     classes = [snapshot.get(Ref("IngressClass", "", name))] if name else _defaults(snapshot)
     if controllers := {table(found, "spec").get("controller") for found in classes} - {None}:

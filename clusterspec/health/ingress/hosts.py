@@ -40,12 +40,12 @@ class Path:
         route: the Ingress or route.
         value: the path as written; "/" if the rule names none.
         match: how a request's path is compared with it.
-        protocol: "tls" if the proxy passes the connection on unopened.
-        backends: empty if the proxy itself answers, or the backend is no Service.
-        listeners: those that accept the route for this host; empty if none does.
-        guards: what the proxy demands before it passes a request on.
-        middlewares: Traefik's, also those within a chain.
-        conditional: it also asks for a header, a method, a query or a client address.
+        protocol: "tls" for TLS passthrough.
+        backends: empty if the proxy itself responds, or the backend is not a Service.
+        listeners: the listeners that accept the route for this host; empty if none does.
+        guards: the access controls that the proxy enforces.
+        middlewares: the Traefik middlewares, including members of chains.
+        conditional: the rule also matches on a header, a method, a query or a client address.
         redirects: the proxy answers with a redirect.
         rewrites: the backend may get another path than the one requested.
 
@@ -65,7 +65,7 @@ class Path:
 
     @property
     def logins(self) -> tuple[Guard, ...]:
-        """The guards that ask for a login."""
+        """The access controls that require a login."""
         return tuple(guard for guard in self.guards if guard.demands == "login")
 
     @property
@@ -79,11 +79,11 @@ class Path:
         return next((path for path in (literal, f"{literal}a", f"{literal}/") if self.matches(path)), "")
 
     def matches(self, path: str) -> bool:
-        """Whether the path of a request matches it."""
+        """Whether a request path matches this rule."""
         if self.match == "pattern":
             try:
                 return path.startswith("/") and re.match(self.value, path) is not None
-            except (re.error, FutureWarning):  # Go's syntax has more
+            except (re.error, FutureWarning):  # Go accepts patterns that Python rejects
                 return False
         if self.match == "exact":
             return path == self.value
@@ -99,42 +99,42 @@ class PublishedHost:
 
     @property
     def is_wildcard(self) -> bool:
-        """Whether it stands for many names."""
+        """Whether the hostname is a wildcard."""
         return self.name.startswith("*")
 
     @property
     def routes(self) -> tuple[Ref, ...]:
-        """The Ingresses and routes that name it."""
+        """The Ingresses and routes for this host."""
         return tuple(dict.fromkeys(path.route for path in self.paths))
 
     @property
     def listeners(self) -> tuple[Listener, ...]:
-        """Where its requests enter the cluster."""
+        """The listeners that receive this host's requests."""
         return tuple(dict.fromkeys(listener for path in self.paths for listener in path.listeners))
 
     @property
     def gateways(self) -> tuple[Ref, ...]:
-        """Its Gateways and IngressClasses."""
+        """The Gateways and IngressClasses that serve this host."""
         return tuple(dict.fromkeys(listener.gateway for listener in self.listeners if listener.gateway))
 
     @property
     def addresses(self) -> tuple[str, ...]:
-        """The addresses, or host names, of its load balancers. Its name may resolve to a proxy in front of them."""
+        """The IP addresses or hostnames of the load balancers. DNS may point to a proxy in front of them."""
         return tuple(dict.fromkeys(address for listener in self.listeners for address in listener.addresses))
 
     @property
     def services(self) -> tuple[Ref, ...]:
-        """The Services behind it."""
+        """The backend Services of this host."""
         return tuple(dict.fromkeys(backend.service for path in self.paths for backend in path.backends))
 
     @property
     def tls(self) -> bool:
-        """Whether the cluster declares TLS for it. A default certificate or a proxy in front may give it TLS anyway."""
+        """Whether TLS is configured for this host. A default certificate or outer proxy may provide it anyway."""
         return any(listener.tls for listener in self.listeners)
 
     @property
     def protected(self) -> tuple[Path, ...]:
-        """The paths at which the proxy asks for a login."""
+        """The paths on which the proxy requires a login."""
         return tuple(path for path in self.paths if path.logins)
 
     @property
@@ -144,7 +144,7 @@ class PublishedHost:
 
     @property
     def served(self) -> tuple[Path, ...]:
-        """The paths that a visitor gets: those of listeners with TLS if there are any, since HTTP leads there."""
+        """The paths that visitors reach: the TLS listeners' paths if there are any, as HTTP redirects there."""
         secure = tuple(path for path in self.paths if any(listener.tls for listener in path.listeners))
         of_ingresses = tuple(path for path in self.paths if path.route.kind == "Ingress")
         return tuple(dict.fromkeys((*secure, *of_ingresses))) if secure else self.paths
@@ -156,12 +156,12 @@ class PublishedHost:
 
 
 def published_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
-    """Return the hosts by name, sorted, without those of scenarios and of ACME challenges."""
+    """Return the hosts sorted by name, excluding routes created by scenarios and ACME challenges."""
     return snapshot.derived(_published_hosts)
 
 
 def of_objects(items: Iterable[JsonObject]) -> Mapping[str, PublishedHost]:
-    """As `published_hosts`, for listed or rendered objects, each with its "kind"."""
+    """Return the hosts published by listed or rendered objects. Each object must have a "kind"."""
     return published_hosts(Snapshot(items, datetime.now(UTC), {}))
 
 

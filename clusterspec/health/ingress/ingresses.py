@@ -1,4 +1,4 @@
-"""Ingresses that no controller serves or gives a certificate, and hosts that two of them claim."""
+"""Find Ingresses without a controller or a certificate, and hosts claimed by two Ingresses."""
 
 from __future__ import annotations
 
@@ -40,8 +40,8 @@ NO_INGRESS_CLASS = Rule(
 )
 UNKNOWN_INGRESS_CLASS = Rule(
     "UnknownIngressClass",
-    summary="The former annotation of an Ingress names a class that does not exist, and it gets no address.",
-    remediation="Replace the annotation by ingressClassName.",
+    summary="An Ingress has no address, and its deprecated class annotation names a class that does not exist.",
+    remediation="Replace the annotation with ingressClassName.",
     failing="`kubernetes.io/ingress.class: private` has no address, while the other Ingresses have one.",
     harmless="A controller without an IngressClass has given it an address.",
     check="references",
@@ -70,7 +70,7 @@ HOST_CLAIMED_TWICE = Rule(
 )
 UNKNOWN_AUTH_HOST = Rule(
     "UnknownAuthHost",
-    summary="An Ingress has each request checked at a host that no Ingress and no Service has.",
+    summary="An Ingress authenticates requests against a host that matches no Ingress or Service.",
     remediation="Check that this name resolves.",
     failing="`auth-url` names a login server whose Ingress was renamed.",
     harmless="`auth-url` names the host of another Ingress.",
@@ -79,8 +79,8 @@ UNKNOWN_AUTH_HOST = Rule(
 )
 CERTIFICATE_NOT_CREATED = Rule(
     "CertificateNotCreated",
-    summary="An Ingress names an issuer, and cert-manager has made no Certificate for it.",
-    remediation="Correct its spec.tls and its annotations by the log of cert-manager.",
+    summary="An Ingress names an issuer, and cert-manager has not created a Certificate for it.",
+    remediation="Check the cert-manager log, then correct the Ingress's spec.tls and annotations.",
     failing="The Ingress has `cert-manager.io/cluster-issuer`, and `spec.tls` has no hosts.",
     harmless="The Certificate exists and has written its Secret.",
     check="references",
@@ -132,16 +132,16 @@ def _hosts_claimed_twice(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _unknown_auth_hosts(snapshot: Snapshot, ingress: Ref, item: JsonObject) -> Iterator[Finding]:
-    """The server that checks each request may be outside the cluster, so an unknown one is only a suspect."""
+    """Report unknown auth-url hosts, but only as suspects: the server may be outside the cluster."""
     urls = (value for key, value in _annotations(item).items() if key.endswith("/auth-url"))
     for host, _ in (address for url in urls for address in addresses(url)):
         if not service_named(snapshot, host, "") and not routes(snapshot, host):
-            message = f"its auth-url has each request checked at {host}, which no Ingress and no Service has"
+            message = f"its auth-url points to {host}, which matches no Ingress or Service"
             yield Finding.of(UNKNOWN_AUTH_HOST, ingress, message, suspect=True)
 
 
 def _without_certificate(snapshot: Snapshot, ingress: Ref, item: JsonObject) -> Iterator[Finding]:
-    """cert-manager says only in an Event or in its log why it makes no Certificate for an Ingress."""
+    """Report an Ingress for which cert-manager created no Certificate. The reason is in an Event or log."""
     references = snapshot.derived(References)
     secrets = [
         reference.target for reference in references.of.get(ingress, ()) if reference.role == "certificate"
@@ -155,12 +155,12 @@ def _without_certificate(snapshot: Snapshot, ingress: Ref, item: JsonObject) -> 
     yield Finding.of(
         CERTIFICATE_NOT_CREATED,
         ingress,
-        f"it names an issuer, but cert-manager has made no Certificate for {absent[0]}{why}",
+        f"it names an issuer, but cert-manager has not created a Certificate for {absent[0]}{why}",
         *evidence,
         because=messages.blamed(snapshot, why, ingress.namespace),
         young=snapshot.age(created(item)) < CERTIFICATE_NOT_CREATED.grace,
     )
-    # Merged with the finding of `missing`, this leads the walk on to the Ingress.
+    # This merges with the finding from `missing`, so that root-cause analysis continues to the Ingress.
     for secret in absent:
         yield Finding.of(NOT_FOUND, secret, "", check="other", because=(ingress,), needed_by=(ingress,))
 
@@ -170,7 +170,7 @@ def _classes_with_an_address(snapshot: Snapshot) -> set[str]:
 
 
 def _controller_arguments(snapshot: Snapshot) -> dict[Ref, list[str]]:
-    """Return the arguments of the workloads that are told which class is theirs."""
+    """Return the container arguments of the workloads that have a controller-class option."""
     arguments = {
         ref: [str(word) for container in containers(template(item)) for word in container.get("args") or ()]
         for kind in ("Deployment", "StatefulSet", "DaemonSet")
@@ -180,14 +180,20 @@ def _controller_arguments(snapshot: Snapshot) -> dict[Ref, list[str]]:
 
 
 def _is_passed_over(snapshot: Snapshot, item: JsonObject) -> bool:
-    """Whether its class has had time to get an address, as another class has. Not every controller writes one."""
+    """Whether the Ingress's class has no address after the grace period, while another class has one.
+
+    The comparison is needed because not every controller publishes addresses.
+    """
     served = snapshot.derived(_classes_with_an_address)
     had_time = snapshot.age(created(item)) > CLASS_NOT_SERVED.grace
     return bool(served) and class_name(item) not in served and had_time
 
 
 def _has_own_address(snapshot: Snapshot, item: JsonObject) -> bool:
-    """An address that nothing else has comes from a controller without an IngressClass, such as that of a cloud."""
+    """Whether the Ingress has a unique address, which implies a controller without an IngressClass.
+
+    Cloud controllers are an example.
+    """
     others = (
         other for kind in ("Ingress", "Service") for other in snapshot.of(kind).values() if other is not item
     )
@@ -195,7 +201,10 @@ def _has_own_address(snapshot: Snapshot, item: JsonObject) -> bool:
 
 
 def _has_lost_its_class(snapshot: Snapshot, item: JsonObject) -> bool:
-    """Whether it was edited last by its owner, and alone has no class. A controller leaves the old address there."""
+    """Whether this is the only Ingress without a class, and its last write was a user's edit.
+
+    A controller leaves the old address in the status when the class is removed.
+    """
     writes = sorted(parts(item, "metadata", "managedFields"), key=lambda write: write.get("time") or "")
     edited = item["metadata"].get("generation", 1) > 1 and bool(writes) and not writes[-1].get("subresource")
     classes = [class_name(other) for other in snapshot.of("Ingress").values() if other is not item]
@@ -203,7 +212,7 @@ def _has_lost_its_class(snapshot: Snapshot, item: JsonObject) -> bool:
 
 
 def _without_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
-    """Traefik and others serve such an Ingress, and ingress-nginx only if it is told to."""
+    """Check an Ingress without a class. Traefik serves it by default; ingress-nginx needs an option."""
     item = snapshot.get(ingress)
     classes = snapshot.of("IngressClass")
     controllers = snapshot.derived(_controller_arguments)
@@ -238,7 +247,10 @@ def _without_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
 
 
 def _with_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
-    """The annotation needs no IngressClass, and an IngressClass does not show whether its controller runs."""
+    """Check that a controller serves the Ingress's class.
+
+    The class annotation works without an IngressClass, and an IngressClass does not prove that its controller runs.
+    """
     item = snapshot.get(ingress)
     name = class_name(item)
     declared = [ref.name for ref in snapshot.of("IngressClass")]

@@ -1,4 +1,4 @@
-"""Where the requests for a route enter the cluster: a listener of a Gateway, or an ingress controller."""
+"""Find where a route's requests enter the cluster: a Gateway listener or an ingress controller."""
 
 from __future__ import annotations
 
@@ -25,16 +25,16 @@ _PROTOCOLS = {"HTTPRoute": ("HTTP", "HTTPS"), "GRPCRoute": ("HTTP", "HTTPS"), "T
 
 @dataclass(frozen=True, slots=True)
 class Listener:
-    """A listener of a Gateway, or what an ingress controller has in its place.
+    """A Gateway listener, or its equivalent for an ingress controller.
 
     Attributes:
         gateway: the Gateway or IngressClass; None if an Ingress or IngressRoute has no class.
-        name: of a Gateway's listener.
-        tls: it is declared to speak TLS for the host.
-        port: at which its load balancer offers it.
-        addresses: of its load balancer, or their host names.
-        internal: its name, that of its class or an annotation says that it is for the private network.
-        public: likewise, for the internet.
+        name: the name of the Gateway listener.
+        tls: whether TLS is configured for the host.
+        port: the port that the load balancer exposes.
+        addresses: the IP addresses or hostnames of the load balancer.
+        internal: whether a name, class or annotation marks the listener as private.
+        public: whether a name or class marks the listener as internet-facing.
         certificate: the first Secret that a Gateway's listener or an IngressRoute names.
 
     """
@@ -54,7 +54,7 @@ class Listener:
 
 
 def of_ingress(snapshot: Snapshot, ingress: Ref, host: str) -> Listener:
-    """Return the controller of an Ingress, as it serves one of its hosts."""
+    """Return the listener that serves one host of an Ingress."""
     item = snapshot.get(ingress)
     annotations = table(item, "metadata", "annotations")
     tls = annotations.get(f"{_TRAEFIK}tls") == "true" or any(
@@ -66,7 +66,10 @@ def of_ingress(snapshot: Snapshot, ingress: Ref, host: str) -> Listener:
 
 
 def of_ingress_route(snapshot: Snapshot, route: Ref) -> Listener:
-    """Return Traefik as it serves an IngressRoute, which has no status: with an address if there is one Traefik."""
+    """Return the Traefik listener of an IngressRoute.
+
+    An IngressRoute has no status, so the address is known only if the cluster has exactly one Traefik.
+    """
     item = snapshot.get(route)
     found = {
         tuple(published(service))
@@ -97,7 +100,10 @@ def _of_controller(snapshot: Snapshot, item: JsonObject, addresses: Iterable[str
 
 
 def _is_internal(names: Iterable[str], annotations: JsonObject) -> bool:
-    """The most specific name decides. The clouds' annotations end in "scheme: internal" or "internal: true"."""
+    """Whether names or annotations mark a listener as private.
+
+    The most specific name wins. Cloud annotations end in "scheme: internal" or "internal: true".
+    """
     for name in names:
         if _PUBLIC_NAME.search(name) or _INTERNAL_NAME.search(name):
             return not _PUBLIC_NAME.search(name)
@@ -109,9 +115,9 @@ def _is_internal(names: Iterable[str], annotations: JsonObject) -> bool:
 
 
 def of_route(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Listener, ...]]:
-    """Return the hosts of a route of Gateway API, each with the listeners that accept it.
+    """Return the hosts of a Gateway API route, each with the listeners that accept it (possibly none).
 
-    A route without host names has those of its listeners. A host that no listener accepts has none.
+    A route without hostnames inherits them from its listeners.
     """
     item = snapshot.get(route)
     named = routes.hosts(item)
@@ -131,14 +137,14 @@ def of_route(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Listener, ...
 
 
 def refusal(snapshot: Snapshot, route: Ref, parent: Ref, declared: JsonObject) -> str:
-    """Return why a listener takes no route of this kind or namespace; "" if it does."""
+    """Return why a listener rejects the route's kind or namespace; "" if it accepts the route."""
     allowed = table(declared, "allowedRoutes")
     kinds = [entry.get("kind") for entry in tables(allowed.get("kinds"))]
     if declared.get("protocol") not in _PROTOCOLS.get(route.kind, ()) or (kinds and route.kind not in kinds):
-        return f"takes no {route.kind}"
+        return f"accepts no {route.kind}"
     source = table(allowed, "namespaces").get("from") or "Same"
     if source == "Same" and route.namespace != parent.namespace:
-        return f"takes only routes of the namespace {parent.namespace}"
+        return f"only accepts routes from namespace {parent.namespace}"
     namespace = snapshot.get(Ref("Namespace", "", route.namespace))
     own_labels = {"kubernetes.io/metadata.name": route.namespace, **labels(namespace)}
     if (
@@ -174,7 +180,7 @@ def _listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener
 
 
 def _offered_port(snapshot: Snapshot, addresses: Iterable[str], port: int) -> int:
-    """Traefik's listeners have the ports of its container, such as 8443, which its Service offers as others."""
+    """Return the Service port for a listener port. Traefik's listeners use container ports such as 8443."""
     if port in {HTTP_PORT, HTTPS_PORT}:
         return port
     by_address = snapshot.derived(_offered_ports)

@@ -1,4 +1,4 @@
-"""Ingresses and the programs behind them that disagree about an address."""
+"""Find Ingresses whose host or path disagrees with the backend application's settings."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 
 PREFIX_STRIPPED = Rule(
     "PrefixStripped",
-    summary="A rewrite of ingress-nginx strips the prefix at which its backend answers its probe.",
-    remediation="Remove the rewrite, or let the program serve at /.",
+    summary="An ingress-nginx rewrite strips the path prefix under which the backend serves its probe.",
+    remediation="Remove the rewrite, or configure the application to serve at /.",
     failing="`/maps` is rewritten to `/`, and the pod is probed at `/maps/`.",
     harmless="`/maps` is rewritten to `/`, and the pod is probed at `/`.",
     check="references",
@@ -28,7 +28,7 @@ PREFIX_STRIPPED = Rule(
 )
 PUBLIC_URL_INTERNAL = Rule(
     "PublicUrlInternal",
-    summary="A variable from which a website makes its links names an address within the cluster.",
+    summary="A website's public URL variable points to a cluster-internal address.",
     remediation="Set the variable to the public address.",
     failing="`ROOT_URL` is `http://localhost:3000` behind an Ingress.",
     harmless="`LOCAL_ROOT_URL` is `http://localhost:3000`.",
@@ -47,11 +47,11 @@ _PUBLIC_URL_VARIABLE = re.compile(
     r"(?i)(?!.*(?:LOCAL|INTERNAL))"
     r"(?:.*_)?(?:(?:ROOT|EXTERNAL|PUBLIC|SITE|NEXTAUTH|REDIRECT)_UR[IL]|(?:OIDC|OAUTH2?)_CALLBACK_URL)|ORIGIN"
 )
-"""Variables from which a program makes its links and the callback of a sign-in."""
+"""Environment variables from which an application builds its links and its login callback URL."""
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield all these findings."""
+    """Report stripped path prefixes, and public URLs that point inside the cluster."""
     for ingress in snapshot.of("Ingress"):
         for backend in snapshot.derived(References).of.get(ingress, ()):
             if not (backend.host and backend.path):
@@ -65,7 +65,10 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 def _stripped_prefix(
     snapshot: Snapshot, ingress: Ref, backend: Reference, workload: Ref, container: JsonObject
 ) -> Iterator[Finding]:
-    """A probe of the prefix itself shows that the pages are there. One below it may be the program's own path."""
+    """Report a rewrite that strips the prefix used by the backend's readiness probe.
+
+    A probe of the prefix itself confirms that pages are served there. A probe of a subpath may be a coincidence.
+    """
     target = table(snapshot.get(ingress), "metadata", "annotations").get(_REWRITE_ANNOTATION, "")
     prefix = _PREFIX.match(backend.path)
     probed = str(table(container, "readinessProbe", "httpGet").get("path", ""))

@@ -1,4 +1,4 @@
-"""The Services behind the routes of products that spell a backend in their own way."""
+"""Find the backend Services of product-specific route kinds."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ from clusterspec.jsonobjects import JsonObject, table
 
 @dataclass(frozen=True, slots=True)
 class _Backends:
-    """paths: to the tables that name a Service. name, port: their keys; "" if they have none for the port."""
+    """Where a route kind declares its backends.
+
+    paths: field paths of the backend entries. name, port: the keys within an entry; `port` is "" if there is none.
+    """
 
     paths: tuple[str, ...]
     name: str = "name"
@@ -24,7 +27,7 @@ class _Backends:
 
 _OF_TRAEFIK = _Backends(("spec.routes.services",))
 _BY_GROUP_AND_KIND: Mapping[tuple[str, str], _Backends] = {
-    # Its `port.targetPort` is a port of the pods.
+    # A Route's `port.targetPort` is a pod port, not a Service port.
     ("route.openshift.io", "Route"): _Backends(("spec.to", "spec.alternateBackends"), port=""),
     ("projectcontour.io", "HTTPProxy"): _Backends(("spec.routes.services", "spec.tcpproxy.services")),
     ("traefik.io", "IngressRouteTCP"): _OF_TRAEFIK,
@@ -39,7 +42,7 @@ _WHERE = "its backend"
 
 
 def of_route(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
-    """Yield the backends of such a route; none for any other object."""
+    """Yield the backends of a product-specific route; nothing for any other object."""
     kind = (str(item.get("apiVersion")).rpartition("/")[0], item["kind"])
     if kind == ("networking.istio.io", "VirtualService"):
         yield from _of_istio(snapshot, ref, item)
@@ -48,7 +51,7 @@ def of_route(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Referen
             table(found) for path in spelling.paths for found in descriptions.values_at(item, path)
         ):
             name, port = backend.get(spelling.name), backend.get(spelling.port)
-            # Traefik's database@file is no object.
+            # A Traefik name such as database@file is not a Kubernetes object.
             if isinstance(name, str) and name and "@" not in name:
                 yield Reference(
                     Ref("Service", str(backend.get("namespace") or ref.namespace), name),
@@ -59,7 +62,10 @@ def of_route(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Referen
 
 
 def _of_istio(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
-    """A mesh also knows hosts of other clusters and of ServiceEntries, so an absent Service is only a suspect."""
+    """Yield a VirtualService's destinations as optional references.
+
+    A mesh also resolves hosts from other clusters and ServiceEntries, so a missing Service is only a suspect.
+    """
     for protocol in ("http", "tcp", "tls"):
         for host in descriptions.values_at(item, f"spec.{protocol}.route.destination.host"):
             if service := service_named(snapshot, str(host), ref.namespace):

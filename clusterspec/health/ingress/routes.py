@@ -1,4 +1,4 @@
-"""Which Ingresses and routes serve a host, and by which Service their controller is reached."""
+"""Find the Ingresses and routes that serve a host, and the Service of their controller."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from clusterspec.kube.routes import (
 
 HOST_NOT_ROUTED = Rule(
     "NoRoute",
-    summary="No Ingress and no route names a host that has failed, while they name its neighbours.",
+    summary="A failing host has no Ingress or route, although other hosts in its domain do.",
     remediation="Add a rule for this host.",
     failing="`wiki.example.org` answers 404, and only `shop.example.org` has an Ingress.",
     harmless="A host of another domain fails, which the cluster does not serve.",
@@ -37,7 +37,7 @@ _CHART_LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/instance")
 
 
 def routes(snapshot: Snapshot, host: str) -> list[Ref]:
-    """Return the Ingresses and routes of a host; those with a wildcard only if none names it."""
+    """Return the Ingresses and routes for a host, falling back to wildcard routes."""
     by_host = snapshot.derived(_routes_by_host)
     return list(by_host.get(host) or by_host.get(f"*.{host.partition('.')[2]}", ()))
 
@@ -51,7 +51,7 @@ def _routes_by_host(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
 
 
 def _of_listeners(snapshot: Snapshot, route: Ref, item: JsonObject) -> Iterator[str]:
-    """A route of Gateway API without host names has those of its listeners. One that only redirects serves none."""
+    """Yield the hostnames that a Gateway API route inherits from listeners; none if it only redirects."""
     serves = any(rule.forwards for rule in gateway_rules(item))
     for parent, reference in parents(route, item) if serves else ():
         for listener in declared_listeners(snapshot.get(parent)):
@@ -60,7 +60,7 @@ def _of_listeners(snapshot: Snapshot, route: Ref, item: JsonObject) -> Iterator[
 
 
 def entrances(snapshot: Snapshot, route: Ref) -> list[Ref]:
-    """Return the Service of a route's controller: that with its address, or else with the labels of its class."""
+    """Return the Services of a route's controller, matched by address or else by IngressClass labels."""
     item = snapshot.get(route)
     exposed = snapshot.derived(_exposed_web_services)
     if same_address := [

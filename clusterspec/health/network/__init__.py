@@ -1,1 +1,1 @@
-"""Services, their addresses and their names."""
+"""Checks for Services, load balancer addresses, DNS and NetworkPolicies."""

@@ -1,4 +1,4 @@
-"""The hosts that a setting, a script or a log line names."""
+"""Extract hostnames and ports from settings, scripts and log lines."""
 
 from __future__ import annotations
 
@@ -34,9 +34,10 @@ _LONGEST = 20_000
 def addresses(
     text: str, services: Container[str] = (), *, anywhere: bool = False
 ) -> tuple[tuple[str, int], ...]:
-    """Return each host with its port, or 0: in a URL, as a name in the cluster, or after a command that asks for one.
+    """Return (host, port) pairs from URLs, cluster DNS names and network commands. An unknown port is 0.
 
-    services: names that are hosts with a port, alone, or as the value of a setting for a host; or `anywhere`.
+    services: short names that also count as hosts when they have a port, stand alone or are the value of a host
+    setting. With `anywhere`, they count in any position.
     """
     text = text[:_LONGEST]
     matches = [
@@ -58,12 +59,12 @@ def addresses(
 
 
 def names_an_address(name: str) -> bool:
-    """Whether a variable is called like CART_SERVICE_ADDR or DB_HOST."""
+    """Whether a variable's name suggests an address, such as CART_SERVICE_ADDR or DB_HOST."""
     return _NAME_OF_ADDRESS.search(name) is not None
 
 
 def bare_addresses(name: str, value: str) -> tuple[tuple[str, int], ...]:
-    """Return the hosts of a variable that is `name:port` or a list of these; without a port, only by its name."""
+    """Parse a `host:port` value or a list of them. Ports are optional if `name` suggests an address."""
     entries = value.split(",") if len(value) < _LONGEST else []
     matches = [*filter(None, (_BARE.fullmatch(entry.strip()) for entry in entries))]
     if len(matches) < len(entries) or not (names_an_address(name) or all(match["port"] for match in matches)):

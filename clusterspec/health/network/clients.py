@@ -1,6 +1,6 @@
-"""Ready pods that keep failing to reach a Service, or a port of one, that their settings name and the cluster lacks.
+"""Find ready pods that keep failing to reach a configured Service or port that does not exist.
 
-Neither is a problem by itself: a setting may be unused, and healthy programs log errors.
+Both the setting and the log errors are required: a setting may be unused, and healthy programs log errors.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from clusterspec.jsonobjects import table
 
 
 def failed_calls(snapshot: Snapshot, pod: Ref, log: str) -> Iterator[tuple[Reference, list[str]]]:
-    """Yield each such setting of a pod, with the last two lines of its log that say so."""
+    """Yield each pod setting that points to a missing Service or port, with its last two logged errors."""
     for setting in of_pod(snapshot, pod.namespace, snapshot.get(pod)):
         service = snapshot.get(setting.target)
         if setting.target.kind == "Service" and (
@@ -41,7 +41,7 @@ def failed_calls(snapshot: Snapshot, pod: Ref, log: str) -> Iterator[tuple[Refer
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the findings that confirm the suspects of `missing`."""
+    """Yield findings for the missing Services and ports that `missing` suspects and a log confirms."""
     for log in (log for log in snapshot.logs if not log.previous and is_ready(snapshot.get(log.pod))):
         client = snapshot.derived(Pods).top(log.pod)
         for setting, failures in failed_calls(snapshot, log.pod, log.text):
@@ -63,6 +63,6 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
                     client,
                     f"{setting.where} is port {setting.port} of {service}, which has no such port: {quote.text}",
                     quote,
-                    remediation=f"Name a port of {service}, or add this one to it.",
+                    remediation=f"Use a port that {service} exposes, or add this port to the Service.",
                     related=(service,),
                 )

@@ -1,7 +1,7 @@
-"""The names of Services for which a `template` of CoreDNS answers with an error.
+"""Find Service DNS names for which a CoreDNS `template` returns an error.
 
-That plugin is asked before `kubernetes`, wherever it stands in its block (coredns/coredns, plugin.cfg and
-plugin/template/template.go). A snapshot keeps no Corefile, so the scrubber stores the result in `FIELD`.
+The template plugin runs before `kubernetes` regardless of its position in the block (coredns/coredns, plugin.cfg and
+plugin/template/template.go). Snapshots do not keep the Corefile, so the scrubber stores the result in `FIELD`.
 """
 
 from __future__ import annotations
@@ -14,10 +14,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, part
 
 FIELD = "refusedServices"
-"""Of a ConfigMap: the response code for each Service, by "namespace/name"."""
+"""Field added to a scrubbed ConfigMap: the DNS response code for each Service, by "namespace/name"."""
 _WORD = re.compile(r'"((?:[^"\\]|\\.)*)"|(#.*)|(\S+)')
 _RESPONSE_CODES = frozenset({"FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"})
-# Go matches in linear time, and Python does not: a pattern that could take long is not judged.
+# Unlike Go, Python does not match in linear time, so potentially slow patterns are not evaluated.
 _REPEATED_GROUP = re.compile(r"\)[*+{]")
 _MOST_REPETITIONS = 4
 
@@ -32,7 +32,7 @@ class _Directive:
 
 
 def refused_services(config_map: JsonObject, services: Iterable[Ref]) -> dict[str, str]:
-    """Return the value of `FIELD`; empty for any ConfigMap that is no such Corefile."""
+    """Return the value of `FIELD`; empty unless the ConfigMap has a Corefile with a template."""
     text = str(part(config_map, "data").get("Corefile", ""))
     if "template" not in text:
         return {}
@@ -82,14 +82,14 @@ def _zones(words: Iterable[str]) -> Iterator[str]:
 
 
 def _closeness(words: Iterable[str], name: str) -> int:
-    """Return the length of the longest of some zones that has a name; 0 if none has it."""
+    """Return the length of the longest zone that contains a DNS name; 0 if none does."""
     return max(
         (len(zone) for zone in _zones(words) if zone == "." or f".{name}".endswith(f".{zone}")), default=0
     )
 
 
 def _response_code(servers: list[_Directive], name: str) -> str:
-    """Return what a template answers when it is asked for the IPv4 address of a name; "" if none is known to."""
+    """Return the response code that a template gives to an A query; "" if none is known to apply."""
     server = max(servers, key=lambda server: _closeness(server.words, name))
     if server.named("view"):
         return ""
@@ -110,7 +110,7 @@ def _response_code(servers: list[_Directive], name: str) -> str:
 
 
 def _matches(patterns: list[str], name: str) -> bool | None:
-    """Whether one of the patterns finds a name; None if Python cannot tell."""
+    """Whether any pattern matches a DNS name; None if Python cannot evaluate the patterns safely."""
     for pattern in patterns:
         repetitions = sum(map(pattern.count, "*+?{"))
         if _REPEATED_GROUP.search(pattern) or repetitions > _MOST_REPETITIONS or "[[:" in pattern:

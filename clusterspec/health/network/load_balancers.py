@@ -1,4 +1,4 @@
-"""The outer address of a Service: none is given, or MetalLB has given one that no node announces."""
+"""Find Services without an external address, or with a MetalLB address that no node announces."""
 
 from __future__ import annotations
 
@@ -19,17 +19,17 @@ from clusterspec.text import listed
 
 NO_ADDRESS = Rule(
     "NoAddress",
-    summary="A Service of the type LoadBalancer has no address.",
-    remediation="Free or add an address in the pool, or mend the load balancer's controller.",
-    failing="It has had none for ten minutes.",
-    harmless="It was created five seconds ago.",
+    summary="A LoadBalancer Service has no external address.",
+    remediation="Free or add an address in the pool, or fix the load balancer's controller.",
+    failing="The Service has had no address for ten minutes.",
+    harmless="The Service was created five seconds ago.",
     check="services",
     grace=60,
     needs=("Service",),
 )
 NOT_A_LOAD_BALANCER = Rule(
     "NotALoadBalancer",
-    summary="An annotation of a Service asks for an address, but its type is ClusterIP.",
+    summary="A Service has an annotation that requests a load balancer address, but its type is ClusterIP.",
     remediation="Set its type to LoadBalancer, or remove the annotation.",
     failing="The only Service of a namespace has `metallb.io/loadBalancerIPs` and no type.",
     harmless="A chart has given the annotation to all its Services, and one is a LoadBalancer.",
@@ -42,7 +42,7 @@ NOT_ADVERTISED = Rule(
     summary="MetalLB has given a Service an address that no node announces.",
     remediation="Add the pool to an advertisement.",
     failing="The only L2Advertisement names another pool.",
-    harmless="It names no pool, and so holds for all.",
+    harmless="The L2Advertisement lists no pools, so it applies to all of them.",
     check="services",
     needs=("Service", "IPAddressPool", "L2Advertisement"),
 )
@@ -53,7 +53,7 @@ _ASKS_FOR_ADDRESS = re.compile(r"metallb\.[a-z.]+/(?:address-pool|loadBalancerIP
 
 
 def of_address(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
-    """Yield what is wrong with the outer address of a Service. pods: those that it selects."""
+    """Yield findings about a Service's external address. `pods` are the pods that the Service selects."""
     item = snapshot.get(ref)
     spec = part(item, "spec")
     if published(item):
@@ -77,7 +77,7 @@ def _without_address(snapshot: Snapshot, ref: Ref) -> Finding:
         message += f", and no free address is left in {listed([*map(str, empty_pools)])}"
     if balancers:
         message += f"; it gets one when a pod of {balancers[0]} is ready"
-        remediation = f"Find out why that has no ready pod: `{balancers[0].kubectl('describe')}`"
+        remediation = f"Find out why the load balancer has no ready pod: `{balancers[0].kubectl('describe')}`"
     elif refusals:
         remediation = "Read its status and Events: `kubectl describe`"
     explained = bool(refusals or events)
@@ -98,7 +98,7 @@ def _without_address(snapshot: Snapshot, ref: Ref) -> Finding:
 
 
 def _balancers(snapshot: Snapshot, service: Ref) -> list[Ref]:
-    """Return the workloads that an operator has made as the load balancer of this one Service, as k3s does."""
+    """Return the workloads that an operator created as this Service's load balancer, as k3s does."""
     return [
         ref
         for kind in ("DaemonSet", "Deployment", "StatefulSet")
@@ -109,13 +109,13 @@ def _balancers(snapshot: Snapshot, service: Ref) -> list[Ref]:
 
 
 def _annotation(item: JsonObject, name: str) -> str | None:
-    """MetalLB has used two prefixes."""
+    """Return an annotation regardless of its prefix, because MetalLB has used two prefixes."""
     annotations = part(item, "metadata", "annotations")
     return next((value for key, value in annotations.items() if key.endswith(f"/{name}")), None)
 
 
 def _empty_pools(snapshot: Snapshot, service: Ref) -> list[Ref]:
-    """Return the pools of MetalLB that may serve a Service, if all say that they are used up."""
+    """Return the MetalLB pools available to a Service, if all of them are exhausted."""
     name = _annotation(snapshot.get(service), "address-pool")
     statuses = {
         ref: part(pool, "status")
@@ -140,7 +140,7 @@ def _not_a_balancer(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
 
 def unannounced(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
-    """Yield that no advertisement names the pool of a Service, or none allows a node that could serve it."""
+    """Report a Service whose pool has no advertisement, or whose advertisements select no usable node."""
     item = snapshot.get(ref)
     name = _annotation(item, "ip-allocated-from-pool")
     for pool in snapshot.of("IPAddressPool"):
@@ -161,8 +161,8 @@ def unannounced(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) ->
             yield Finding.of(
                 NOT_ADVERTISED,
                 ref,
-                f"{why}, so nobody announces {published(item)[0]}",
-                remediation="Let the advertisement select such a node." if advertisements else None,
+                f"{why}, so no node announces {published(item)[0]}",
+                remediation="Change the advertisement's nodeSelectors to include a node that can serve it." if advertisements else None,
                 related=(pool, *advertisements),
             )
 
@@ -173,7 +173,7 @@ def _without_node(
     pods: Mapping[Ref, JsonObject],
     advertisements: Mapping[Ref, JsonObject],
 ) -> str:
-    """Say why none of the nodes that the advertisements allow can announce a Service; "" if one can."""
+    """Explain why no node selected by the advertisements can announce a Service; "" if one can."""
     if not snapshot.of("Node"):
         return ""
     allowed = {

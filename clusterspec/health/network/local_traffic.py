@@ -18,10 +18,10 @@ from clusterspec.text import listed
 
 NO_LOCAL_ENDPOINT = Rule(
     "NoLocalEndpoint",
-    summary="A Service with `internalTrafficPolicy: Local` has no pod on its client's node; a log makes it a problem.",
+    summary="A Service with `internalTrafficPolicy: Local` has no pod on a client's node. This is a warning unless a log shows failed connections.",
     remediation="Set its internalTrafficPolicy to Cluster, or run one of its pods on each node that has a client.",
-    failing="Its only pod is on another node than the client, whose connections time out.",
-    harmless="Its pod and the client are on one node.",
+    failing="The Service's only pod is on a different node from the client, whose connections time out.",
+    harmless="The Service's pod and the client are on the same node.",
     check="services",
     level="warning",
     needs=("Service", "Pod"),
@@ -29,7 +29,7 @@ NO_LOCAL_ENDPOINT = Rule(
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield each such Service that a pod on another node calls; as a problem if its log says that this fails."""
+    """Report node-local Services with a client on another node; as a problem if the client logs failures."""
     for ref, item in snapshot.of("Service").items():
         spec = part(item, "spec")
         # The clients of a headless Service connect to its pods themselves.
@@ -40,7 +40,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 def _of_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
     pods = snapshot.derived(Pods)
-    # A pod that starts, ends or fails there is the business of its workload.
+    # Count starting, terminating and failing pods too: the workload checks report those.
     selected = pods.labelled(service.namespace, part(snapshot.get(service), "spec", "selector"))
     served = {_node(snapshot, pod) for pod in selected if pod.kind == "Pod"} - {""}
 
@@ -60,7 +60,7 @@ def _of_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
         NO_LOCAL_ENDPOINT,
         service,
         f"its internalTrafficPolicy is Local and its pods are on {listed(sorted(served))}, but the pods of "
-        f"{listed([*map(str, clients)])} on {listed(nodes)} {'fail to reach' if failures else 'name'} it",
+        f"{listed([*map(str, clients)])} on {listed(nodes)} {'fail to reach' if failures else 'are configured to use'} it",
         *[*failures.values()][:1],
         level="problem" if failures else "warning",
         related=clients,
@@ -73,7 +73,7 @@ def _node(snapshot: Snapshot, pod: Ref) -> str:
 
 
 def _failures(snapshot: Snapshot, service: Ref) -> Mapping[Ref, Evidence]:
-    """Return the pods that have resolved a Service's name and did not reach it, each with its last such line."""
+    """Return the pods that resolved a Service's name but could not connect, each with its last error."""
     return {
         log.pod: of_log(log.pod, log.container, line(text))
         for log in snapshot.logs

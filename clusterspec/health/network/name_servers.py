@@ -1,4 +1,4 @@
-"""Pods that do not ask the cluster's DNS."""
+"""Detect pods that bypass the cluster DNS."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from clusterspec.text import listed
 
 
 def own_name_servers(snapshot: Snapshot, pod: JsonObject) -> str:
-    """Return whom a pod asks for names, and by which setting; "" if it asks the cluster's DNS."""
+    """Describe a pod's DNS servers and the setting that selects them; "" if it uses the cluster DNS."""
     spec = part(pod, "spec")
     policy = spec.get("dnsPolicy") or "ClusterFirst"
     if policy == "None":

@@ -1,4 +1,7 @@
-"""Programs that fail because of whom a name leads them to. Either may be meant, so each needs a failure beside it."""
+"""Find applications that fail because a hostname leads to the wrong peer or to a missing one.
+
+Either configuration may be intended, so it is reported only together with a failure.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ from clusterspec.text import listed
 MEMBER_ABSENT = Rule(
     "MemberAbsent",
     summary="A StatefulSet fails its probes, and a variable lists more members than it has replicas.",
-    remediation="Scale it up, or shorten that list.",
+    remediation="Scale up the StatefulSet, or remove the extra members from the variable.",
     failing="NODES names web-0 and web-1, there is one replica, and it is not ready.",
     harmless="The list names an absent member, and the pods are ready.",
     check="workloads",
@@ -46,7 +49,7 @@ def misled(snapshot: Snapshot, client: Ref, log: Evidence) -> Iterator[Finding]:
         if len({*programs.values()}) > 1:
             message = (
                 f"it selects {listed(sorted(map(str, programs)))}, which run different programs, "
-                f"and {client} fails at it"
+                f"and {client} gets errors from it"
             )
             yield Finding.of(
                 SELECTOR_TOO_WIDE,
@@ -61,7 +64,7 @@ def misled(snapshot: Snapshot, client: Ref, log: Evidence) -> Iterator[Finding]:
 
 
 def _program(pod: JsonObject) -> str:
-    """Return the image and the command of the first container, without the version, in which a canary differs."""
+    """Return the first container's image and command. The tag is omitted so that canaries compare equal."""
     first = tables(table(pod, "spec").get("containers"))[:1]
     return str([(_TAG_OR_DIGEST.sub("", spec.get("image", "")), spec.get("command")) for spec in first])
 
@@ -77,5 +80,5 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
         for variable in (variable for spec in specs for variable in tables(spec.get("env"))):
             ordinals = re.findall(rf"//{re.escape(ref.name)}-(\d+)\.", variable.get("value", ""))
             if absent := [f"{ref.name}-{ordinal}" for ordinal in ordinals if int(ordinal) >= end]:
-                message = f"{variable['name']} names {listed(absent)}, but its replicas are {replicas}"
+                message = f"{variable['name']} names {listed(absent)}, but spec.replicas is {replicas}"
                 yield Finding.of(MEMBER_ABSENT, ref, message)

@@ -1,4 +1,4 @@
-"""NetworkPolicies that forbid a connection. They are only suspects: the network plugin may not enforce them."""
+"""NetworkPolicies that forbid a connection. They are only suspects: the CNI plugin may not enforce them."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from clusterspec.text import listed
 
 BLOCKS_TRAFFIC = Rule(
     "BlocksTraffic",
-    summary="A NetworkPolicy forbids a connection that has failed. The network plugin may not enforce it.",
+    summary="A NetworkPolicy forbids a connection that has failed. The CNI plugin may not enforce it.",
     remediation="Check whether this traffic should be allowed.",
-    failing="A website fails, and a policy of its pods admits nothing.",
+    failing="A website fails, and a NetworkPolicy denies all ingress to its pods.",
     harmless="The policy admits every namespace on that port.",
     level="warning",
     needs=("NetworkPolicy", "Pod"),
@@ -26,9 +26,9 @@ BLOCKS_TRAFFIC = Rule(
 
 
 def between(snapshot: Snapshot, client: Ref | None, service: Ref, port: int | str = 0) -> Iterator[Finding]:
-    """Yield the policies that keep a workload from a port of a Service (0: from all of them).
+    """Report NetworkPolicies that block a workload from a Service port (0 means all ports).
 
-    client: None for one in another namespace that is not known.
+    client: the workload, or None for an unknown client in another namespace.
     """
     server = next(iter(Service(snapshot, service).pods().values()), None)
     if server is None or not snapshot.of("NetworkPolicy"):
@@ -49,7 +49,7 @@ def between(snapshot: Snapshot, client: Ref | None, service: Ref, port: int | st
             for rule in rules
         )
         if rules_by_policy and not allowed:
-            # One with rules was meant to allow something, and is the likelier mistake.
+            # A policy with rules was meant to allow something, so it is the likelier mistake.
             first, *others = sorted(rules_by_policy, key=lambda policy: (not rules_by_policy[policy], policy))
             numbers = listed([str(offered.get("targetPort") or offered["port"]) for offered in ports])
             who = client or "other namespaces"
@@ -104,7 +104,7 @@ def _opens_port(rule: JsonObject, service_ports: Sequence[JsonObject], server: J
         for container in containers(server)
         for port in parts(container, "ports")
     }
-    # A resolver is asked by UDP.
+    # Prefer UDP ports, because DNS queries use UDP.
     for port in [port for port in service_ports if port.get("protocol") == "UDP"] or service_ports:
         target = port.get("targetPort") or port["port"]
         number = numbers.get(target, target)

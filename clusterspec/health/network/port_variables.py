@@ -1,4 +1,7 @@
-"""Variables that give a Service a port which it does not have. Of a Secret, a snapshot has only that verdict."""
+"""Find environment variables that point to a port that a Service does not expose.
+
+For Secrets, a snapshot stores only the result of this check, not the values.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 FIELD = "wrongPorts"
-"""Of a Secret in a snapshot: for each key with such a port, the Service."""
+"""Field added to a scrubbed Secret: maps each key with a wrong port to the Service."""
 _PORT_NAME = re.compile(r"(?i)(.*)port")
 _HOST_ENDINGS = ("host", "hostname", "server", "addr", "address")
 # 192.0.2.1    example.org:25
@@ -61,7 +64,7 @@ def _lacks(service: JsonObject, ref: Ref, port: int) -> bool:
 
 
 def _of_container(snapshot: Snapshot, pod: Ref, spec: JsonObject) -> Iterator[tuple[Ref, str, Ref]]:
-    """Yield the object that has a wrong port, the setting in words, and the Service."""
+    """Yield the object that holds a wrong port, a description of the setting, and the Service."""
     plain: dict[str, str] = {}
     keys: list[tuple[Ref, str]] = []
     for source in tables(spec.get("envFrom")):
@@ -88,7 +91,7 @@ def _of_container(snapshot: Snapshot, pod: Ref, spec: JsonObject) -> Iterator[tu
 def _findings(snapshot: Snapshot, pod: Ref, spec: JsonObject, log: Evidence | None) -> Iterator[Finding]:
     workload = snapshot.derived(Pods).top(pod)
     for holder, where, service in _of_container(snapshot, pod, spec):
-        # A server's own name often stands beside the port on which it listens.
+        # A server's settings often pair its own Service name with its container port.
         if pod in Service(snapshot, service).pods() or (log and not _fails_at(snapshot, pod, service, log)):
             continue
         offered = ", ".join(
@@ -97,10 +100,10 @@ def _findings(snapshot: Snapshot, pod: Ref, spec: JsonObject, log: Evidence | No
         yield Finding.of(
             SERVICE_PORT_NOT_FOUND,
             holder,
-            f"{where} names a port that {service} lacks: it has only {offered}"
+            f"{where} points to the wrong port: {service} only exposes {offered}"
             + (f", and {workload} cannot connect" if log else ""),
             *filter(None, (log,)),
-            remediation=f"Name a port of {service}, or add this one to it.",
+            remediation=f"Use a port that {service} exposes, or add this port to the Service.",
             check="workloads" if log and holder == workload else "references",
             level="problem" if log else "warning",
             related=(service,),
@@ -110,7 +113,7 @@ def _findings(snapshot: Snapshot, pod: Ref, spec: JsonObject, log: Evidence | No
 
 
 def _fails_at(snapshot: Snapshot, pod: Ref, service: Ref, log: Evidence) -> bool:
-    """Whether a log tells of a failed connection to a Service, or to a server that it does not name."""
+    """Whether a log reports a failed connection to the Service, or to an unnamed server."""
     return any(
         service in messages.unreached(snapshot, text, pod.namespace) or not _ANY_ADDRESS.search(text)
         for text in log.text.splitlines()

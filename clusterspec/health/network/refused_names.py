@@ -1,4 +1,4 @@
-"""Services whose names the cluster's DNS is told to refuse."""
+"""Find Services whose DNS names CoreDNS is configured to reject."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ from clusterspec.text import listed
 
 NAME_REFUSED = Rule(
     "NameRefused",
-    summary="A `template` of CoreDNS answers a Service's name with an error; a problem if a log confirms it.",
+    summary="A CoreDNS `template` returns an error for a Service's DNS name. This is a warning unless a log confirms it.",
     remediation="Remove that template, or narrow its zone and match.",
     failing="The Corefile has `template IN A shop.svc.cluster.local` with `rcode NXDOMAIN`.",
-    harmless="The template refuses only IPv6 addresses, or the names that a search list makes of outside ones.",
+    harmless="The template rejects only AAAA queries, or search-domain expansions of external names.",
     check="services",
     level="warning",
     needs=("Service", "ConfigMap"),
@@ -33,7 +33,7 @@ _NAMES_SHOWN = 3
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield such a Corefile, and as its effect each of these Services that a pod has failed to resolve."""
+    """Report a Corefile that rejects Service names and, as effects, the Services that pods cannot resolve."""
     for config_map in _of_the_resolver(snapshot):
         codes: Mapping[str, str] = part(snapshot.get(config_map), corefile.FIELD)
         if not codes:
@@ -75,7 +75,7 @@ def _of_the_resolver(snapshot: Snapshot) -> list[Ref]:
 
 
 def _failed_lookups(snapshot: Snapshot) -> Mapping[Ref, Mapping[Ref, Evidence]]:
-    """Return for each Service the workloads that have not resolved its name, each with its last such line."""
+    """Return, for each Service, the workloads that failed to resolve it and their last error line."""
     found = defaultdict[Ref, dict[Ref, Evidence]](dict)
     for log in snapshot.logs:
         said = log.errors if is_ready(snapshot.get(log.pod)) else log.text

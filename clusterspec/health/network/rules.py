@@ -1,4 +1,4 @@
-"""The rules of this subject that several modules apply."""
+"""Network rules shared by several analyzers."""
 
 from __future__ import annotations
 
@@ -6,10 +6,10 @@ from clusterspec.findings.rule import Rule
 
 SELECTOR_TOO_WIDE = Rule(
     "SelectorTooWide",
-    summary="A Service also selects a workload without its port: a problem if it is used, or the workload has another.",
+    summary="A Service also selects a workload that lacks its target port. This is a warning unless the port is in use or the workload has its own Service.",
     remediation="Narrow its selector.",
     failing="The Service of a website selects the website's cache too.",
-    harmless="It selects two workloads that both have the port.",
+    harmless="The Service selects two workloads that both have the port.",
     check="services",
     needs=("Service", "Pod"),
 )

@@ -1,4 +1,4 @@
-"""The Service that a name or an address means."""
+"""Resolve hostnames and IP addresses to Services."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from clusterspec.kube.routes import published
 
 
 def service_named(snapshot: Snapshot, host: str, namespace: str) -> Ref | None:
-    """Return the Service that a pod of a namespace means by a name or an address, even if it does not exist."""
+    """Return the Service that a hostname or IP address refers to from a namespace. It may not exist."""
     if host in snapshot.derived(_by_address):
         return snapshot.derived(_by_address)[host]
     labels = host.rstrip(".").split(".")
@@ -46,8 +46,8 @@ def _by_address(snapshot: Snapshot) -> dict[str, Ref]:
 
 
 def called_in(snapshot: Snapshot, namespace: str, value: object, where: str) -> Iterator[Reference]:
-    """Yield the Services that a setting names. A program need not call them."""
-    # Scrubbing has left of a value only its addresses, each as "//host:port".
+    """Yield the Services mentioned in a setting, as optional references: the setting may be unused."""
+    # The scrubber reduces a value to its addresses, each as "//host:port".
     if isinstance(value, str) and "//" in value:
         for host, port in addresses(value):
             if service := service_named(snapshot, host, namespace):

@@ -1,7 +1,7 @@
-"""Ports of a Service that its pods do not have.
+"""Find Service ports whose targetPort does not exist on the selected pods.
 
-A container need not declare the ports on which it listens. So a number that is not declared is a problem only if a
-second fact fits: the port that the container does declare gets no traffic from any Service.
+Containers need not declare the ports they listen on. An undeclared port number is therefore a problem only if the
+port that the container does declare gets no traffic from any Service.
 """
 
 from __future__ import annotations
@@ -22,27 +22,27 @@ from clusterspec.text import listed
 
 TARGET_PORT_NOT_FOUND = Rule(
     "TargetPortNotFound",
-    summary="A port of a Service leads to a port that its pods do not have.",
+    summary="A Service's targetPort does not exist on its pods.",
     remediation="Correct its targetPort.",
     failing="The targetPort is 8080, and the container declares only 9090.",
-    harmless="The container declares no port, and its probe asks another one.",
+    harmless="The container declares no port, and its probe uses a different port.",
     check="services",
     needs=("Service", "Pod"),
     permanent=True,
 )
 PROTOCOL_MISMATCH = Rule(
     "ProtocolMismatch",
-    summary="A port of a Service is UDP and its pods have it only for TCP, or the reverse.",
+    summary="A Service port uses UDP while the container port uses TCP, or the reverse.",
     remediation="Give both ports the protocol that the program speaks.",
     failing="The only port of a website's Service has `protocol: UDP`.",
-    harmless="A name server's Service has port 53 for both, and its container declares only TCP.",
+    harmless="A DNS server's Service exposes port 53 for TCP and UDP, and its container declares only TCP.",
     check="services",
     needs=("Service", "Pod"),
     permanent=True,
 )
 SCRAPE_PORT_NOT_FOUND = Rule(
     "ScrapePortNotFound",
-    summary="The annotation `prometheus.io/port` names the port of a Service, but Prometheus goes to the pods.",
+    summary="The `prometheus.io/port` annotation is set to the Service port, but Prometheus scrapes the pods directly.",
     remediation="Set the annotation to the port of the container.",
     failing="The annotation is 80, and the pods listen on 9090.",
     harmless="The annotation is 9090.",
@@ -90,7 +90,7 @@ def _probed(pod: JsonObject) -> set[Port]:
 
 
 def _main_ports(pod: JsonObject) -> list[JsonObject]:
-    """Return the ports that the first container declares for its work."""
+    """Return the first container's ports, excluding metrics, health and debug ports."""
     declared = [port for container in containers(pod)[:1] for port in parts(container, "ports")]
     return [port for port in declared if not _AUXILIARY.search(port.get("name", ""))]
 
@@ -111,7 +111,7 @@ def _is_in_settings(snapshot: Snapshot, namespace: str, pod: JsonObject, number:
 
 
 def _has(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port) -> bool | None:
-    """Whether a pod has a port; None if nothing tells. A probe may confirm a port, and never excludes one."""
+    """Whether a pod has a port; None if unknown. A probe can confirm a port but never rule one out."""
     number, declared = target[0], _declared(pod)
     if target in declared or target in _probed(pod):
         return True
@@ -127,7 +127,10 @@ def _has(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port) -> b
 
 
 class Ports:
-    """The ports of a Service beside those of its pods. users: returns the objects that use one of its ports."""
+    """Compares a Service's ports with its pods' ports.
+
+    users: a function that returns the objects that use a given Service port.
+    """
 
     def __init__(
         self,
@@ -139,7 +142,7 @@ class Ports:
         self._snapshot, self._ref, self._users = snapshot, ref, users
         self._spec = part(snapshot.get(ref), "spec")
         self._ports = parts(self._spec, "ports")
-        # One pod stands for all of its workload that declare the same ports.
+        # Keep one representative pod per workload and set of declared ports.
         versions = {
             (snapshot.derived(Pods).top(name), frozenset(_declared(pod))): pod for name, pod in pods.items()
         }
@@ -149,7 +152,7 @@ class Ports:
         return _has(self._snapshot, self._ref.namespace, pod, target)
 
     def findings(self) -> Iterator[Finding]:
-        """Yield what is wrong with each port."""
+        """Yield the findings for every Service port."""
         for port in self._ports:
             yield from self._of_port(port)
             yield from self._scraped(port)
@@ -186,7 +189,10 @@ class Ports:
         return (self._users(port) or (self._ref,)) if len(self._ports) > 1 else ()
 
     def _too_wide(self, port: JsonObject, workload: Ref, pod: JsonObject, *, certain: bool) -> Finding:
-        """Callers need not be named by any object, so only a spare port is left unreported."""
+        """Build the finding for a selector that also matches a workload without the port.
+
+        Clients may exist that no object mentions, so only auxiliary ports go unreported.
+        """
         used = bool(self._users(port))
         is_member = any(self._has(pod, _target(other)) for other in self._ports)
         is_spare = (is_member and _AUXILIARY.search(port.get("name", ""))) or self._spec.get(
@@ -211,7 +217,7 @@ class Ports:
     def _other_protocol(self, port: JsonObject, workload: Ref, pod: JsonObject) -> Iterator[Finding]:
         number, protocol = _target(port)
         other = "TCP" if protocol == "UDP" else "UDP"
-        # A name server answers on both, and its container often declares only one. A name must fit exactly.
+        # A DNS server listens on both protocols but often declares only one. A named port must match exactly.
         if isinstance(number, str) or not self._is_reached(pod, {(number, other)}):
             yield Finding.of(
                 PROTOCOL_MISMATCH,
@@ -261,7 +267,7 @@ class Ports:
         return False
 
     def _scraped(self, port: JsonObject) -> Iterator[Finding]:
-        """By this annotation Prometheus goes to the pods, so a port that only the Service has refuses it."""
+        """Report a `prometheus.io/port` that only the Service exposes: Prometheus scrapes the pods directly."""
         annotations = part(self._snapshot.get(self._ref), "metadata", "annotations")
         scraped = annotations.get("prometheus.io/scrape") == "true" and annotations.get("prometheus.io/port")
         target = _target(port)[0]
@@ -270,6 +276,6 @@ class Ports:
         if all(self._has(pod, (port["port"], "TCP")) is False for _, pod in self._pods):
             message = (
                 f"its annotation prometheus.io/port is its own port {scraped}, "
-                f"but Prometheus asks its pods, which listen on {target}"
+                f"but Prometheus scrapes its pods, which listen on {target}"
             )
             yield Finding.of(SCRAPE_PORT_NOT_FOUND, self._ref, message, latent=True)

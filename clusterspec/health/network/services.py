@@ -1,4 +1,4 @@
-"""Services that lead to no ready pod. `load_balancers` judges their addresses, and `service_ports` their ports."""
+"""Find Services without a ready pod. `load_balancers` checks addresses; `service_ports` checks ports."""
 
 from __future__ import annotations
 
@@ -54,16 +54,16 @@ ENDPOINTS_STALE = Rule(
 )
 SELECTOR_MATCHES_NO_POD = Rule(
     "SelectorMatchesNoPod",
-    summary="No pod has the labels that a Service selects; only a warning after a week in which nothing has needed it.",
+    summary="A Service's selector matches no pod. This is only a warning if the Service is unused and has been empty for a week.",
     remediation="Correct its selector, or the labels of its pods.",
     failing="A Service selects `version=v2`, and the pods have `version=v1`.",
-    harmless="It selects a label that the template lacks, and that an operator has given to a pod.",
+    harmless="The selector uses a label that is not in the pod template but that an operator has added to a pod.",
     check="services",
     needs=("Service", "Pod"),
 )
 
 _API_SERVER = Ref("Service", "default", "kubernetes")
-# A client that asks a registry: "No instances available for orders", "no healthy upstream"
+# Service discovery errors: "No instances available for orders", "no healthy upstream"
 _NO_SERVER = re.compile(r"(?i)\bno (?:\w+ )?(?:instance|server|upstream|provider|host)s?\b")
 # app, k8s-app, app.kubernetes.io/name, app.kubernetes.io/component
 _NAMES_A_PROGRAM = re.compile(r"(?:.*[/.-])?(?:app|name|component|service)")
@@ -95,27 +95,27 @@ class Service:
 
     @property
     def spec(self) -> JsonObject:
-        """Its specification."""
+        """The Service's spec."""
         return part(self.snapshot.get(self.ref), "spec")
 
     def pods(self) -> dict[Ref, JsonObject]:
-        """Return the living pods that it selects."""
+        """Return the selected pods that have neither terminated nor been deleted."""
         selected = self.snapshot.derived(Pods).labelled(self.ref.namespace, part(self.spec, "selector"))
         return {ref: pod for ref in selected if ref.kind == "Pod" and is_alive(pod := self.snapshot.get(ref))}
 
     def workloads(self) -> list[Ref]:
-        """Return the workloads whose pods it selects, or would."""
+        """Return the workloads whose pods or pod templates match the selector."""
         pods = self.snapshot.derived(Pods)
         selected = pods.labelled(self.ref.namespace, part(self.spec, "selector"))
         living = (ref for ref in selected if ref.kind != "Pod" or is_alive(self.snapshot.get(ref)))
         return list(dict.fromkeys(map(pods.top, living)))
 
     def slices(self) -> list[JsonObject]:
-        """Return its EndpointSlices."""
+        """Return the Service's EndpointSlices."""
         return self.snapshot.derived(_slices).get(self.ref, [])
 
     def _users(self, port: JsonObject | None = None) -> tuple[Ref, ...]:
-        """Return the objects that refer to it, or to one of its ports, apart from its own workloads."""
+        """Return the objects that refer to the Service or to `port`, excluding its own workloads."""
         spellings = {0, port["port"], port.get("name")} if port else None
         own = {*self.workloads()}
         return tuple(
@@ -134,7 +134,7 @@ class Service:
         return any(part(endpoint, "conditions").get("ready") is not False for endpoint in endpoints)
 
     def findings(self) -> Iterator[Finding]:
-        """Yield all that is wrong with it."""
+        """Yield all findings for the Service."""
         pods = self.pods()
         yield from load_balancers.of_address(self.snapshot, self.ref, pods)
         if not self.spec.get("selector"):
@@ -208,7 +208,10 @@ class Service:
             yield Finding.of(NO_READY_ENDPOINTS, self.ref, message, related=workloads, because=workloads)
 
     def _scaled_to_zero(self, workloads: list[Ref]) -> Iterator[Finding]:
-        """Its callers may find it through a registry, so that no object refers to it."""
+        """Report a Service whose workloads are scaled to zero.
+
+        Clients may use service discovery, so the Service can be needed although no object refers to it.
+        """
         if any(idle.zero_is_meant(self.snapshot, workload) for workload in workloads):
             return
         scaled = [workload for workload in workloads if workload.kind in {"Deployment", "StatefulSet"}]
@@ -220,7 +223,7 @@ class Service:
             self.ref,
             f"{listed([*map(str, workloads)])} has no pod" + ", since it is scaled to zero" * bool(scaled),
             *(naming or failing)[-1:],
-            remediation=f"If that is not meant: `{scaled[0].kubectl('scale', '--replicas=1')}`"
+            remediation=f"If this is unintended: `{scaled[0].kubectl('scale', '--replicas=1')}`"
             if scaled
             else None,
             check=None if needed or scaled else "other",
@@ -232,7 +235,7 @@ class Service:
         )
 
     def _complaints(self) -> tuple[list[Evidence], list[Evidence]]:
-        """Return the errors of the pods beside it that name it as a server, and those of other failed connections."""
+        """Return the namespace's logged connection errors: those that name this Service, and all of them."""
         name = re.compile(rf"(?<![\w.-]){re.escape(self.ref.name)}(?![\w-])")
         errors = [
             of_log(log.pod, log.container, line(error))
@@ -265,7 +268,7 @@ class Service:
         )
 
     def _nearest_pod(self) -> Ref | None:
-        """Return a pod of the workload with its name, or else the one with the most labels of its selector."""
+        """Return a pod of the workload named like the Service, or else the best partial match of the selector."""
         pods = self.snapshot.derived(Pods)
         votes = Counter(
             ref
@@ -278,7 +281,10 @@ class Service:
         return next(of_namesakes, None) or next(filter(self._may_mean, candidates), None)
 
     def _may_mean(self, pod: Ref) -> bool:
-        """All parts of a release share some labels; those that name a program tell them apart."""
+        """Whether the selector was probably intended for this pod.
+
+        All components of a release share some labels, so only application and component labels tell them apart.
+        """
         selector, has = part(self.spec, "selector"), labels(self.snapshot.get(pod))
         alike = [
             difflib.SequenceMatcher(None, selector[key], has[key]).ratio() >= _ALIKE
@@ -292,7 +298,7 @@ class Service:
         return all(alike) if alike else not any(other and other.items() <= has.items() for other in selectors)
 
     def _empty_since(self) -> str:
-        """Return when its last endpoint went, or when it was created without one; "" if that is not known."""
+        """Return when the Service lost its last endpoint or was created without one; "" if unknown."""
         changes = (
             part(listing, "metadata", "annotations").get(_LAST_CHANGE)
             or max(

@@ -1,1 +1,1 @@
-"""Nodes and their drains."""
+"""Checks for node health and drain safety."""

@@ -1,4 +1,4 @@
-"""The pods that cannot run because an optional node is away, which is no finding."""
+"""Identify pods that cannot run because an optional node is offline. These pods are not reported."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from clusterspec.jsonobjects import JsonObject, part
 
 
 def is_excused(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether a pod belongs to a node that is away: as that of a DaemonSet, or because it can run nowhere else."""
+    """Whether a pod is tied to an offline optional node, as a DaemonSet pod or by scheduling constraints."""
     if not snapshot.expectations.optional_nodes:
         return False
     pod, workload = snapshot.get(ref), snapshot.derived(Pods).top(ref)
@@ -41,7 +41,7 @@ def _is_pinned_away(snapshot: Snapshot, namespace: str, spec: JsonObject) -> boo
 
 
 def excused_count(snapshot: Snapshot, workload: Ref) -> int:
-    """Return how many of the pods that a workload wants are missing only because their nodes are away."""
+    """Return how many of a workload's desired pods are missing only because optional nodes are offline."""
     if not snapshot.expectations.optional_nodes:
         return 0
     item = snapshot.get(workload)
@@ -54,7 +54,7 @@ def excused_count(snapshot: Snapshot, workload: Ref) -> int:
             for node in node_fit.selected(snapshot, spec)
             if is_away(snapshot, node) and not node_fit.deliberate_taints(snapshot.get(node), spec)
         }
-        # Unless it tolerates an unreachable node, it does not want a pod there, and counts that pod as misplaced.
+        # A DaemonSet that does not tolerate unreachable nodes counts a pod there as misscheduled, not as desired.
         return max(0, len(nodes) - part(item, "status").get("numberMisscheduled", 0))
     if _is_template_pinned_away(snapshot, workload):
         return desired(workload, item)
@@ -71,7 +71,10 @@ def _is_template_pinned_away(snapshot: Snapshot, workload: Ref) -> bool:
 
 
 def rests(snapshot: Snapshot, workload: Ref) -> bool:
-    """Whether a workload has no ready pod only because its nodes are away; then nor is its Service a finding."""
+    """Whether a workload has no ready pod only because optional nodes are offline.
+
+    The workload's Service is then not reported either.
+    """
     if not snapshot.expectations.optional_nodes:
         return False
     alive = dict(snapshot.derived(Pods).alive(workload))

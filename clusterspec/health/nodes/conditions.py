@@ -1,4 +1,4 @@
-"""Conditions of nodes that no other rule knows."""
+"""Report node conditions that no other rule covers."""
 
 from __future__ import annotations
 
@@ -16,21 +16,21 @@ from clusterspec.text import listed
 
 NODE_CONDITION_RAISED = Rule(
     "NodeConditionRaised",
-    summary="A node has a condition of an unknown meaning in the state that usually tells of a problem.",
+    summary="A node has an unrecognized condition whose status usually indicates a problem.",
     remediation="",
     failing="A problem detector has set `ClockDrift=True`.",
-    harmless="A node of k3s has `EtcdIsVoter=True`.",
+    harmless="A k3s node has `EtcdIsVoter=True`.",
     check="node-conditions",
     level="warning",
     needs=("Node",),
 )
 
 NEUTRAL = frozenset({"EtcdIsVoter", "SysctlChanged"})
-"""Conditions that are true of a healthy node: of k3s and RKE2, and of GKE."""
+"""Conditions that are True on healthy k3s, RKE2 and GKE nodes."""
 
 
 def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield the nodes that have no other finding, and a condition that is not as healthy nodes have theirs."""
+    """Report nodes that have an abnormal condition and are not already reported as unhealthy."""
     unhealthy = {finding.object for finding in known if finding.rule is NODE_UNHEALTHY}
     for ref, node in snapshot.of("Node").items():
         raised = list(filter(_is_raised, conditions(node)))
@@ -43,7 +43,7 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Fi
 
 
 def _is_raised(condition: JsonObject) -> bool:
-    """Problem detectors name a condition after the problem, unless its name says that all is well."""
+    """Whether a condition is abnormal. Types ending in Ready or Healthy should be True, all others False."""
     name = str(condition.get("type"))
     usual = "True" if name.endswith(("Ready", "Healthy")) else "False"
     return name not in NEUTRAL and condition.get("status") != usual

@@ -1,4 +1,4 @@
-"""The budgets at which a drain would stop now."""
+"""Find PodDisruptionBudgets that would block a drain now."""
 
 from __future__ import annotations
 
@@ -16,23 +16,23 @@ from clusterspec.probes.workloads.rollouts import budget_of
 
 BLOCKS_EVICTION = Rule(
     "BlocksEviction",
-    summary="A PodDisruptionBudget allows no eviction. It counts while one of its pods is on a cordoned node.",
+    summary="A PodDisruptionBudget allows no eviction. It is reported while one of its pods is on a cordoned node.",
     remediation="Add a replica, so that one pod can be evicted.",
-    failing="The only pod of a budget with minAvailable 1 is on a cordoned node.",
-    harmless="The budget allows one disruption.",
+    failing="The only pod of a PodDisruptionBudget with minAvailable 1 is on a cordoned node.",
+    harmless="The PodDisruptionBudget allows one disruption.",
     needs=("PodDisruptionBudget", "Pod"),
 )
 
 
 def is_lifted_for_a_drain(snapshot: Snapshot, budget: Ref) -> bool:
-    """Whether an operator gets a budget out of the way of a drain, if it can. It cannot move a single instance."""
+    """Whether an operator tries to clear this PodDisruptionBudget for a drain. That needs two instances."""
     above = owner(snapshot, budget)
     is_alone = above and table(snapshot.get(above), "spec").get("instances") == 1
     return descriptions.is_transient(snapshot, snapshot.get(budget)) and not is_alone
 
 
 def blocked(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the budgets that allow no eviction of a pod which a drain would evict."""
+    """Report PodDisruptionBudgets that forbid evicting a pod that a drain must evict."""
     for ref, item in snapshot.of("PodDisruptionBudget").items():
         budget, status = budget_of(item), table(item, "status")
         is_exhausted = (
@@ -47,7 +47,7 @@ def blocked(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(
                 BLOCKS_EVICTION,
                 ref,
-                f"it wants {budget.needed} of {budget.pods} pods healthy and has {status.get('currentHealthy', 0)}, "
+                f"it requires {budget.needed} of {budget.pods} pods healthy and has {status.get('currentHealthy', 0)}, "
                 f"so a drain would stop at {held[0]}",
                 remediation=None if budget.blocks else "Get all its pods ready.",
                 related=workloads,
@@ -60,12 +60,12 @@ def _not_lifted(snapshot: Snapshot, budget: Ref) -> Iterator[Finding]:
         first, *others = obstacles
         more = f" (and {len(others)} more)" if others else ""
         related = tuple(dict.fromkeys(obstacle.about for obstacle in obstacles))
-        message = f"a drain would stop at it: {first.why}{more}"
+        message = f"it would block a drain: {first.why}{more}"
         yield Finding.of(BLOCKS_EVICTION, budget, message, remediation=first.remediation, related=related)
 
 
 def _held(snapshot: Snapshot, budget: Ref) -> list[Ref]:
-    """Return the pods that the API refuses to evict. A drain leaves static pods and those of DaemonSets."""
+    """Return the pods that the API server refuses to evict. A drain skips static and DaemonSet pods."""
     spec, status = table(snapshot.get(budget), "spec"), table(snapshot.get(budget), "status")
     has_enough = status.get("currentHealthy", 0) >= status.get("desiredHealthy", 0) > 0
     unready_may_go = spec.get("unhealthyPodEvictionPolicy") == "AlwaysAllow" or has_enough

@@ -1,4 +1,7 @@
-"""Cordoned nodes, and the budgets that keep a drain from ending. Each may be meant, so each needs a second fact."""
+"""Find cordoned nodes and PodDisruptionBudgets that block a drain.
+
+Either may be intended, so each is reported only with further evidence.
+"""
 
 from __future__ import annotations
 
@@ -19,10 +22,10 @@ from clusterspec.jsonobjects import part
 
 BUDGETS_OVERLAP = Rule(
     "BudgetsOverlap",
-    summary="Two PodDisruptionBudgets cover one pod, which the API therefore never evicts.",
+    summary="Two PodDisruptionBudgets cover the same pod, so the API server refuses to evict it.",
     remediation="Narrow the selector of one of them.",
-    failing="Two budgets select the same label.",
-    harmless="The second selects no pod.",
+    failing="Two PodDisruptionBudgets select the same label.",
+    harmless="The second PodDisruptionBudget selects no pod.",
     check="conditions",
     needs=("PodDisruptionBudget", "Pod"),
 )
@@ -44,7 +47,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         yield from _blocking(snapshot, budget, pods, cordoned)
     for pod, (first, *others) in budgets_of.items():
         for budget in others:
-            message = f"{first} also covers {pod}, and the API evicts no pod that has two budgets"
+            message = f"{first} also covers {pod}, and a pod with two PodDisruptionBudgets cannot be evicted"
             yield Finding.of(BUDGETS_OVERLAP, budget, message, related=(first,), latent=True)
 
 
@@ -96,7 +99,7 @@ def _blocking(snapshot: Snapshot, budget: Ref, pods: list[Ref], cordoned: list[R
         for pod in pods
         if node_fit.node_of(snapshot.get(pod)) in cordoned and top(pod).kind != "DaemonSet"
     ]
-    message = f"it wants {status.get('desiredHealthy')} of {status['expectedPods']} pods healthy"
+    message = f"it requires {status.get('desiredHealthy')} of {status['expectedPods']} pods healthy"
     message += ", and allows no eviction"
     if held:
         message += f" of {held[0]} from its cordoned node"
