@@ -22,7 +22,7 @@ from clusterspec.health.admission.quotas import with_quota
 from clusterspec.health.logs import controllers
 from clusterspec.health.snapshot import Snapshot
 
-_MOST_QUOTES = 6
+_MAX_EVIDENCE = 6
 
 
 @cache
@@ -47,18 +47,20 @@ def by_object(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
     merged: dict[Finding, Finding] = {}
     for finding in (*first, *further):
         if not snapshot.expectations.is_disabled(finding.reason, finding.rule):
-            merged[finding] = _merged(merged[finding], finding) if finding in merged else finding
-    found = defaultdict[Ref, list[Finding]](list)
+            merged[finding] = _merge_findings(merged[finding], finding) if finding in merged else finding
+    findings_by_object = defaultdict[Ref, list[Finding]](list)
     for finding in sorted(
-        merged.values(), key=lambda finding: (finding.object, _rank(finding), finding.reason)
+        merged.values(), key=lambda finding: (finding.object, _rank_finding(finding), finding.reason)
     ):
         from_operator = controllers.said_of(snapshot, finding.object) if finding.check == "conditions" else ()
-        stated = with_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
-        found[finding.object].append(replace(stated, evidence=(*finding.evidence, *from_operator)))
-    return dict(found)
+        annotated = with_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
+        findings_by_object[finding.object].append(
+            replace(annotated, evidence=(*finding.evidence, *from_operator))
+        )
+    return dict(findings_by_object)
 
 
-def _rank(finding: Finding) -> tuple[bool, ...]:
+def _rank_finding(finding: Finding) -> tuple[bool, ...]:
     """Return a sort key that puts an object's most certain and most direct findings first."""
     return (
         finding.suspect,
@@ -73,19 +75,19 @@ def _rank(finding: Finding) -> tuple[bool, ...]:
     )
 
 
-def _merged(earlier: Finding, later: Finding) -> Finding:
+def _merge_findings(earlier: Finding, later: Finding) -> Finding:
     """Merge two findings with the same object and reason into the more severe one."""
-    graver, other = sorted((earlier, later), key=_rank)
+    primary, other = sorted((earlier, later), key=_rank_finding)
     # A second quotation under the same heading, such as "event", only repeats the first.
-    headings = {quote.source.partition(" ")[0] for quote in graver.evidence}
+    headings = {quote.source.partition(" ")[0] for quote in primary.evidence}
     further = (quote for quote in other.evidence if quote.source.partition(" ")[0] not in headings)
-    concerns_everybody = not (graver.needed_by and other.needed_by)
+    concerns_everybody = not (primary.needed_by and other.needed_by)
     return replace(
-        graver,
-        evidence=(*graver.evidence, *further)[:_MOST_QUOTES],
-        related=tuple(dict.fromkeys((*graver.related, *other.related))),
-        because=tuple(dict.fromkeys((*graver.because, *other.because))),
-        needed_by=() if concerns_everybody else tuple(dict.fromkeys((*graver.needed_by, *other.needed_by))),
+        primary,
+        evidence=(*primary.evidence, *further)[:_MAX_EVIDENCE],
+        related=tuple(dict.fromkeys((*primary.related, *other.related))),
+        because=tuple(dict.fromkeys((*primary.because, *other.because))),
+        needed_by=() if concerns_everybody else tuple(dict.fromkeys((*primary.needed_by, *other.needed_by))),
     )
 
 

@@ -19,33 +19,33 @@ from clusterspec.text import around_error
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController")
 SCRATCH = re.compile(r"clusterspec-[0-9a-f]{8}-")
 _MANAGED_BY = "app.kubernetes.io/managed-by"
-_LONGEST_MESSAGE = 600
-_MOST_OWNERS = 8
+_MAX_MESSAGE_LENGTH = 600
+_MAX_OWNER_DEPTH = 8
 """Maximum number of owner references to follow, because they may form a cycle."""
 
 
 def line(text: object) -> str:
     """Collapse a message to one line. A long message keeps its error, or else its beginning and end."""
-    found = " ".join(str(text or "").split())
-    half = _LONGEST_MESSAGE // 2
-    if len(found) <= _LONGEST_MESSAGE:
-        return found
-    return around_error(found, _LONGEST_MESSAGE) or f"{found[:half]} … {found[-half:]}"
+    collapsed = " ".join(str(text or "").split())
+    half = _MAX_MESSAGE_LENGTH // 2
+    if len(collapsed) <= _MAX_MESSAGE_LENGTH:
+        return collapsed
+    return around_error(collapsed, _MAX_MESSAGE_LENGTH) or f"{collapsed[:half]} … {collapsed[-half:]}"
 
 
-def of_condition(ref: Ref, said: JsonObject) -> Evidence:
+def of_condition(ref: Ref, status_condition: JsonObject) -> Evidence:
     """Return a status condition as evidence."""
-    state = "=".join(str(said[key]) for key in ("type", "status") if key in said)
-    return Evidence(f"condition {state} of {ref}", _words(said))
+    state = "=".join(str(status_condition[key]) for key in ("type", "status") if key in status_condition)
+    return Evidence(f"condition {state} of {ref}", _format_reason_and_message(status_condition))
 
 
 def of_event(ref: Ref, event: JsonObject) -> Evidence:
     """Return an Event as evidence."""
-    return Evidence(f"event of {ref}", _words(event))
+    return Evidence(f"event of {ref}", _format_reason_and_message(event))
 
 
-def _words(said: JsonObject) -> str:
-    return line(": ".join(str(said[key]) for key in ("reason", "message") if said.get(key)))
+def _format_reason_and_message(record: JsonObject) -> str:
+    return line(": ".join(str(record[key]) for key in ("reason", "message") if record.get(key)))
 
 
 def created(item: JsonObject) -> str:
@@ -58,17 +58,17 @@ def labels(item: JsonObject) -> Mapping[str, str]:
     return table(item, "metadata", "labels")
 
 
-def selects(selector: JsonObject, found: Mapping[str, str]) -> bool:
+def selects(selector: JsonObject, object_labels: Mapping[str, str]) -> bool:
     """Whether a LabelSelector, or a term of a node's affinity, matches these labels."""
-    return selectors.selects(selector, found)
+    return selectors.selects(selector, object_labels)
 
 
 def template(item: JsonObject) -> JsonObject:
     """Return a pod itself, or the template of a workload's pods; empty for other objects."""
     if item.get("kind") == "Pod":
         return item
-    found = table(table(item, "spec", "jobTemplate") or item, "spec", "template")
-    return found if tables(table(found, "spec").get("containers")) else {}
+    pod_template = table(table(item, "spec", "jobTemplate") or item, "spec", "template")
+    return pod_template if tables(table(pod_template, "spec").get("containers")) else {}
 
 
 def containers(pod: JsonObject) -> list[JsonObject]:
@@ -122,9 +122,9 @@ class Pods:
         self.of = defaultdict[Ref, list[Ref]](list)
         self.owned = defaultdict[Ref, list[Ref]](list)
         self._labelled = defaultdict[tuple[str, str, str], list[Ref]](list)
-        for ref, above in self._owners.items():
-            if above:
-                self.owned[above].append(ref)
+        for ref, owner_ref in self._owners.items():
+            if owner_ref:
+                self.owned[owner_ref].append(ref)
         for ref in sorted(snapshot.of("Pod")):
             self.workload[ref] = self.top(ref)
             self.of[self.workload[ref]].append(ref)
@@ -140,29 +140,37 @@ class Pods:
         return self._tops[ref]
 
     def _find_top(self, ref: Ref) -> Ref:
-        snapshot, above = self._snapshot, self._owners.get(ref)
-        if above is None or above.kind == "Node" or ref.kind not in {"Pod", "ReplicaSet", "Job"}:
+        snapshot, owner_ref = self._snapshot, self._owners.get(ref)
+        if owner_ref is None or owner_ref.kind == "Node" or ref.kind not in {"Pod", "ReplicaSet", "Job"}:
             return ref
-        if above in snapshot.objects:
-            return self.top(above) if above.kind != ref.kind else ref
+        if owner_ref in snapshot.objects:
+            return self.top(owner_ref) if owner_ref.kind != ref.kind else ref
         # A ReplicaSet's name is its Deployment's name plus a hash.
-        own = labels(snapshot.get(ref))
-        name, _, suffix = above.name.rpartition("-")
+        own_labels = labels(snapshot.get(ref))
+        name, _, suffix = owner_ref.name.rpartition("-")
         deployment = Ref("Deployment", ref.namespace, name)
-        named = above.kind == "ReplicaSet" and own.get("pod-template-hash", suffix) == suffix
+        name_matches = (
+            owner_ref.kind == "ReplicaSet" and own_labels.get("pod-template-hash", suffix) == suffix
+        )
         selector = part(snapshot.get(deployment), "spec", "selector")
-        return deployment if named and deployment in snapshot.objects and selects(selector, own) else ref
+        return (
+            deployment
+            if name_matches and deployment in snapshot.objects and selects(selector, own_labels)
+            else ref
+        )
 
     def labelled(self, namespace: str, wanted: Mapping[str, str]) -> Sequence[Ref]:
         """Return the pods that have these labels, and the workloads whose templates have them."""
         with_each_label = (self._labelled.get((namespace, *pair), ()) for pair in wanted.items())
-        fewest = min(with_each_label, key=len, default=())
-        return [ref for ref in fewest if wanted.items() <= labels(template(self._snapshot.get(ref))).items()]
+        candidates = min(with_each_label, key=len, default=())
+        return [
+            ref for ref in candidates if wanted.items() <= labels(template(self._snapshot.get(ref))).items()
+        ]
 
     def alive(self, workload: Ref) -> Iterator[tuple[Ref, JsonObject]]:
         """Yield the pods of a workload that have neither terminated nor been deleted."""
-        every = ((ref, self._snapshot.get(ref)) for ref in self.of.get(workload, ()))
-        return ((ref, pod) for ref, pod in every if is_alive(pod))
+        pods = ((ref, self._snapshot.get(ref)) for ref in self.of.get(workload, ()))
+        return ((ref, pod) for ref, pod in pods if is_alive(pod))
 
 
 def desired(ref: Ref, item: JsonObject) -> int:
@@ -172,15 +180,15 @@ def desired(ref: Ref, item: JsonObject) -> int:
 
 def is_scratch(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether an object was created by a scenario, or is owned by such an object."""
-    found: Ref | None = ref
-    for _ in range(_MOST_OWNERS):
-        if found is None:
+    current: Ref | None = ref
+    for _ in range(_MAX_OWNER_DEPTH):
+        if current is None:
             break
-        item = snapshot.get(found)
-        claim = table(item, "spec", "claimRef").get("namespace", "")
-        space = labels(snapshot.get(Ref("Namespace", "", found.namespace)))
-        ours = "clusterspec" in {labels(item).get(_MANAGED_BY), space.get(_MANAGED_BY)}
-        if ours or SCRATCH.search(f"{found.namespace} {found.name} {claim}"):
+        item = snapshot.get(current)
+        pvc_namespace = table(item, "spec", "claimRef").get("namespace", "")
+        namespace_labels = labels(snapshot.get(Ref("Namespace", "", current.namespace)))
+        is_managed = "clusterspec" in {labels(item).get(_MANAGED_BY), namespace_labels.get(_MANAGED_BY)}
+        if is_managed or SCRATCH.search(f"{current.namespace} {current.name} {pvc_namespace}"):
             return True
-        found = owner(snapshot, found)
+        current = owner(snapshot, current)
     return False

@@ -44,8 +44,8 @@ POD_ADMINISTERS_CLUSTER = Rule(
 )
 
 _ANONYMOUS = frozenset({"system:anonymous", "system:unauthenticated"})
-_READING = frozenset({"get", "list", "watch"})
-_WRITING = frozenset(
+_READ_VERBS = frozenset({"get", "list", "watch"})
+_WRITE_VERBS = frozenset(
     {
         "*",
         "create",
@@ -59,8 +59,8 @@ _WRITING = frozenset(
         "approve",
     }
 )
-_ABOUT_A_PRODUCT = frozenset({"version", "versions", "healthz", "guestfs"})
-_MARKS_OF_A_DISTRIBUTION = frozenset(
+_PRODUCT_INFO_RESOURCES = frozenset({"version", "versions", "healthz", "guestfs"})
+_DISTRIBUTION_MARKERS = frozenset(
     {
         "kubernetes.io/bootstrapping",
         "rbac.authorization.kubernetes.io/autoupdate",
@@ -69,7 +69,7 @@ _MARKS_OF_A_DISTRIBUTION = frozenset(
         "include.release.openshift.io/self-managed-high-availability",
     }
 )
-_SHIPPED_WITHOUT_A_MARK = frozenset(
+_UNMARKED_DISTRIBUTION_BINDINGS = frozenset(
     {
         ("minikube-rbac", "default"),
         ("docker-for-desktop-binding", "system:serviceaccounts"),
@@ -82,7 +82,7 @@ _SENSITIVE = frozenset(
     {"*", "secrets", "pods/log", "pods/exec", "pods/attach", "pods/portforward", "pods/proxy", "nodes/proxy"}
 )
 """Resources where read access alone reveals secrets or allows running commands."""
-_PUBLIC = ("/healthz", "/livez", "/readyz", "/version", "/api", "/openapi", "/openid", "/.well-known")
+_PUBLIC_URLS = ("/healthz", "/livez", "/readyz", "/version", "/api", "/openapi", "/openid", "/.well-known")
 _ESCALATING = frozenset({"*", "bind", "escalate", "impersonate"})
 _POWERFUL = frozenset({"*", "clusterroles", "users", "groups"})
 _EDITING: JsonObject = {
@@ -108,24 +108,24 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[F
 def granted_to_anybody(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for bindings that allow anonymous access or give all ServiceAccounts harmful access."""
     # Only the first finding per binding is kept, so problems must come first.
-    return iter(sorted(_granted(snapshot), key=lambda finding: finding.level != "problem"))
+    return iter(sorted(_check_bindings(snapshot), key=lambda finding: finding.level != "problem"))
 
 
-def _granted(snapshot: Snapshot) -> Iterator[Finding]:
+def _check_bindings(snapshot: Snapshot) -> Iterator[Finding]:
     for ref, binding in (*snapshot.of("RoleBinding").items(), *snapshot.of("ClusterRoleBinding").items()):
-        role = _role(ref, binding)
+        role = _get_role_ref(ref, binding)
         for subject in parts(binding, "subjects"):
-            if not (who := _crowd(subject, ref.namespace)):
+            if not (audience := _describe_broad_subject(subject, ref.namespace)):
                 continue
             anonymous = subject["name"] in _ANONYMOUS
-            granted = _rules(snapshot, role)
-            harmful = [rule for rule in granted if _does_harm(rule, anonymous=anonymous)]
+            granted = _get_role_rules(snapshot, role)
+            harmful = [rule for rule in granted if _is_harmful(rule, anonymous=anonymous)]
             if excess := harmful or [rule for rule in granted if _is_doubtful(rule, anonymous=anonymous)]:
-                shipped = _is_of_the_distribution(binding, subject, harmful)
+                shipped = _is_distribution_default(binding, subject, harmful)
                 yield Finding.of(
                     ANONYMOUS_ACCESS if anonymous else GRANTED_TO_EVERY_ACCOUNT,
                     ref,
-                    f"{role.kind} {role.name} allows {who} to {_permitted(excess[0])}"
+                    f"{role.kind} {role.name} allows {audience} to {_describe_permissions(excess[0])}"
                     + ("; the binding comes with the distribution" if shipped else ""),
                     *(Evidence(f"rule of {role}", rule_text(rule)) for rule in excess[1:_RULES_SHOWN]),
                     remediation="" if shipped else None,
@@ -135,23 +135,27 @@ def _granted(snapshot: Snapshot) -> Iterator[Finding]:
                 )
 
 
-def _role(ref: Ref, binding: JsonObject) -> Ref:
-    named = part(binding, "roleRef")
-    return Ref(named["kind"], ref.namespace if named["kind"] == "Role" else "", named["name"])
+def _get_role_ref(ref: Ref, binding: JsonObject) -> Ref:
+    role_ref = part(binding, "roleRef")
+    return Ref(role_ref["kind"], ref.namespace if role_ref["kind"] == "Role" else "", role_ref["name"])
 
 
-def _rules(snapshot: Snapshot, role: Ref) -> list[JsonObject]:
+def _get_role_rules(snapshot: Snapshot, role: Ref) -> list[JsonObject]:
     if role not in snapshot.objects and role.kind == "ClusterRole" and role.name in _DEFAULT_ROLES:
         return [_DEFAULT_ROLES[role.name]]
     return parts(snapshot.get(role), "rules")
 
 
-def _crowd(subject: JsonObject, namespace: str) -> str:
+def _describe_broad_subject(subject: JsonObject, namespace: str) -> str:
     """Describe a subject that covers many clients; return "" for a specific user or ServiceAccount."""
     name = subject["name"]
     if subject.get("kind") == "ServiceAccount":
-        within = subject.get("namespace", namespace)
-        return f"every pod in {within} that uses the default ServiceAccount" if name == "default" else ""
+        subject_namespace = subject.get("namespace", namespace)
+        return (
+            f"every pod in {subject_namespace} that uses the default ServiceAccount"
+            if name == "default"
+            else ""
+        )
     if name in _ANONYMOUS:
         return "anonymous users"
     if name in {"system:authenticated", "system:serviceaccounts"}:
@@ -159,19 +163,19 @@ def _crowd(subject: JsonObject, namespace: str) -> str:
     return f"every pod in {name.rpartition(':')[2]}" if name.startswith("system:serviceaccounts:") else ""
 
 
-def _does_harm(rule: JsonObject, *, anonymous: bool) -> bool:
+def _is_harmful(rule: JsonObject, *, anonymous: bool) -> bool:
     """Whether an RBAC rule allows changing objects or reading secrets."""
     verbs, resources = set(rule.get("verbs") or ()), set(rule.get("resources") or ())
     # Some products publish a single object this way, as sealed-secrets does with its certificate.
     if rule.get("resourceNames") and resources == {"services/proxy"} and not anonymous:
         return False
-    writes = not verbs.isdisjoint(_WRITING) and not all(map(_is_review, resources))
-    return writes or _is_secret(rule)
+    writes = not verbs.isdisjoint(_WRITE_VERBS) and not all(map(_is_review, resources))
+    return writes or _can_read_secrets(rule)
 
 
-def _is_secret(rule: JsonObject) -> bool:
+def _can_read_secrets(rule: JsonObject) -> bool:
     core = not {"", "*"}.isdisjoint(rule.get("apiGroups") or ())
-    reads = not {"*", *_READING}.isdisjoint(rule.get("verbs") or ())
+    reads = not {"*", *_READ_VERBS}.isdisjoint(rule.get("verbs") or ())
     return core and reads and not _SENSITIVE.isdisjoint(rule.get("resources") or ())
 
 
@@ -186,24 +190,26 @@ def _is_doubtful(rule: JsonObject, *, anonymous: bool) -> bool:
     if "use" in (rule.get("verbs") or ()):
         return not names or any("privileged" in name and "unprivileged" not in name for name in names)
     if not resources:
-        return anonymous and not all(url.startswith(_PUBLIC) for url in rule.get("nonResourceURLs") or ())
+        return anonymous and not all(
+            url.startswith(_PUBLIC_URLS) for url in rule.get("nonResourceURLs") or ()
+        )
     # kubeadm publishes its cluster-info by name, and KubeVirt its version as a resource.
-    return anonymous and not names and not resources <= _REVIEWS | _ABOUT_A_PRODUCT
+    return anonymous and not names and not resources <= _REVIEWS | _PRODUCT_INFO_RESOURCES
 
 
-def _is_of_the_distribution(binding: JsonObject, subject: JsonObject, harmful: list[JsonObject]) -> bool:
+def _is_distribution_default(binding: JsonObject, subject: JsonObject, harmful: list[JsonObject]) -> bool:
     """Whether the Kubernetes distribution ships this binding with this subject.
 
     A shipped binding keeps its labels when someone adds a subject, so labels alone do not excuse the most dangerous
     permissions.
     """
     metadata = binding["metadata"]
-    if (metadata["name"], subject["name"]) in _SHIPPED_WITHOUT_A_MARK:
+    if (metadata["name"], subject["name"]) in _UNMARKED_DISTRIBUTION_BINDINGS:
         return True
     marks = {*part(metadata, "labels"), *part(metadata, "annotations")}
-    of_the_system = subject.get("kind") == "ServiceAccount" and subject.get("namespace") == "kube-system"
-    is_grave = any(_is_secret(rule) or _is_everything(rule) for rule in harmful)
-    return not marks.isdisjoint(_MARKS_OF_A_DISTRIBUTION) and (of_the_system or not is_grave)
+    in_kube_system = subject.get("kind") == "ServiceAccount" and subject.get("namespace") == "kube-system"
+    is_dangerous = any(_can_read_secrets(rule) or _is_admin_rule(rule) for rule in harmful)
+    return not marks.isdisjoint(_DISTRIBUTION_MARKERS) and (in_kube_system or not is_dangerous)
 
 
 def administering_pods(snapshot: Snapshot, trusted: Collection[str] | None = None) -> Iterator[Finding]:
@@ -212,33 +218,35 @@ def administering_pods(snapshot: Snapshot, trusted: Collection[str] | None = Non
     trusted: the exempt namespaces; by default kube-system and the Flux namespace.
     """
     if trusted is None:
-        of_flux = (ref for ref in snapshot.of("Deployment") if SCENARIOS["flux"].judges(snapshot, ref))
-        trusted = {"kube-system", *(ref.namespace for ref in of_flux)}
+        flux_controllers = (
+            ref for ref in snapshot.of("Deployment") if SCENARIOS["flux"].judges(snapshot, ref)
+        )
+        trusted = {"kube-system", *(ref.namespace for ref in flux_controllers)}
     pod_of_account = {
         (ref.namespace, part(pod, "spec").get("serviceAccountName", "default")): ref
         for ref, pod in snapshot.of("Pod").items()
         if ref.namespace not in trusted
     }
     for ref, binding in snapshot.of("ClusterRoleBinding").items():
-        role = _role(ref, binding)
-        powers = list(filter(_is_everything, _rules(snapshot, role)))
-        for subject in parts(binding, "subjects") if powers else ():
+        role = _get_role_ref(ref, binding)
+        admin_rules = list(filter(_is_admin_rule, _get_role_rules(snapshot, role)))
+        for subject in parts(binding, "subjects") if admin_rules else ():
             if pod := pod_of_account.get((subject.get("namespace", ""), subject["name"])):
                 yield Finding.of(
                     POD_ADMINISTERS_CLUSTER,
                     ref,
-                    f"ServiceAccount {pod.namespace}/{subject['name']} may {_permitted(powers[0])}",
+                    f"ServiceAccount {pod.namespace}/{subject['name']} may {_describe_permissions(admin_rules[0])}",
                     Evidence(str(pod), f"uses this ServiceAccount, to which {role.name} is bound"),
                 )
 
 
-def _permitted(rule: JsonObject) -> str:
+def _describe_permissions(rule: JsonObject) -> str:
     """Describe the permissions of an RBAC rule as a verb phrase, such as "do anything"."""
     unlimited = all("*" in (rule.get(field) or ()) for field in ("verbs", "resources", "apiGroups"))
     return "do anything" if unlimited and not rule.get("resourceNames") else rule_text(rule)
 
 
-def _is_everything(rule: JsonObject) -> bool:
+def _is_admin_rule(rule: JsonObject) -> bool:
     return (
         not rule.get("resourceNames")
         and not {"", "*", "rbac.authorization.k8s.io"}.isdisjoint(rule.get("apiGroups") or ())

@@ -25,20 +25,22 @@ def denial(snapshot: Snapshot, line: str) -> Literal["confirmed", "granted", "un
     request = _REQUEST.search(line.replace("\\", ""))
     if not request:
         return "unknown"
-    if any(_allows(rule, request) for rule in _rules_of_account(snapshot, request)):
+    if any(_allows(rule, request) for rule in _list_service_account_rules(snapshot, request)):
         return "granted"
     namespace = request["namespace"]
-    known = snapshot.knows("ClusterRole") and snapshot.knows("ClusterRoleBinding")
-    known_here = not namespace or all(snapshot.knows(kind, namespace) for kind in ("Role", "RoleBinding"))
-    return "confirmed" if known and known_here else "unknown"
+    has_cluster_rbac = snapshot.knows("ClusterRole") and snapshot.knows("ClusterRoleBinding")
+    has_namespace_rbac = not namespace or all(
+        snapshot.knows(kind, namespace) for kind in ("Role", "RoleBinding")
+    )
+    return "confirmed" if has_cluster_rbac and has_namespace_rbac else "unknown"
 
 
-def _rules_of_account(snapshot: Snapshot, request: re.Match[str]) -> Iterator[JsonObject]:
-    home, account, namespace = request["home"], request["account"], request["namespace"] or ""
+def _list_service_account_rules(snapshot: Snapshot, request: re.Match[str]) -> Iterator[JsonObject]:
+    account_namespace, account, namespace = request["home"], request["account"], request["namespace"] or ""
     identities = {
-        ("ServiceAccount", home, account),
-        ("User", "", f"system:serviceaccount:{home}:{account}"),
-        ("Group", "", f"system:serviceaccounts:{home}"),
+        ("ServiceAccount", account_namespace, account),
+        ("User", "", f"system:serviceaccount:{account_namespace}:{account}"),
+        ("Group", "", f"system:serviceaccounts:{account_namespace}"),
         ("Group", "", "system:serviceaccounts"),
         ("Group", "", "system:authenticated"),
     }
@@ -46,15 +48,15 @@ def _rules_of_account(snapshot: Snapshot, request: re.Match[str]) -> Iterator[Js
         **snapshot.of("ClusterRoleBinding"),
         **snapshot.of("RoleBinding", namespace),
     }.items():
-        if any(_identity(subject, ref) in identities for subject in tables(binding.get("subjects"))):
+        if any(_identify_subject(subject, ref) in identities for subject in tables(binding.get("subjects"))):
             role = table(binding, "roleRef")
-            place = namespace if role.get("kind") == "Role" else ""
+            role_namespace = namespace if role.get("kind") == "Role" else ""
             yield from tables(
-                snapshot.get(Ref(role.get("kind", ""), place, role.get("name", ""))).get("rules")
+                snapshot.get(Ref(role.get("kind", ""), role_namespace, role.get("name", ""))).get("rules")
             )
 
 
-def _identity(subject: JsonObject, binding: Ref) -> tuple[str, str, str]:
+def _identify_subject(subject: JsonObject, binding: Ref) -> tuple[str, str, str]:
     kind = subject.get("kind", "")
     namespace = subject.get("namespace") or binding.namespace if kind == "ServiceAccount" else ""
     return kind, namespace, subject.get("name", "")

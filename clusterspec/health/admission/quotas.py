@@ -16,10 +16,10 @@ from clusterspec.kube.quantities import quantity
 
 def with_quota(snapshot: Snapshot, absent: Finding) -> Finding:
     """Add the first ResourceQuota that may be responsible to a finding about a missing object."""
-    for quota, figures in _suspects(snapshot, absent.object):
+    for quota, usage in _find_suspected_quotas(snapshot, absent.object):
         return replace(
             absent,
-            message=f"{absent.message}; suspect: {quota} may refuse it ({figures})",
+            message=f"{absent.message}; suspect: {quota} may refuse it ({usage})",
             remediation=f"Before you create it, see whether the quota has room for it: `{quota.kubectl('describe')}`",
         )
     return absent
@@ -28,16 +28,18 @@ def with_quota(snapshot: Snapshot, absent: Finding) -> Finding:
 def told_by(snapshot: Snapshot, quota: Ref, known: Iterable[Finding]) -> Iterator[Ref]:
     """Yield the objects whose findings already report a full quota: the quota, or objects that it blocks."""
     for finding in known:
-        is_firm = finding.level == "problem" and not (finding.suspect or finding.latent)
+        is_confirmed = finding.level == "problem" and not (finding.suspect or finding.latent)
         if finding.rule is QUOTA_EXCEEDED and finding.object == quota:
             yield quota
-        elif finding.rule is NOT_FOUND and is_firm and not finding.because:
+        elif finding.rule is NOT_FOUND and is_confirmed and not finding.because:
             yield from (
-                finding.object for suspect, _ in _suspects(snapshot, finding.object) if suspect == quota
+                finding.object
+                for suspect, _ in _find_suspected_quotas(snapshot, finding.object)
+                if suspect == quota
             )
 
 
-def _suspects(snapshot: Snapshot, absent: Ref) -> Iterator[tuple[Ref, str]]:
+def _find_suspected_quotas(snapshot: Snapshot, absent: Ref) -> Iterator[tuple[Ref, str]]:
     """Yield each quota that may block an object, with its usage, such as "services: 11 of 11 used".
 
     A count quota is suspected when exhausted. A storage quota is always suspected, because the size of a missing PVC

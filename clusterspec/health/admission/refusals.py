@@ -68,12 +68,12 @@ _DENIED = re.compile(r"denied (?:the )?request")
 
 def refused(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     """Yield a finding for a workload or Job whose pods are rejected, and one for the object rejecting them."""
-    refusal = next(_refusals(snapshot, ref), None)
+    refusal = next(_find_rejections(snapshot, ref), None)
     if refusal is None:
         return
-    said, evidence, since = refusal
-    message, workload = line(said.get("message")), snapshot.derived(Pods).top(ref)
-    rule, sources = _rule_and_source(message, ref.namespace)
+    failure, evidence, since = refusal
+    message, workload = line(failure.get("message")), snapshot.derived(Pods).top(ref)
+    rule, sources = _classify_rejection(message, ref.namespace)
     needs = (
         need.target for need in of_pod(snapshot, ref.namespace, part(snapshot.get(ref), "spec", "template"))
     )
@@ -90,14 +90,14 @@ def refused(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     yield from refusers(snapshot, workload, message, evidence)
 
 
-def _refusals(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[JsonObject, Evidence, str]]:
+def _find_rejections(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[JsonObject, Evidence, str]]:
     """Yield each condition or current Event that reports a rejection, with its evidence and timestamp."""
     pods = snapshot.derived(Pods)
     replica_sets = (owned for owned in pods.owned.get(ref, ()) if owned.kind == "ReplicaSet")
     creators = [ref, *(owned for owned in replica_sets if desired(owned, snapshot.get(owned)))]
     for creator in creators:
-        if (said := condition(snapshot.get(creator), "ReplicaFailure")).get("status") == "True":
-            yield said, of_condition(creator, said), said.get("lastTransitionTime") or ""
+        if (failure := condition(snapshot.get(creator), "ReplicaFailure")).get("status") == "True":
+            yield failure, of_condition(creator, failure), failure.get("lastTransitionTime") or ""
     alive = [pod for _, pod in pods.alive(pods.top(ref))]
     if len(alive) < desired(ref, snapshot.get(ref)):
         newest = max(map(created, alive), default="")
@@ -107,7 +107,7 @@ def _refusals(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[JsonObject, Eviden
                     yield event, of_event(creator, event), last_seen(event)
 
 
-def _rule_and_source(message: str, namespace: str) -> tuple[Rule, list[Ref]]:
+def _classify_rejection(message: str, namespace: str) -> tuple[Rule, list[Ref]]:
     if quota := _UNSTATED_RESOURCES.search(message):
         return QUOTA_NEEDS_RESOURCES, [Ref("ResourceQuota", namespace, quota[1])]
     if "violates PodSecurity" in message:

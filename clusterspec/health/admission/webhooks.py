@@ -34,7 +34,11 @@ WEBHOOK_BLOCKS_ITSELF = Rule(
     permanent=True,
 )
 
-_FOR_NEW_PODS = {"operations": {"CREATE", "*"}, "apiGroups": {"", "*"}, "resources": {"pods", "*", "*/*"}}
+_POD_CREATION_RULE = {
+    "operations": {"CREATE", "*"},
+    "apiGroups": {"", "*"},
+    "resources": {"pods", "*", "*/*"},
+}
 
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
@@ -47,13 +51,14 @@ def in_their_own_way(snapshot: Snapshot) -> Iterator[Finding]:
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
             for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):
-                if own := _own_pods_to_admit(snapshot, webhook):
+                if webhook_pods := _find_own_intercepted_pods(snapshot, webhook):
                     yield Finding.of(
                         WEBHOOK_BLOCKS_ITSELF,
                         ref,
                         f"{webhook['name']} must admit its own pods, and refuses every pod while none of them runs",
-                        Evidence("its pods", listed([pod.name for pod in own])),
-                        remediation=f"Exclude namespace {own[0].namespace} in the webhook's namespaceSelector.",
+                        Evidence("its pods", listed([pod.name for pod in webhook_pods])),
+                        remediation=f"Exclude namespace {webhook_pods[0].namespace} in the webhook's "
+                        "namespaceSelector.",
                         latent=True,
                         aside=True,
                     )
@@ -61,24 +66,27 @@ def in_their_own_way(snapshot: Snapshot) -> Iterator[Finding]:
 
 def stopping_moved_pods(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for webhooks that reject new pods now, or would after their only node is drained."""
-    in_own_way = {finding.object: finding for finding in in_their_own_way(snapshot)}
+    self_blocking = {finding.object: finding for finding in in_their_own_way(snapshot)}
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
             for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):
-                service = _service(webhook)
+                service = _get_service_ref(webhook)
                 nodes = _nodes_with_ready_pods(snapshot, service)
-                if nodes is not None and not nodes and (pod := _admitted_pod(snapshot, webhook)):
+                if nodes is not None and not nodes and (pod := _describe_intercepted_pod(snapshot, webhook)):
                     message = (
                         f"{webhook['name']} has no ready pod behind {service}, and must admit the next {pod}"
                     )
                     yield Finding.of(WEBHOOK_STOPS_PODS, ref, message, because=(service,))
                 elif (
-                    nodes and len(nodes) == 1 and ref in in_own_way and _own_pods_to_admit(snapshot, webhook)
+                    nodes
+                    and len(nodes) == 1
+                    and ref in self_blocking
+                    and _find_own_intercepted_pods(snapshot, webhook)
                 ):
-                    yield in_own_way[ref]
+                    yield self_blocking[ref]
 
 
-def _service(webhook: JsonObject) -> Ref:
+def _get_service_ref(webhook: JsonObject) -> Ref:
     server = part(webhook, "clientConfig", "service")
     return Ref("Service", server.get("namespace", ""), server.get("name", ""))
 
@@ -98,15 +106,17 @@ def _nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | None:
     return {part(pod, "spec").get("nodeName", "") for pod in pods if is_ready(pod)}
 
 
-def _admitted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
+def _describe_intercepted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
     """Return "pod of Deployment shop/wiki" for a ready pod whose replacement the webhook would intercept."""
-    of_namespaces = part(webhook, "namespaceSelector")
+    namespace_selector = part(webhook, "namespaceSelector")
     for ref, pod in snapshot.of("Pod").items():
         namespace, workload = (
             snapshot.get(Ref("Namespace", "", ref.namespace)),
             snapshot.derived(Pods).top(ref),
         )
-        in_namespace = not of_namespaces or (namespace and selects(of_namespaces, labels(namespace)))
+        in_namespace = not namespace_selector or (
+            namespace and selects(namespace_selector, labels(namespace))
+        )
         is_moved = is_ready(pod) and workload.kind in {"Deployment", "StatefulSet"}
         if is_moved and in_namespace and selects(part(webhook, "objectSelector"), labels(pod)):
             return f"pod of {workload}"
@@ -123,20 +133,25 @@ def _stops_new_pods(webhook: JsonObject) -> bool:
         return False
     return any(
         rule.get("scope") != "Cluster"
-        and all(not words.isdisjoint(rule.get(key) or ()) for key, words in _FOR_NEW_PODS.items())
+        and all(
+            not matching_values.isdisjoint(rule.get(key) or ())
+            for key, matching_values in _POD_CREATION_RULE.items()
+        )
         for rule in parts(webhook, "rules")
     )
 
 
-def _own_pods_to_admit(snapshot: Snapshot, webhook: JsonObject) -> list[Ref]:
-    service = _service(webhook)
+def _find_own_intercepted_pods(snapshot: Snapshot, webhook: JsonObject) -> list[Ref]:
+    service = _get_service_ref(webhook)
     selector = part(snapshot.get(service), "spec", "selector")
-    namespace, of_namespaces = (
+    namespace, namespace_selector = (
         snapshot.get(Ref("Namespace", "", service.namespace)),
         part(webhook, "namespaceSelector"),
     )
     # The namespace's labels are unknown if the snapshot lacks the Namespace object.
-    if not selector or (of_namespaces and not (namespace and selects(of_namespaces, labels(namespace)))):
+    if not selector or (
+        namespace_selector and not (namespace and selects(namespace_selector, labels(namespace)))
+    ):
         return []
     return [
         ref

@@ -51,21 +51,21 @@ def of_addresses(
 
     pods, services: the pod and Service CIDRs, if configured.
     """
-    objects, ranges = snapshot.derived(without_ours), _pod_ranges(snapshot)
+    objects, ranges = snapshot.derived(without_ours), _get_pod_cidrs(snapshot)
     yield from counts.of_nodes(objects, ranges)
     yield from counts.of_networks(objects, pods, services, ranges)
     yield from counts.of_pools(objects)
     yield from counts.of_config_maps(objects)
 
 
-def _pod_ranges(snapshot: Snapshot) -> dict[str, list[str]]:
+def _get_pod_cidrs(snapshot: Snapshot) -> dict[str, list[str]]:
     """Return the IPv4 pod CIDRs by node. By default Cilium uses its own pool and ignores the Node's CIDRs."""
     ranges: dict[str, list[str]] = {}
     for ref, node in snapshot.of("Node").items():
-        of_cilium = table(snapshot.get(Ref("CiliumNode", "", ref.name)), "spec", "ipam").get("podCIDRs")
+        cilium_cidrs = table(snapshot.get(Ref("CiliumNode", "", ref.name)), "spec", "ipam").get("podCIDRs")
         spec = part(node, "spec")
         ranges[ref.name] = []
-        for written in of_cilium or spec.get("podCIDRs") or [spec.get("podCIDR")]:
+        for cidr in cilium_cidrs or spec.get("podCIDRs") or [spec.get("podCIDR")]:
             with suppress(ValueError):
-                ranges[ref.name].append(str(IPv4Network(str(written))))
+                ranges[ref.name].append(str(IPv4Network(str(cidr))))
     return ranges

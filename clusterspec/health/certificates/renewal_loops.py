@@ -48,8 +48,8 @@ _BACKDATED_SECONDS = _HOUR
 _AT_ONCE_SECONDS = 300
 _ISSUANCES_A_WEEK = 5
 """The Let's Encrypt rate limit for one set of hostnames."""
-_WITHIN_THE_LIMIT_SECONDS = 7 * _DAY / _ISSUANCES_A_WEEK
-_HARDLY_USED = 0.05
+_MIN_RENEWAL_INTERVAL_SECONDS = 7 * _DAY / _ISSUANCES_A_WEEK
+_MIN_LIFETIME_FRACTION = 0.05
 """Renewal before this fraction of the lifetime is assumed to be unintended. Short lifetimes are fine."""
 
 
@@ -64,13 +64,17 @@ class _Term:
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the Certificates that are due as soon as they are issued, and those that are issued far more often."""
-    for ref, item in snapshot.of("Certificate").items():
-        if not item["metadata"].get("deletionTimestamp") and (term := _term(snapshot, ref, item)):
-            yield from [*_due_at_once(snapshot, ref, item, term)] or _reissued(snapshot, ref, item, term)
+    for ref, certificate in snapshot.of("Certificate").items():
+        if not certificate["metadata"].get("deletionTimestamp") and (
+            term := _get_validity_period(snapshot, ref, certificate)
+        ):
+            yield from [*_check_renewal_loop(snapshot, ref, certificate, term)] or _check_reissue_rate(
+                snapshot, ref, certificate, term
+            )
 
 
-def _term(snapshot: Snapshot, ref: Ref, item: JsonObject) -> _Term | None:
-    spec, status = table(item, "spec"), table(item, "status")
+def _get_validity_period(snapshot: Snapshot, ref: Ref, certificate: JsonObject) -> _Term | None:
+    spec, status = table(certificate, "spec"), table(certificate, "status")
     secret = snapshot.get(Ref("Secret", ref.namespace, str(spec.get("secretName"))))
     validity = status if status.get("notBefore") else table(secret, "status")
     start, end = (text.moment(str(validity.get(field))) for field in ("notBefore", "notAfter"))
@@ -89,28 +93,31 @@ def _renew_before(spec: JsonObject, lifetime: float) -> float:
     return lifetime * percentage / 100 if isinstance(percentage, int) else lifetime / 3
 
 
-def _due_at_once(snapshot: Snapshot, ref: Ref, item: JsonObject, term: _Term) -> Iterator[Finding]:
+def _check_renewal_loop(
+    snapshot: Snapshot, ref: Ref, certificate: JsonObject, term: _Term
+) -> Iterator[Finding]:
     references = snapshot.derived(References).of.get(ref, ())
-    issuer = next((found.target for found in references if found.role == "issuer"), None)
+    issuer = next((reference.target for reference in references if reference.role == "issuer"), None)
     settings = table(snapshot.get(issuer), "spec") if issuer else {}
     is_acme, server = "acme" in settings, str(table(settings, "acme").get("server"))
-    is_hardly_used = term.due <= _HARDLY_USED * term.lifetime
-    rest = term.due - (_BACKDATED_SECONDS if is_acme or not settings else 0)
+    is_hardly_used = term.due <= _MIN_LIFETIME_FRACTION * term.lifetime
+    renewal_interval = term.due - (_BACKDATED_SECONDS if is_acme or not settings else 0)
     is_limited = is_acme and "staging" not in server and (is_hardly_used or "letsencrypt.org" in server)
-    exhausts = is_limited and rest < _WITHIN_THE_LIMIT_SECONDS
-    loops = is_hardly_used and rest <= _AT_ONCE_SECONDS
+    exhausts = is_limited and renewal_interval < _MIN_RENEWAL_INTERVAL_SECONDS
+    loops = is_hardly_used and renewal_interval <= _AT_ONCE_SECONDS
     # A private CA has no rate limit, and daily renewal may be intended.
-    if not (exhausts or loops or (is_hardly_used and rest <= (_HOUR if settings else _DAY))):
+    if not (exhausts or loops or (is_hardly_used and renewal_interval <= (_HOUR if settings else _DAY))):
         return
-    spec = table(item, "spec")
+    spec = table(certificate, "spec")
     field = next((name for name in ("renewBefore", "renewBeforePercentage") if spec.get(name)), "")
-    by = f" ({field}: {spec[field]})" if field else ""
+    setting_note = f" ({field}: {spec[field]})" if field else ""
     limit = f", which exhausts the rate limit of {issuer}" if exhausts else ""
     yield Finding.of(
         RENEWAL_LOOP,
         ref,
-        f"its certificate is valid for {_span(term.lifetime)} and due for renewal {_span(term.due)} "
-        f"into that period{by}, so it is reissued continuously{limit}",
+        f"its certificate is valid for {_format_duration(term.lifetime)} and due for renewal "
+        f"{_format_duration(term.due)} "
+        f"into that period{setting_note}, so it is reissued continuously{limit}",
         remediation=f"Remove its {field}: it is then renewed after two thirds of its lifetime."
         if field
         else "",
@@ -120,26 +127,28 @@ def _due_at_once(snapshot: Snapshot, ref: Ref, item: JsonObject, term: _Term) ->
     )
 
 
-def _reissued(snapshot: Snapshot, ref: Ref, item: JsonObject, term: _Term) -> Iterator[Finding]:
+def _check_reissue_rate(
+    snapshot: Snapshot, ref: Ref, certificate: JsonObject, term: _Term
+) -> Iterator[Finding]:
     """Report a Certificate that has more revisions than renewals and edits explain.
 
     Each issuance increments the revision. Each edit increments the generation and explains one issuance.
     """
-    revision = table(item, "status").get("revision")
-    if not (isinstance(revision, int) and created(item)) or term.age > _BACKDATED_SECONDS + _HOUR:
+    revision = table(certificate, "status").get("revision")
+    if not (isinstance(revision, int) and created(certificate)) or term.age > _BACKDATED_SECONDS + _HOUR:
         return
-    age = snapshot.age(created(item))
-    unexplained = revision - (item["metadata"].get("generation") or 1) - 2 * age / max(term.due, 1)
-    if unexplained > max(_ISSUANCES_A_WEEK, age / _WITHIN_THE_LIMIT_SECONDS):
+    age = snapshot.age(created(certificate))
+    unexplained = revision - (certificate["metadata"].get("generation") or 1) - 2 * age / max(term.due, 1)
+    if unexplained > max(_ISSUANCES_A_WEEK, age / _MIN_RENEWAL_INTERVAL_SECONDS):
         yield Finding.of(
             REISSUED_OFTEN,
             ref,
-            f"it was issued {revision:,} times in {_span(age)}, and again just now, "
-            f"although it is due only after {_span(term.due)}",
+            f"it was issued {revision:,} times in {_format_duration(age)}, and again just now, "
+            f"although it is due only after {_format_duration(term.due)}",
             latent=True,
             aside=True,
         )
 
 
-def _span(seconds: float) -> str:
+def _format_duration(seconds: float) -> str:
     return f"{seconds / _DAY:.0f} days" if seconds >= 2 * _DAY else text.duration(max(seconds, 0))

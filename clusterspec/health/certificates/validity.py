@@ -83,24 +83,24 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the certificate validity findings. Most rules require Secrets in the snapshot."""
     for secret, uses in snapshot.derived(References).to.items():
         if secret.kind in {"Secret", "ConfigMap"} and "data" in snapshot.get(secret):
-            yield from _in_use(snapshot, secret, uses)
+            yield from _check_used_certificate(snapshot, secret, uses)
     for certificate, item in snapshot.of("Certificate").items():
         secret = Ref("Secret", certificate.namespace, str(table(item, "spec").get("secretName")))
-        for issuer in _targets(snapshot, certificate, "issuer"):
-            for authority in _targets(snapshot, issuer, "authority"):
-                replaced = list(_authority_replaced(snapshot, certificate, secret, issuer, authority))
-                yield from replaced or _authority_ends_first(snapshot, certificate, authority)
+        for issuer in _get_reference_targets(snapshot, certificate, "issuer"):
+            for ca_secret in _get_reference_targets(snapshot, issuer, "authority"):
+                replaced = list(_check_ca_replaced(snapshot, certificate, secret, issuer, ca_secret))
+                yield from replaced or _check_ca_expiry(snapshot, certificate, ca_secret)
     for secret, item in snapshot.of("Secret").items():
         if issued := table(item, "status").get("notBefore"):
-            yield from _stale_mounts(snapshot, secret, issued)
+            yield from _check_stale_mounts(snapshot, secret, issued)
 
 
-def _targets(snapshot: Snapshot, ref: Ref, role: Role) -> list[Ref]:
+def _get_reference_targets(snapshot: Snapshot, ref: Ref, role: Role) -> list[Ref]:
     references = snapshot.derived(References).of.get(ref, ())
     return [reference.target for reference in references if reference.role == role]
 
 
-def _in_use(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iterator[Finding]:
+def _check_used_certificate(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iterator[Finding]:
     """Yield the most severe problem of a Secret's certificate. The scrubber stores its fields in `status`."""
     item = snapshot.get(secret)
     certificate = table(item, "status")
@@ -115,33 +115,33 @@ def _in_use(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iterator[Finding]:
     issued_for = table(item, "metadata", "annotations").get("cert-manager.io/certificate-name")
     if certificate and required and snapshot.age(certificate["notAfter"]) > 0:
         message = f"its certificate expired at {certificate['notAfter']}"
-        yield _of_secret(snapshot, CERTIFICATE_EXPIRED, secret, message, required)
+        yield _build_secret_finding(snapshot, CERTIFICATE_EXPIRED, secret, message, required)
     elif names and uncovered:
         message = f"its certificate does not cover {uncovered[0][1].host}, only {listed(names)}"
-        yield _of_secret(snapshot, CERTIFICATE_FOR_OTHER_NAMES, secret, message, uncovered)
+        yield _build_secret_finding(snapshot, CERTIFICATE_FOR_OTHER_NAMES, secret, message, uncovered)
     elif (
         issued_for
         and not snapshot.derived(References).makers.get(secret)
         and _is_orphan(snapshot, secret, issued_for)
     ):
         message = f"nothing renews it, because its Certificate {issued_for} is gone or writes another Secret"
-        yield _of_secret(snapshot, NOT_RENEWED, secret, message, uses)
+        yield _build_secret_finding(snapshot, NOT_RENEWED, secret, message, uses)
     elif served and not all(table(item, "data").get(key) for key in ("tls.crt", "tls.key")):
-        yield _of_secret(snapshot, KEY_NOT_FOUND, secret, "it lacks tls.crt or tls.key", served)
+        yield _build_secret_finding(snapshot, KEY_NOT_FOUND, secret, "it lacks tls.crt or tls.key", served)
 
 
-def _of_secret(snapshot: Snapshot, rule: Rule, secret: Ref, message: str, uses: Uses) -> Finding:
+def _build_secret_finding(snapshot: Snapshot, rule: Rule, secret: Ref, message: str, uses: Uses) -> Finding:
     users = tuple(dict.fromkeys(user for user, _ in uses))
-    makers = snapshot.derived(References).makers.get(secret, ())
+    producers = snapshot.derived(References).makers.get(secret, ())
     return Finding.of(
         rule,
         secret,
         f"{message}; {users[0]} uses it",
-        remediation=f"Find out why it is not renewed: `{makers[0].kubectl('describe')}`"
-        if makers and rule is not CERTIFICATE_FOR_OTHER_NAMES
+        remediation=f"Find out why it is not renewed: `{producers[0].kubectl('describe')}`"
+        if producers and rule is not CERTIFICATE_FOR_OTHER_NAMES
         else None,
         related=users,
-        because=makers,
+        because=producers,
         needed_by=users,
         latent=rule is NOT_RENEWED,
     )
@@ -153,46 +153,46 @@ def _is_orphan(snapshot: Snapshot, secret: Ref, certificate: str) -> bool:
     return snapshot.knows("Certificate") and all(ref.namespace == secret.namespace for ref in originals)
 
 
-def _authority_replaced(
-    snapshot: Snapshot, certificate: Ref, secret: Ref, issuer: Ref, authority: Ref
+def _check_ca_replaced(
+    snapshot: Snapshot, certificate: Ref, secret: Ref, issuer: Ref, ca_secret: Ref
 ) -> Iterator[Finding]:
     leaf = table(snapshot.get(secret), "status")
-    root = table(snapshot.get(authority), "status")
-    for what, signer, present in (
+    root = table(snapshot.get(ca_secret), "status")
+    for attribute, signer, current in (
         ("key", leaf.get("authorityKeyId"), root.get("subjectKeyId")),
         ("name", leaf.get("issuer"), root.get("subject")),
     ):
-        if signer and present and present != signer:
+        if signer and current and current != signer:
             yield Finding.of(
                 AUTHORITY_REPLACED,
                 certificate,
-                f"it was signed with a previous {what} of {issuer}, so clients that trust {authority} reject it",
-                Evidence(f"certificate in {secret}", f"{what} of the previous CA: {signer}"),
-                Evidence(f"certificate in {authority}", f"its {what}: {present}"),
+                f"it was signed with a previous {attribute} of {issuer}, so clients that trust {ca_secret} reject it",
+                Evidence(f"certificate in {secret}", f"{attribute} of the previous CA: {signer}"),
+                Evidence(f"certificate in {ca_secret}", f"its {attribute}: {current}"),
                 remediation=f"Reissue the certificate: `cmctl renew -n {certificate.namespace} {certificate.name}`",
-                related=(secret, issuer, authority),
+                related=(secret, issuer, ca_secret),
                 latent=True,
             )
             return
 
 
-def _authority_ends_first(snapshot: Snapshot, certificate: Ref, authority: Ref) -> Iterator[Finding]:
+def _check_ca_expiry(snapshot: Snapshot, certificate: Ref, ca_secret: Ref) -> Iterator[Finding]:
     """Report a CA that expires before a certificate that it signed is renewed.
 
     cert-manager schedules renewal from the leaf certificate's expiry alone. `CertificateExpired` covers a CA that has
     already expired.
     """
-    end = table(snapshot.get(authority), "status").get("notAfter")
+    expiry = table(snapshot.get(ca_secret), "status").get("notAfter")
     renewal = table(snapshot.get(certificate), "status").get("renewalTime")
-    if end and renewal and end < renewal and -_MONTH_SECONDS < snapshot.age(end) <= 0:
+    if expiry and renewal and expiry < renewal and -_MONTH_SECONDS < snapshot.age(expiry) <= 0:
         message = (
-            f"its certificate expires at {end}, "
+            f"its certificate expires at {expiry}, "
             f"and {certificate}, which it has signed, is not renewed before {renewal}"
         )
-        yield Finding.of(AUTHORITY_ENDS_FIRST, authority, message, related=(certificate,), latent=True)
+        yield Finding.of(AUTHORITY_ENDS_FIRST, ca_secret, message, related=(certificate,), latent=True)
 
 
-def _stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterator[Finding]:
+def _check_stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterator[Finding]:
     """Report containers that still have an old certificate: the kubelet never updates subPath mounts."""
     for workload in dict.fromkeys(user for user, _ in snapshot.derived(References).to.get(secret, ())):
         for pod, item in snapshot.derived(Pods).alive(workload):
@@ -201,7 +201,7 @@ def _stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterator[Find
                 for status in tables(table(item, "status").get("containerStatuses"))
             }
             for container in tables(table(item, "spec").get("containers")):
-                files = _mounted_by_subpath(item, container, secret)
+                files = _list_subpath_mounts(item, container, secret)
                 if files and started.get(container["name"], issued) < issued:
                     yield Finding.of(
                         STALE_CERTIFICATE,
@@ -215,7 +215,7 @@ def _stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterator[Find
                     )
 
 
-def _mounted_by_subpath(pod: JsonObject, container: JsonObject, secret: Ref) -> list[str]:
+def _list_subpath_mounts(pod: JsonObject, container: JsonObject, secret: Ref) -> list[str]:
     """Return the subPath mount paths of a Secret, except ca.crt, which a renewal does not change."""
     volumes = {
         volume["name"]

@@ -15,34 +15,34 @@ from clusterspec.kube.gitops import AppliedObject
 from clusterspec.kube.objects import kind_of
 from clusterspec.text import listed
 
-_JUST_BEFORE_SECONDS = 900
+_CHANGE_WINDOW_SECONDS = 900
 """Older changes are not suspected. A Deployment takes ten minutes to report a failed rollout."""
 _SLACK_SECONDS = 30
 """Maximum gap between the writes of one change; the last write may come after the failure."""
 
 
-def _by_applier(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
-    found = defaultdict[Ref, list[Ref]](list)
+def _index_by_applier(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
+    by_applier = defaultdict[Ref, list[Ref]](list)
     for ref, item in snapshot.objects.items():
-        if (above := flux.applier(item)) and above != ref and not item["metadata"].get("ownerReferences"):
-            found[above].append(ref)
-    return found
+        if (applier := flux.applier(item)) and applier != ref and not item["metadata"].get("ownerReferences"):
+            by_applier[applier].append(ref)
+    return by_applier
 
 
 def inventory(item: JsonObject) -> list[Ref]:
     """Return the objects that a Kustomization or a HelmRelease lists in its status."""
-    return [*map(_ref, flux.inventory(item))]
+    return [*map(_to_ref, flux.inventory(item))]
 
 
-def _ref(entry: AppliedObject) -> Ref:
+def _to_ref(entry: AppliedObject) -> Ref:
     return Ref(kind_of(entry.kind, f"{entry.group}/" if entry.group else None), entry.namespace, entry.name)
 
 
 def applied(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
     """Return the objects that a Kustomization, HelmRelease or Argo CD Application has applied."""
-    of_argo = map(_ref, argocd.resources(item))
-    every = (*inventory(item), *of_argo, *snapshot.derived(_by_applier).get(ref, ()))
-    return [other for other in dict.fromkeys(every) if other != ref]
+    argocd_refs = map(_to_ref, argocd.resources(item))
+    applied_refs = (*inventory(item), *argocd_refs, *snapshot.derived(_index_by_applier).get(ref, ()))
+    return [other for other in dict.fromkeys(applied_refs) if other != ref]
 
 
 def last_change(snapshot: Snapshot, refs: Iterable[Ref], since: str) -> Change | None:
@@ -53,17 +53,17 @@ def last_change(snapshot: Snapshot, refs: Iterable[Ref], since: str) -> Change |
     """
     age = snapshot.age(since) if since else 0
     changes = (
-        change for ref in dict.fromkeys(refs) if ref.kind != "Pod" for change in _changes(snapshot, ref)
+        change for ref in dict.fromkeys(refs) if ref.kind != "Pod" for change in _list_changes(snapshot, ref)
     )
-    near = [
+    recent_changes = [
         change
         for change in changes
-        if age - _SLACK_SECONDS <= snapshot.age(change.at) <= age + _JUST_BEFORE_SECONDS
+        if age - _SLACK_SECONDS <= snapshot.age(change.at) <= age + _CHANGE_WINDOW_SECONDS
     ]
-    return max(near, key=lambda change: change.at, default=None)
+    return max(recent_changes, key=lambda change: change.at, default=None)
 
 
-def _changes(snapshot: Snapshot, ref: Ref) -> Iterator[Change]:
+def _list_changes(snapshot: Snapshot, ref: Ref) -> Iterator[Change]:
     item = snapshot.get(ref)
     for write in tables(part(item, "metadata").get("managedFields")):
         fields = [
@@ -74,17 +74,17 @@ def _changes(snapshot: Snapshot, ref: Ref) -> Iterator[Change]:
         time, manager = write.get("time"), str(write.get("manager", ""))
         if not (fields and time) or write.get("subresource") == "status":
             continue
-        what = (
+        description = (
             "created"
             if time == created(item)
-            else _rollout(snapshot, ref, time) or f"written ({listed(fields)})"
+            else _describe_rollout(snapshot, ref, time) or f"written ({listed(fields)})"
         )
-        yield Change(ref, time, what, manager)
+        yield Change(ref, time, description, manager)
     if ref.kind in flux.APPLIERS and (time := flux.last_change(item)):
         yield Change(ref, time, "reconciled")
 
 
-def _rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
+def _describe_rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
     """Describe how a Deployment's last two pod templates differ, if the latest was created at `time`."""
     owned = snapshot.derived(Pods).owned.get(ref, ())
     replica_sets = sorted((snapshot.get(child) for child in owned if child.kind == "ReplicaSet"), key=created)
@@ -96,7 +96,7 @@ def _rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
     old, new = template(replica_sets[-2]), template(replica_sets[-1])
     differences = [
         key
-        for key in _differing(part(old, "spec"), part(new, "spec"))
+        for key in _find_changed_keys(part(old, "spec"), part(new, "spec"))
         if key not in {"containers", "initContainers"}
     ]
     for before, after in zip(containers(old), containers(new), strict=False):
@@ -104,10 +104,10 @@ def _rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
             f"image {before.get(key)} to {after.get(key)}"
             if key == "image"
             else f"{key} of container {after['name']}"
-            for key in _differing(before, after)
+            for key in _find_changed_keys(before, after)
         )
     return f"changed {listed(differences)}" if differences else ""
 
 
-def _differing(before: JsonObject, after: JsonObject) -> list[str]:
+def _find_changed_keys(before: JsonObject, after: JsonObject) -> list[str]:
     return [key for key in sorted({*before, *after}) if before.get(key) != after.get(key)]

@@ -28,9 +28,9 @@ if TYPE_CHECKING:
 
 TERRAFORM = "infra.contrib.fluxcd.io"
 """The API group of tofu-controller. Its objects are checked even if no Kustomization applies them."""
-_ELSEWHERE = (GROUP, ".k8s.io", "cert-manager.io", "external-secrets.io")
+_GROUPS_CHECKED_ELSEWHERE = (GROUP, ".k8s.io", "cert-manager.io", "external-secrets.io")
 """Suffixes of the API groups that have their own scenarios."""
-_TYPES = ("Ready", "Available")
+_READY_CONDITION_TYPES = ("Ready", "Available")
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,16 +53,18 @@ class Conditions:
 
 
 def conditions(
-    api: Api, kustomizations: Collection[flux.Kustomization], without: tuple[str, ...] = _ELSEWHERE
+    api: Api,
+    kustomizations: Collection[flux.Kustomization],
+    without: tuple[str, ...] = _GROUPS_CHECKED_ELSEWHERE,
 ) -> Conditions:
     """Read the custom resources of these Kustomizations, with one request for each kind. Raises CannotObserve.
 
     without: suffixes of the API groups to skip.
     """
-    applied = {key for one in kustomizations for key in one.objects}
+    applied = {key for kustomization in kustomizations for key in kustomization.objects}
     kinds = {key.partition(" ")[0] for key in applied}
     groups = {kind.partition(".")[2] for kind in kinds} | {TERRAFORM}
-    found: dict[str, Finding | None] = {}
+    finding_by_name: dict[str, Finding | None] = {}
     suspended: list[str] = []
     for group in sorted(groups & objects.versions(api).keys()):
         for kind in objects.kinds(api, group) if "." in group and not group.endswith(without) else ():
@@ -70,34 +72,41 @@ def conditions(
                 for item in api.list(
                     f"the {kind.plural}", f"{kind.group}/{kind.plural}", labelSelector=NOT_OURS
                 ):
-                    place = item["metadata"].get("namespace", ""), item["metadata"]["name"]
+                    namespaced_name = item["metadata"].get("namespace", ""), item["metadata"]["name"]
                     if group == TERRAFORM or (
-                        flux.object_key(kind.name, group, *place) in applied and _ready(item)
+                        flux.object_key(kind.name, group, *namespaced_name) in applied
+                        and _get_ready_condition(item)
                     ):
-                        name = flux.object_key(kind.name, "", *place)
+                        name = flux.object_key(kind.name, "", *namespaced_name)
                         if part(item, "spec").get("suspend") is True:
                             suspended.append(name)
                         else:
-                            found[name] = _finding(Ref(kind.name, *place), item)
-    ready = sorted(name for name, one in found.items() if one is None)
-    return Conditions(tuple(ready), tuple(sorted(filter(None, found.values()))), tuple(sorted(suspended)))
+                            finding_by_name[name] = _check_readiness(Ref(kind.name, *namespaced_name), item)
+    ready = sorted(name for name, finding in finding_by_name.items() if finding is None)
+    return Conditions(
+        tuple(ready), tuple(sorted(filter(None, finding_by_name.values()))), tuple(sorted(suspended))
+    )
 
 
-def _ready(item: JsonObject) -> JsonObject:
+def _get_ready_condition(item: JsonObject) -> JsonObject:
     """Return the object's Ready or Available condition; empty if it has neither."""
-    return next(filter(None, (condition(item, name) for name in _TYPES)), dict[str, object]())
+    return next(filter(None, (condition(item, name) for name in _READY_CONDITION_TYPES)), dict[str, object]())
 
 
-def _finding(subject: Ref, item: JsonObject) -> Finding | None:
-    ready = _ready(item)
+def _check_readiness(subject: Ref, item: JsonObject) -> Finding | None:
+    ready = _get_ready_condition(item)
     if not ready:
         return Finding.of(NOT_RECONCILED, subject, "it has no Ready condition")
     if ready.get("status") == "True":
         return None
     # During each retry Ready is only "Progressing"; the condition of the step that failed stays.
-    failed = (one for one in parts(item, "status", "conditions") if "Fail" in str(one.get("reason")))
-    said = ready if ready.get("status") == "False" else next(failed, ready)
-    reason, message = str(said.get("reason") or ""), str(said.get("message", ""))
+    failed = (
+        candidate
+        for candidate in parts(item, "status", "conditions")
+        if "Fail" in str(candidate.get("reason"))
+    )
+    failure = ready if ready.get("status") == "False" else next(failed, ready)
+    reason, message = str(failure.get("reason") or ""), str(failure.get("message", ""))
     advice = "Fix the error in the message. The controller's log has details."
     return Finding.of(
         CONDITION_FAILED if reason else NOT_READY, subject, message, reason=reason, remediation=advice

@@ -21,7 +21,8 @@ from clusterspec.text import listed
 NEVER_HEALED = Rule(
     "NeverHealed",
     summary="An Argo CD Application self-heals an object repeatedly, but the object stays OutOfSync.",
-    remediation="Find the differing field, then commit its live value or add it to ignoreDifferences: `argocd app diff`",
+    remediation="Find the differing field, then commit its live value or add it to ignoreDifferences: `argocd app "
+    "diff`",
     failing="An Application is OutOfSync after 12 self-heal attempts because a webhook rewrites a field.",
     harmless="An Application has reverted 12 manual edits and is Synced.",
     check="conditions",
@@ -29,9 +30,9 @@ NEVER_HEALED = Rule(
     needs=("Application",),
 )
 
-_ATTEMPTS_OF_A_FIGHT = 3
+_MIN_CONFLICT_ATTEMPTS = 3
 """An object that moves from one Application to another is healed once or twice."""
-_ATTEMPTS_IN_VAIN = 5
+_MIN_FAILED_ATTEMPTS = 5
 _RECENT_SECONDS = 900
 """By default Argo CD waits at most five minutes between self-heal attempts."""
 
@@ -44,22 +45,22 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         for ref, item in snapshot.of(kind).items()
         if argocd.is_application(item) and _has_just_healed(snapshot, argocd.Application(item))
     }
-    fighters = set[Ref]()
-    for applications, objects in _fights(healing).items():
-        fighters.update(applications)
-        yield _of_fight(applications, objects, healing)
+    conflicting = set[Ref]()
+    for applications, objects in _find_conflicts(healing).items():
+        conflicting.update(applications)
+        yield _build_conflict_finding(applications, objects, healing)
     for ref, application in healing.items():
         if (
-            ref not in fighters
-            and application.attempts_to_heal >= _ATTEMPTS_IN_VAIN
+            ref not in conflicting
+            and application.attempts_to_heal >= _MIN_FAILED_ATTEMPTS
             and application.differing
         ):
             yield Finding.of(
                 NEVER_HEALED,
                 ref,
                 f"after {application.attempts_to_heal} self-heal attempts, it is still OutOfSync because of "
-                f"{listed([str(_ref(entry)) for entry in application.differing])}",
-                related=map(_ref, application.differing),
+                f"{listed([str(_to_ref(entry)) for entry in application.differing])}",
+                related=map(_to_ref, application.differing),
                 remediation=NEVER_HEALED.remediation.replace(
                     "app diff", f"app diff {ref.namespace}/{ref.name}"
                 ),
@@ -70,34 +71,40 @@ def _has_just_healed(snapshot: Snapshot, application: argocd.Application) -> boo
     operation = application.operation
     return (
         application.heals
-        and application.attempts_to_heal >= _ATTEMPTS_OF_A_FIGHT
+        and application.attempts_to_heal >= _MIN_CONFLICT_ATTEMPTS
         and snapshot.age(operation.get("finishedAt") or operation.get("startedAt")) < _RECENT_SECONDS
     )
 
 
-def _fights(healing: dict[Ref, argocd.Application]) -> dict[tuple[Ref, ...], list[Ref]]:
+def _find_conflicts(healing: dict[Ref, argocd.Application]) -> dict[tuple[Ref, ...], list[Ref]]:
     """Return the objects that several Applications declare, keyed by those Applications."""
     declaring = defaultdict[AppliedObject, list[Ref]](list)
     for ref, application in sorted(healing.items()):
         for entry in dict.fromkeys(argocd.resources(application.item)):
             declaring[entry].append(ref)
-    found = defaultdict[tuple[Ref, ...], list[Ref]](list)
+    conflicts = defaultdict[tuple[Ref, ...], list[Ref]](list)
     for entry, refs in declaring.items():
         # Without a SharedResourceWarning, the Applications may target different clusters.
-        if len(refs) > 1 and any(entry in healing[ref].differing and _shared(healing[ref]) for ref in refs):
-            found[tuple(refs)].append(_ref(entry))
-    return found
+        if len(refs) > 1 and any(
+            entry in healing[ref].differing and _get_shared_resource_warning(healing[ref]) for ref in refs
+        ):
+            conflicts[tuple(refs)].append(_to_ref(entry))
+    return conflicts
 
 
-def _shared(application: argocd.Application) -> JsonObject:
+def _get_shared_resource_warning(application: argocd.Application) -> JsonObject:
     return condition(application.item, "SharedResourceWarning")
 
 
-def _of_fight(
+def _build_conflict_finding(
     applications: Sequence[Ref], objects: Sequence[Ref], healing: dict[Ref, argocd.Application]
 ) -> Finding:
     first, *others = sorted(objects)
-    warnings = [of_condition(ref, said) for ref in applications if (said := _shared(healing[ref]))]
+    warnings = [
+        of_condition(ref, warning)
+        for ref in applications
+        if (warning := _get_shared_resource_warning(healing[ref]))
+    ]
     attempts = min(healing[ref].attempts_to_heal for ref in applications)
     return Finding.of(
         APPLIED_TWICE,
@@ -111,5 +118,5 @@ def _of_fight(
     )
 
 
-def _ref(entry: AppliedObject) -> Ref:
+def _to_ref(entry: AppliedObject) -> Ref:
     return Ref(kind_of(entry.kind, f"{entry.group}/" if entry.group else None), entry.namespace, entry.name)

@@ -34,23 +34,23 @@ APPLIED_TWICE = Rule(
     check="conditions",
 )
 
-_GENERATION_AFTER_A_FIGHT = 3
+_MIN_CONFLICT_GENERATION = 3
 """The generation of an object that was created, changed and changed back. Equal manifests do not raise it."""
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report objects applied by two Kustomizations, and Secrets written by two Certificates."""
-    yield from _applied_twice(snapshot)
-    for secret, makers in snapshot.derived(References).makers.items():
+    yield from _check_applied_twice(snapshot)
+    for secret, producers in snapshot.derived(References).makers.items():
         # An ExternalSecret may merge into a Secret, and reports ownership conflicts itself.
-        certificates = [maker for maker in makers if maker.kind == "Certificate"]
+        certificates = [producer for producer in producers if producer.kind == "Certificate"]
         if len(certificates) > 1:
             names = listed([*map(str, certificates)])
             message = f"{names} have the same secretName, so it has the certificate of only one"
             yield Finding.of(WRITTEN_TWICE, secret, message, related=certificates, latent=True)
 
 
-def _applied_twice(snapshot: Snapshot) -> Iterator[Finding]:
+def _check_applied_twice(snapshot: Snapshot) -> Iterator[Finding]:
     appliers = defaultdict[Ref, list[Ref]](list)
     for kustomization, item in snapshot.of("Kustomization").items():
         if not flux.Resource(item).is_suspended:
@@ -58,8 +58,8 @@ def _applied_twice(snapshot: Snapshot) -> Iterator[Finding]:
                 appliers[applied].append(kustomization)
     for ref, kustomizations in appliers.items():
         generation = table(snapshot.get(ref), "metadata").get("generation", 0)
-        fought_over = len(kustomizations) > 1 and generation >= _GENERATION_AFTER_A_FIGHT
-        if fought_over and _was_just_written(snapshot, ref, kustomizations):
+        is_contested = len(kustomizations) > 1 and generation >= _MIN_CONFLICT_GENERATION
+        if is_contested and _was_just_written(snapshot, ref, kustomizations):
             yield Finding.of(
                 APPLIED_TWICE,
                 ref,

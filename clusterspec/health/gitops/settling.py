@@ -35,21 +35,27 @@ def observe(api: Api, root: str = "", *, helm: bool = False) -> Settling:
     helm: whether the cluster has HelmReleases.
     """
     # Flux first, so that whatever a Ready object has created is in a later list.
-    of_flux = _of_flux(api, root, helm=helm) if root else Settling((), 0)
+    flux_state = _observe_flux(api, root, helm=helm) if root else Settling((), 0)
     workloads = readiness.availability(api)
-    return Settling((*of_flux.pending, *map(str, workloads.unavailable)), of_flux.objects + workloads.objects)
+    return Settling(
+        (*flux_state.pending, *map(str, workloads.unavailable)), flux_state.objects + workloads.objects
+    )
 
 
-def _of_flux(api: Api, root: str, *, helm: bool) -> Settling:
+def _observe_flux(api: Api, root: str, *, helm: bool) -> Settling:
     kustomizations = flux.kustomizations(api)
     reconciled = (*kustomizations, *flux.sources(api), *(flux.helm_releases(api) if helm else ()))
     custom = custom_resources.conditions(api, kustomizations, without=(GROUP, ".k8s.io"))
-    waiting = [one for one in reconciled if not one.ready and not one.suspended]
+    waiting = [resource for resource in reconciled if not resource.ready and not resource.suspended]
     # List causes first: a custom resource has the error that its Kustomization lacks, and dependents only wait.
     pending = (
-        *([] if any(one.key == root for one in kustomizations) else [f"Kustomization {root} does not exist"]),
+        *(
+            []
+            if any(resource.key == root for resource in kustomizations)
+            else [f"Kustomization {root} does not exist"]
+        ),
         *map(str, custom.unready),
-        *map(str, sorted(waiting, key=lambda one: one.reason == "DependencyNotReady")),
+        *map(str, sorted(waiting, key=lambda resource: resource.reason == "DependencyNotReady")),
     )
     return Settling(
         pending, len(reconciled) + len(custom.ready) + len(custom.unready) + len(custom.suspended)

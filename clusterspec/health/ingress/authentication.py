@@ -53,9 +53,9 @@ class Guard:
         return f"{self.setting} of {self.object}"
 
 
-def _ranges(written: Iterable[object]) -> tuple[str, ...]:
+def _parse_cidrs(cidrs: Iterable[object]) -> tuple[str, ...]:
     try:
-        return tuple(str(ip_network(str(text).strip(), strict=False)) for text in written)
+        return tuple(str(ip_network(str(text).strip(), strict=False)) for text in cidrs)
     except ValueError:
         return ()
 
@@ -67,7 +67,7 @@ def of_annotations(ingress: Ref, annotations: JsonObject) -> Iterator[Guard]:
         if name in _LOGIN_ANNOTATIONS and value not in ("", "none") and not _BOT_FILTER.search(str(value)):
             yield Guard(ingress, name)
         elif name in _ADDRESS_ANNOTATIONS:
-            yield Guard(ingress, name, "address", _ranges(str(value).split(",")))
+            yield Guard(ingress, name, "address", _parse_cidrs(str(value).split(",")))
         elif name == "auth-tls-secret":
             yield Guard(ingress, name, "certificate")
 
@@ -85,28 +85,28 @@ def middlewares_of_ingress(snapshot: Snapshot, ingress: Ref) -> Middlewares:
 def middlewares_of_filters(snapshot: Snapshot, route: Ref, filters: Iterable[JsonObject]) -> Middlewares:
     """Return the Traefik middlewares referenced by the filters of an HTTPRoute rule."""
     extensions = (table(entry, "extensionRef") for entry in filters)
-    named = [extension for extension in extensions if extension.get("kind") == "Middleware"]
-    return middlewares_named(snapshot, route.namespace, named)
+    named_reference = [extension for extension in extensions if extension.get("kind") == "Middleware"]
+    return middlewares_named(snapshot, route.namespace, named_reference)
 
 
 def middlewares_named(snapshot: Snapshot, namespace: str, references: Iterable[JsonObject]) -> Middlewares:
     """Resolve references (name and namespace, or NAMESPACE-NAME@kubernetescrd) to existing middlewares."""
-    found: dict[Ref, JsonObject] = {}
+    resolved: dict[Ref, JsonObject] = {}
     pending = [(namespace, reference) for reference in references]
     while pending:
-        within, reference = pending.pop(0)
+        default_namespace, reference = pending.pop(0)
         name = str(reference.get("name"))
-        plain = Ref("Middleware", str(reference.get("namespace") or within), name)
-        middleware = snapshot.derived(_by_qualified_name).get(name, plain)
-        if middleware in snapshot.objects and middleware not in found:
-            found[middleware] = spec = table(snapshot.get(middleware), "spec")
+        plain = Ref("Middleware", str(reference.get("namespace") or default_namespace), name)
+        middleware = snapshot.derived(_index_by_qualified_name).get(name, plain)
+        if middleware in snapshot.objects and middleware not in resolved:
+            resolved[middleware] = spec = table(snapshot.get(middleware), "spec")
             pending += (
                 (middleware.namespace, link) for link in tables(table(spec, "chain").get("middlewares"))
             )
-    return found
+    return resolved
 
 
-def _by_qualified_name(snapshot: Snapshot) -> Mapping[str, Ref]:
+def _index_by_qualified_name(snapshot: Snapshot) -> Mapping[str, Ref]:
     return {f"{ref.namespace}-{ref.name}@kubernetescrd": ref for ref in snapshot.of("Middleware")}
 
 
@@ -117,7 +117,7 @@ def of_middlewares(middlewares: Middlewares) -> Iterator[Guard]:
             yield from (Guard(middleware, field) for field in _LOGIN_MIDDLEWARES if field in spec)
         yield from (Guard(middleware, name) for name in table(spec, "plugin") if _LOGIN_PLUGIN.search(name))
         yield from (
-            Guard(middleware, field, "address", _ranges(table(spec, field).get("sourceRange") or ()))
+            Guard(middleware, field, "address", _parse_cidrs(table(spec, field).get("sourceRange") or ()))
             for field in _ADDRESS_MIDDLEWARES
             if field in spec
         )
@@ -144,12 +144,12 @@ def of_policies(snapshot: Snapshot, route: Ref, rule: str, listener: Listener | 
 
     The most specific policy replaces the others, unless it merges with them: rule, route, listener, Gateway.
     """
-    above = [(listener.gateway, listener.name), (listener.gateway, "")] if listener else []
+    gateway_targets = [(listener.gateway, listener.name), (listener.gateway, "")] if listener else []
     for kind in filter(snapshot.of, _LOGIN_POLICIES):
-        yield from _most_specific(snapshot, kind, [(route, rule), (route, ""), *above])
+        yield from _read_most_specific_guards(snapshot, kind, [(route, rule), (route, ""), *gateway_targets])
 
 
-def _most_specific(
+def _read_most_specific_guards(
     snapshot: Snapshot, kind: str, targets: Sequence[tuple[Ref | None, str]]
 ) -> Iterator[Guard]:
     for target, section in dict.fromkeys(targets):
@@ -159,7 +159,7 @@ def _most_specific(
             if target and _is_attached(snapshot, policy, target, section)
         }
         for policy, spec in policies.items():
-            yield from _of_policy(policy, spec)
+            yield from _parse_policy(policy, spec)
         if policies and not any(spec.get("mergeType") for spec in policies.values()):
             return
 
@@ -167,10 +167,14 @@ def _most_specific(
 def _is_attached(snapshot: Snapshot, policy: Ref, target: Ref, section: str) -> bool:
     spec = table(snapshot.get(policy), "spec")
     by_name = any(
-        Ref(str(named.get("kind")), str(named.get("namespace") or policy.namespace), str(named.get("name")))
+        Ref(
+            str(named_reference.get("kind")),
+            str(named_reference.get("namespace") or policy.namespace),
+            str(named_reference.get("name")),
+        )
         == target
-        and (named.get("sectionName") or "") == section
-        for named in tables([spec.get("targetRef"), *tables(spec.get("targetRefs"))])
+        and (named_reference.get("sectionName") or "") == section
+        for named_reference in tables([spec.get("targetRef"), *tables(spec.get("targetRefs"))])
     )
     selectable = not section and policy.namespace == target.namespace
     return by_name or any(
@@ -179,7 +183,7 @@ def _is_attached(snapshot: Snapshot, policy: Ref, target: Ref, section: str) -> 
     )
 
 
-def _of_policy(policy: Ref, spec: JsonObject) -> Iterator[Guard]:
+def _parse_policy(policy: Ref, spec: JsonObject) -> Iterator[Guard]:
     for field in _LOGIN_POLICIES[policy.kind]:
         setting = table(spec, field)
         is_off = setting.get("optional") or "disable" in setting
@@ -187,6 +191,6 @@ def _of_policy(policy: Ref, spec: JsonObject) -> Iterator[Guard]:
             yield Guard(policy, field)
     authorization = table(spec, "authorization")
     principals = (table(rule, "principal") for rule in tables(authorization.get("rules")))
-    written = [text for principal in principals for text in principal.get("clientCIDRs") or ()]
-    if written and authorization.get("defaultAction") != "Allow":
-        yield Guard(policy, "authorization", "address", _ranges(written))
+    cidrs = [text for principal in principals for text in principal.get("clientCIDRs") or ()]
+    if cidrs and authorization.get("defaultAction") != "Allow":
+        yield Guard(policy, "authorization", "address", _parse_cidrs(cidrs))

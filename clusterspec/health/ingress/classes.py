@@ -25,11 +25,11 @@ def serves_its_secrets(snapshot: Snapshot, ingress: JsonObject) -> bool:
     The class name is used only when the IngressClass object is unavailable.
     """
     name = routes.class_name(ingress)
-    classes = [snapshot.get(Ref("IngressClass", "", name))] if name else _defaults(snapshot)
-    if controllers := {table(found, "spec").get("controller") for found in classes} - {None}:
+    classes = [snapshot.get(Ref("IngressClass", "", name))] if name else _list_default_classes(snapshot)
+    if controllers := {table(ingress_class, "spec").get("controller") for ingress_class in classes} - {None}:
         return not controllers <= _CERTIFICATES_ELSEWHERE.keys()
     return name not in _CERTIFICATES_ELSEWHERE.values()
 
 
-def _defaults(snapshot: Snapshot) -> list[JsonObject]:
+def _list_default_classes(snapshot: Snapshot) -> list[JsonObject]:
     return [*filter(routes.is_default_class, snapshot.of("IngressClass").values())]

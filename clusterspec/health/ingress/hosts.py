@@ -146,8 +146,8 @@ class PublishedHost:
     def served(self) -> tuple[Path, ...]:
         """The paths that visitors reach: the TLS listeners' paths if there are any, as HTTP redirects there."""
         secure = tuple(path for path in self.paths if any(listener.tls for listener in path.listeners))
-        of_ingresses = tuple(path for path in self.paths if path.route.kind == "Ingress")
-        return tuple(dict.fromkeys((*secure, *of_ingresses))) if secure else self.paths
+        ingress_paths = tuple(path for path in self.paths if path.route.kind == "Ingress")
+        return tuple(dict.fromkeys((*secure, *ingress_paths))) if secure else self.paths
 
     def path_for(self, requested: str) -> Path | None:
         """Return the rule that gets a plain GET: an exact match, else the longest."""
@@ -157,7 +157,7 @@ class PublishedHost:
 
 def published_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
     """Return the hosts sorted by name, excluding routes created by scenarios and ACME challenges."""
-    return snapshot.derived(_published_hosts)
+    return snapshot.derived(_index_hosts)
 
 
 def of_objects(items: Iterable[JsonObject]) -> Mapping[str, PublishedHost]:
@@ -174,15 +174,19 @@ def host_named(hosts: Mapping[str, PublishedHost], name: str) -> PublishedHost |
 def paths_of(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
     """Yield each host of one route with each of its paths."""
     if route.kind == "Ingress":
-        return _of_ingress(snapshot, route)
-    return _of_traefik(snapshot, route) if route.kind == "IngressRoute" else _of_gateway_api(snapshot, route)
+        return _list_ingress_paths(snapshot, route)
+    return (
+        _list_traefik_paths(snapshot, route)
+        if route.kind == "IngressRoute"
+        else _list_gateway_api_paths(snapshot, route)
+    )
 
 
-def _published_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
+def _index_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
     by_host = defaultdict[str, list[Path]](list)
     for route, item in sorted(entry for kind in ROUTE_KINDS for entry in snapshot.of(kind).items()):
-        is_leaving = "deletionTimestamp" in table(item, "metadata")
-        if is_leaving or _ACME_SOLVER_LABEL in labels(item) or is_scratch(snapshot, route):
+        is_terminating = "deletionTimestamp" in table(item, "metadata")
+        if is_terminating or _ACME_SOLVER_LABEL in labels(item) or is_scratch(snapshot, route):
             continue
         for host, path in paths_of(snapshot, route):
             if _HOST_NAME.fullmatch(name := host.lower().rstrip(".")):
@@ -190,7 +194,7 @@ def _published_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
     return {name: PublishedHost(name, tuple(dict.fromkeys(by_host[name]))) for name in sorted(by_host)}
 
 
-def _of_ingress(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str, Path]]:
+def _list_ingress_paths(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str, Path]]:
     item = snapshot.get(ingress)
     annotations = table(item, "metadata", "annotations")
     rewrites = f"{_NGINX}rewrite-target" in annotations
@@ -217,13 +221,16 @@ def _of_ingress(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str, Path]]:
             guards=guards,
             middlewares=tuple(middlewares),
             conditional=annotations.get(f"{_NGINX}canary") == "true",
-            redirects=any(f"{_NGINX}{how}-redirect" in annotations for how in ("permanent", "temporal")),
+            redirects=any(
+                f"{_NGINX}{redirect_type}-redirect" in annotations
+                for redirect_type in ("permanent", "temporal")
+            ),
             rewrites=rewrites or authentication.change_paths(middlewares),
         )
         yield entry.host, path
 
 
-def _of_gateway_api(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
+def _list_gateway_api_paths(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
     for host, accepting in listeners.of_route(snapshot, route).items():
         for rule in routes.gateway_rules(snapshot.get(route)):
             # A policy may be attached to only one of the listeners.
@@ -231,12 +238,15 @@ def _of_gateway_api(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]
             for listener in accepting or [None]:
                 guards = authentication.of_policies(snapshot, route, rule.name, listener)
                 by_guards[tuple(guards)] += filter(None, [listener])
-            for path in _of_rule(snapshot, route, rule):
-                for guards, alike in by_guards.items():
-                    yield host, replace(path, listeners=tuple(alike), guards=(*path.guards, *guards))
+            for path in _list_rule_paths(snapshot, route, rule):
+                for guards, grouped_listeners in by_guards.items():
+                    yield (
+                        host,
+                        replace(path, listeners=tuple(grouped_listeners), guards=(*path.guards, *guards)),
+                    )
 
 
-def _of_rule(snapshot: Snapshot, route: Ref, rule: RouteRule) -> Iterator[Path]:
+def _list_rule_paths(snapshot: Snapshot, route: Ref, rule: RouteRule) -> Iterator[Path]:
     types = {entry.get("type") for entry in rule.filters}
     middlewares = authentication.middlewares_of_filters(snapshot, route, rule.filters)
     for match in rule.matches:
@@ -257,7 +267,7 @@ def _of_rule(snapshot: Snapshot, route: Ref, rule: RouteRule) -> Iterator[Path]:
         )
 
 
-def _of_traefik(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
+def _list_traefik_paths(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
     listener = listeners.of_ingress_route(snapshot, route)
     for rule in routes.ingress_route_rules(snapshot.get(route)):
         middlewares = authentication.middlewares_named(snapshot, route.namespace, rule.filters)

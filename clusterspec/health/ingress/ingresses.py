@@ -97,32 +97,34 @@ _WITHOUT_CLASS_OPTION = re.compile(r"(?i)--[\w.-]*without-?class(?!=false)")
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the findings of all Ingresses."""
-    for ingress, item in snapshot.of("Ingress").items():
+    for ingress, manifest in snapshot.of("Ingress").items():
         if snapshot.of("IngressClass"):
             yield from (
-                _with_class(snapshot, ingress) if class_name(item) else _without_class(snapshot, ingress)
+                _check_class(snapshot, ingress)
+                if class_name(manifest)
+                else _check_missing_class(snapshot, ingress)
             )
-        yield from _unknown_auth_hosts(snapshot, ingress, item)
-        yield from _without_certificate(snapshot, ingress, item)
-    yield from _hosts_claimed_twice(snapshot)
+        yield from _check_auth_hosts(snapshot, ingress, manifest)
+        yield from _check_certificate_created(snapshot, ingress, manifest)
+    yield from _check_duplicate_hosts(snapshot)
 
 
-def _annotations(item: JsonObject) -> JsonObject:
-    return part(item, "metadata", "annotations")
+def _get_annotations(manifest: JsonObject) -> JsonObject:
+    return part(manifest, "metadata", "annotations")
 
 
-def _hosts_claimed_twice(snapshot: Snapshot) -> Iterator[Finding]:
+def _check_duplicate_hosts(snapshot: Snapshot) -> Iterator[Finding]:
     claimed: dict[tuple[str, str, str], tuple[Ref, Ref]] = {}
     for ingress in sorted(snapshot.of("Ingress"), key=lambda ref: (created(snapshot.get(ref)), ref)):
-        item = snapshot.get(ingress)
+        manifest = snapshot.get(ingress)
         # A canary shares its host on purpose, and Traefik's routers may differ in entry point or priority.
-        if any(key.endswith("/canary") or "/router." in key for key in _annotations(item)):
+        if any(key.endswith("/canary") or "/router." in key for key in _get_annotations(manifest)):
             continue
         for backend in snapshot.derived(References).of.get(ingress, ()):
             if not (backend.host and backend.path):
                 continue
-            place = (class_name(item), backend.host, backend.path)
-            older, service = claimed.setdefault(place, (ingress, backend.target))
+            route_key = (class_name(manifest), backend.host, backend.path)
+            older, service = claimed.setdefault(route_key, (ingress, backend.target))
             if older != ingress and service != backend.target:
                 message = (
                     f"{backend.host}{backend.path} is also claimed by {older}, "
@@ -131,34 +133,34 @@ def _hosts_claimed_twice(snapshot: Snapshot) -> Iterator[Finding]:
                 yield Finding.of(HOST_CLAIMED_TWICE, ingress, message, related=(older,))
 
 
-def _unknown_auth_hosts(snapshot: Snapshot, ingress: Ref, item: JsonObject) -> Iterator[Finding]:
+def _check_auth_hosts(snapshot: Snapshot, ingress: Ref, manifest: JsonObject) -> Iterator[Finding]:
     """Report unknown auth-url hosts, but only as suspects: the server may be outside the cluster."""
-    urls = (value for key, value in _annotations(item).items() if key.endswith("/auth-url"))
+    urls = (value for key, value in _get_annotations(manifest).items() if key.endswith("/auth-url"))
     for host, _ in (address for url in urls for address in addresses(url)):
         if not service_named(snapshot, host, "") and not routes(snapshot, host):
             message = f"its auth-url points to {host}, which matches no Ingress or Service"
             yield Finding.of(UNKNOWN_AUTH_HOST, ingress, message, suspect=True)
 
 
-def _without_certificate(snapshot: Snapshot, ingress: Ref, item: JsonObject) -> Iterator[Finding]:
+def _check_certificate_created(snapshot: Snapshot, ingress: Ref, manifest: JsonObject) -> Iterator[Finding]:
     """Report an Ingress for which cert-manager created no Certificate. The reason is in an Event or log."""
     references = snapshot.derived(References)
     secrets = [
         reference.target for reference in references.of.get(ingress, ()) if reference.role == "certificate"
     ]
     absent = [secret for secret in secrets if snapshot.lacks(secret) and not references.makers.get(secret)]
-    if not (absent and issuer(item) and snapshot.knows("Certificate", ingress.namespace)):
+    if not (absent and issuer(manifest) and snapshot.knows("Certificate", ingress.namespace)):
         return
     events = (of_event(ingress, event) for event in snapshot.events(ingress)[:1])
     evidence = (*events, *operators.said_of(snapshot, ingress))
-    why = f": {evidence[0].text}" if evidence else ""
+    explanation = f": {evidence[0].text}" if evidence else ""
     yield Finding.of(
         CERTIFICATE_NOT_CREATED,
         ingress,
-        f"it names an issuer, but cert-manager has not created a Certificate for {absent[0]}{why}",
+        f"it names an issuer, but cert-manager has not created a Certificate for {absent[0]}{explanation}",
         *evidence,
-        because=messages.blamed(snapshot, why, ingress.namespace),
-        young=snapshot.age(created(item)) < CERTIFICATE_NOT_CREATED.grace,
+        because=messages.blamed(snapshot, explanation, ingress.namespace),
+        young=snapshot.age(created(manifest)) < CERTIFICATE_NOT_CREATED.grace,
     )
     # This merges with the finding from `missing`, so that root-cause analysis continues to the Ingress.
     for secret in absent:
@@ -166,75 +168,80 @@ def _without_certificate(snapshot: Snapshot, ingress: Ref, item: JsonObject) -> 
 
 
 def _classes_with_an_address(snapshot: Snapshot) -> set[str]:
-    return {class_name(item) for item in snapshot.of("Ingress").values() if published(item)}
+    return {class_name(manifest) for manifest in snapshot.of("Ingress").values() if published(manifest)}
 
 
 def _controller_arguments(snapshot: Snapshot) -> dict[Ref, list[str]]:
     """Return the container arguments of the workloads that have a controller-class option."""
     arguments = {
-        ref: [str(word) for container in containers(template(item)) for word in container.get("args") or ()]
+        ref: [str(arg) for container in containers(template(manifest)) for arg in container.get("args") or ()]
         for kind in ("Deployment", "StatefulSet", "DaemonSet")
-        for ref, item in snapshot.of(kind).items()
+        for ref, manifest in snapshot.of(kind).items()
     }
-    return {ref: words for ref, words in arguments.items() if any(map(_OWN_CLASS_OPTION.match, words))}
+    return {ref: args for ref, args in arguments.items() if any(map(_OWN_CLASS_OPTION.match, args))}
 
 
-def _is_passed_over(snapshot: Snapshot, item: JsonObject) -> bool:
+def _is_class_unserved(snapshot: Snapshot, manifest: JsonObject) -> bool:
     """Whether the Ingress's class has no address after the grace period, while another class has one.
 
     The comparison is needed because not every controller publishes addresses.
     """
     served = snapshot.derived(_classes_with_an_address)
-    had_time = snapshot.age(created(item)) > CLASS_NOT_SERVED.grace
-    return bool(served) and class_name(item) not in served and had_time
+    had_time = snapshot.age(created(manifest)) > CLASS_NOT_SERVED.grace
+    return bool(served) and class_name(manifest) not in served and had_time
 
 
-def _has_own_address(snapshot: Snapshot, item: JsonObject) -> bool:
+def _has_own_address(snapshot: Snapshot, manifest: JsonObject) -> bool:
     """Whether the Ingress has a unique address, which implies a controller without an IngressClass.
 
     Cloud controllers are an example.
     """
     others = (
-        other for kind in ("Ingress", "Service") for other in snapshot.of(kind).values() if other is not item
+        other
+        for kind in ("Ingress", "Service")
+        for other in snapshot.of(kind).values()
+        if other is not manifest
     )
-    return not {*published(item)} <= {address for other in others for address in published(other)}
+    return not {*published(manifest)} <= {address for other in others for address in published(other)}
 
 
-def _has_lost_its_class(snapshot: Snapshot, item: JsonObject) -> bool:
+def _has_lost_its_class(snapshot: Snapshot, manifest: JsonObject) -> bool:
     """Whether this is the only Ingress without a class, and its last write was a user's edit.
 
     A controller leaves the old address in the status when the class is removed.
     """
-    writes = sorted(parts(item, "metadata", "managedFields"), key=lambda write: write.get("time") or "")
-    edited = item["metadata"].get("generation", 1) > 1 and bool(writes) and not writes[-1].get("subresource")
-    classes = [class_name(other) for other in snapshot.of("Ingress").values() if other is not item]
+    writes = sorted(parts(manifest, "metadata", "managedFields"), key=lambda write: write.get("time") or "")
+    edited = (
+        manifest["metadata"].get("generation", 1) > 1 and bool(writes) and not writes[-1].get("subresource")
+    )
+    classes = [class_name(other) for other in snapshot.of("Ingress").values() if other is not manifest]
     return edited and bool(classes) and all(classes)
 
 
-def _without_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
+def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     """Check an Ingress without a class. Traefik serves it by default; ingress-nginx needs an option."""
-    item = snapshot.get(ingress)
+    manifest = snapshot.get(ingress)
     classes = snapshot.of("IngressClass")
     controllers = snapshot.derived(_controller_arguments)
-    told_to = any(_WITHOUT_CLASS_OPTION.match(word) for words in controllers.values() for word in words)
-    if told_to or _has_own_address(snapshot, item):
+    watches_classless = any(_WITHOUT_CLASS_OPTION.match(arg) for args in controllers.values() for arg in args)
+    if watches_classless or _has_own_address(snapshot, manifest):
         return
     has_default = any(map(is_default_class, classes.values()))
     only_nginx = bool(controllers) and all(
         part(declared, "spec").get("controller") == _INGRESS_NGINX for declared in classes.values()
     )
-    confirmed = only_nginx or _is_passed_over(snapshot, item)
-    lost = _has_lost_its_class(snapshot, item)
-    if has_default and published(item) and not (confirmed or lost):
+    confirmed = only_nginx or _is_class_unserved(snapshot, manifest)
+    lost = _has_lost_its_class(snapshot, manifest)
+    if has_default and published(manifest) and not (confirmed or lost):
         return
     likely = confirmed or (lost and not has_default)
-    why = (
+    explanation = (
         "the default one is given only to new Ingresses" if has_default else "no IngressClass is the default"
     )
     yield Finding.of(
         NO_INGRESS_CLASS,
         ingress,
-        f"it names no class, and {why}" + (", so no controller serves it" if confirmed else ""),
+        f"it names no class, and {explanation}" + (", so no controller serves it" if confirmed else ""),
         *(
             Evidence(f"arguments of {ref}", "none lets it watch Ingresses without a class")
             for ref in controllers
@@ -246,20 +253,20 @@ def _without_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     )
 
 
-def _with_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
+def _check_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     """Check that a controller serves the Ingress's class.
 
     The class annotation works without an IngressClass, and an IngressClass does not prove that its controller runs.
     """
-    item = snapshot.get(ingress)
-    name = class_name(item)
+    manifest = snapshot.get(ingress)
+    name = class_name(manifest)
     declared = [ref.name for ref in snapshot.of("IngressClass")]
-    passed_over = _is_passed_over(snapshot, item)
+    passed_over = _is_class_unserved(snapshot, manifest)
     if name in declared:
         if passed_over:
             message = f"no controller has given an address to any Ingress of its class {name}"
             yield Finding.of(CLASS_NOT_SERVED, ingress, message, suspect=True)
-    elif not declared_class(item):
+    elif not declared_class(manifest):
         confirmed = (
             passed_over and sum(class_name(other) == name for other in snapshot.of("Ingress").values()) == 1
         )

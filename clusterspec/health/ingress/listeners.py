@@ -62,7 +62,7 @@ def of_ingress(snapshot: Snapshot, ingress: Ref, host: str) -> Listener:
     )
     services = (snapshot.get(service) for service in entrances(snapshot, ingress))
     addresses = published(item) or [address for service in services for address in published(service)]
-    return _of_controller(snapshot, item, addresses, tls=tls)
+    return _build_controller_listener(snapshot, item, addresses, tls=tls)
 
 
 def of_ingress_route(snapshot: Snapshot, route: Ref) -> Listener:
@@ -71,22 +71,26 @@ def of_ingress_route(snapshot: Snapshot, route: Ref) -> Listener:
     An IngressRoute has no status, so the address is known only if the cluster has exactly one Traefik.
     """
     item = snapshot.get(route)
-    found = {
+    traefik_addresses = {
         tuple(published(service))
         for service in snapshot.of("Service").values()
         if labels(service).get("app.kubernetes.io/name") == "traefik" and published(service)
     }
-    addresses = found.pop() if len(found) == 1 else ()
+    addresses = traefik_addresses.pop() if len(traefik_addresses) == 1 else ()
     tls = routes.tls(item)
-    listener = _of_controller(snapshot, item, addresses, tls=bool(tls))
+    listener = _build_controller_listener(snapshot, item, addresses, tls=bool(tls))
     secret = tls[0].secret if tls else ""
     return replace(listener, certificate=Ref("Secret", route.namespace, secret) if secret else None)
 
 
-def _of_controller(snapshot: Snapshot, item: JsonObject, addresses: Iterable[str], *, tls: bool) -> Listener:
+def _build_controller_listener(
+    snapshot: Snapshot, item: JsonObject, addresses: Iterable[str], *, tls: bool
+) -> Listener:
     annotations = table(item, "metadata", "annotations")
     defaults = (
-        ref.name for ref, found in snapshot.of("IngressClass").items() if routes.is_default_class(found)
+        ref.name
+        for ref, ingress_class in snapshot.of("IngressClass").items()
+        if routes.is_default_class(ingress_class)
     )
     name = routes.class_name(item) or next(defaults, "")
     return Listener(
@@ -120,20 +124,31 @@ def of_route(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Listener, ...
     A route without hostnames inherits them from its listeners.
     """
     item = snapshot.get(route)
-    named = routes.hosts(item)
+    hostnames = routes.hosts(item)
     by_host = defaultdict[str, list[Listener]](list)
-    taken = set[str]()
+    accepted_names = set[str]()
     for parent, reference in parents(route, item):
         for declared in routes.declared_listeners(snapshot.get(parent)):
             if not is_named_by(reference, declared) or refusal(snapshot, route, parent, declared):
                 continue
-            own = str(declared.get("hostname") or "")
-            for name in named or [""]:
-                if host := name if includes(own, name) else own if includes(name, own) else "":
-                    by_host[host].append(_listener(snapshot, parent, declared))
-                    taken.add(name)
-    unaccepted = [name for name in named if name not in taken] if any(parents(route, item)) else []
-    return {**dict.fromkeys(unaccepted, ()), **{host: tuple(found) for host, found in by_host.items()}}
+            listener_hostname = str(declared.get("hostname") or "")
+            for name in hostnames or [""]:
+                if (
+                    host := name
+                    if includes(listener_hostname, name)
+                    else listener_hostname
+                    if includes(name, listener_hostname)
+                    else ""
+                ):
+                    by_host[host].append(_build_gateway_listener(snapshot, parent, declared))
+                    accepted_names.add(name)
+    unaccepted = (
+        [name for name in hostnames if name not in accepted_names] if any(parents(route, item)) else []
+    )
+    return {
+        **dict.fromkeys(unaccepted, ()),
+        **{host: tuple(accepting) for host, accepting in by_host.items()},
+    }
 
 
 def refusal(snapshot: Snapshot, route: Ref, parent: Ref, declared: JsonObject) -> str:
@@ -156,10 +171,12 @@ def refusal(snapshot: Snapshot, route: Ref, parent: Ref, declared: JsonObject) -
     return ""
 
 
-def _listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener:
+def _build_gateway_listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener:
     gateway = parent
-    if above := table(snapshot.get(parent), "spec", "parentRef"):
-        gateway = Ref("Gateway", str(above.get("namespace") or parent.namespace), str(above.get("name")))
+    if parent_ref := table(snapshot.get(parent), "spec", "parentRef"):
+        gateway = Ref(
+            "Gateway", str(parent_ref.get("namespace") or parent.namespace), str(parent_ref.get("name"))
+        )
     item = snapshot.get(gateway)
     spec = table(item, "spec")
     name, port = str(declared.get("name") or ""), declared.get("port")
@@ -171,7 +188,7 @@ def _listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener
         gateway,
         name,
         tls=declared.get("protocol") != "HTTP",
-        port=_offered_port(snapshot, addresses, port if isinstance(port, int) else 0),
+        port=_find_exposed_port(snapshot, addresses, port if isinstance(port, int) else 0),
         addresses=tuple(addresses),
         internal=internal,
         public=not internal and any(map(_PUBLIC_NAME.search, names)),
@@ -179,15 +196,15 @@ def _listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener
     )
 
 
-def _offered_port(snapshot: Snapshot, addresses: Iterable[str], port: int) -> int:
+def _find_exposed_port(snapshot: Snapshot, addresses: Iterable[str], port: int) -> int:
     """Return the Service port for a listener port. Traefik's listeners use container ports such as 8443."""
     if port in {HTTP_PORT, HTTPS_PORT}:
         return port
-    by_address = snapshot.derived(_offered_ports)
+    by_address = snapshot.derived(_index_exposed_ports)
     return next((by_address[address, port] for address in addresses if (address, port) in by_address), port)
 
 
-def _offered_ports(snapshot: Snapshot) -> Mapping[tuple[str, int | str], int]:
+def _index_exposed_ports(snapshot: Snapshot) -> Mapping[tuple[str, int | str], int]:
     """Return the ports of the load balancers, by their address and the port of the container."""
     offered: dict[tuple[str, int | str], int] = {}
     for service, item in snapshot.of("Service").items():

@@ -58,11 +58,11 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
                 continue
             for workload in Service(snapshot, backend.target).workloads():
                 for container in containers(template(snapshot.get(workload))):
-                    yield from _stripped_prefix(snapshot, ingress, backend, workload, container)
-                    yield from _internal_urls(ingress, backend, workload, container)
+                    yield from _check_stripped_prefix(snapshot, ingress, backend, workload, container)
+                    yield from _check_public_urls(ingress, backend, workload, container)
 
 
-def _stripped_prefix(
+def _check_stripped_prefix(
     snapshot: Snapshot, ingress: Ref, backend: Reference, workload: Ref, container: JsonObject
 ) -> Iterator[Finding]:
     """Report a rewrite that strips the prefix used by the backend's readiness probe.
@@ -84,7 +84,7 @@ def _stripped_prefix(
         )
 
 
-def _internal_urls(
+def _check_public_urls(
     ingress: Ref, backend: Reference, workload: Ref, container: JsonObject
 ) -> Iterator[Finding]:
     service = backend.target

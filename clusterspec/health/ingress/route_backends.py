@@ -25,15 +25,15 @@ class _Backends:
     port: str = "port"
 
 
-_OF_TRAEFIK = _Backends(("spec.routes.services",))
+_TRAEFIK_LAYOUT = _Backends(("spec.routes.services",))
 _BY_GROUP_AND_KIND: Mapping[tuple[str, str], _Backends] = {
     # A Route's `port.targetPort` is a pod port, not a Service port.
     ("route.openshift.io", "Route"): _Backends(("spec.to", "spec.alternateBackends"), port=""),
     ("projectcontour.io", "HTTPProxy"): _Backends(("spec.routes.services", "spec.tcpproxy.services")),
-    ("traefik.io", "IngressRouteTCP"): _OF_TRAEFIK,
-    ("traefik.io", "IngressRouteUDP"): _OF_TRAEFIK,
-    ("traefik.containo.us", "IngressRouteTCP"): _OF_TRAEFIK,
-    ("traefik.containo.us", "IngressRouteUDP"): _OF_TRAEFIK,
+    ("traefik.io", "IngressRouteTCP"): _TRAEFIK_LAYOUT,
+    ("traefik.io", "IngressRouteUDP"): _TRAEFIK_LAYOUT,
+    ("traefik.containo.us", "IngressRouteTCP"): _TRAEFIK_LAYOUT,
+    ("traefik.containo.us", "IngressRouteUDP"): _TRAEFIK_LAYOUT,
     ("apisix.apache.org", "ApisixRoute"): _Backends(
         ("spec.http.backends", "spec.stream.backend"), "serviceName", "servicePort"
     ),
@@ -45,12 +45,12 @@ def of_route(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Referen
     """Yield the backends of a product-specific route; nothing for any other object."""
     kind = (str(item.get("apiVersion")).rpartition("/")[0], item["kind"])
     if kind == ("networking.istio.io", "VirtualService"):
-        yield from _of_istio(snapshot, ref, item)
-    elif spelling := _BY_GROUP_AND_KIND.get(kind):
+        yield from _list_istio_backends(snapshot, ref, item)
+    elif layout := _BY_GROUP_AND_KIND.get(kind):
         for backend in (
-            table(found) for path in spelling.paths for found in descriptions.values_at(item, path)
+            table(entry) for path in layout.paths for entry in descriptions.values_at(item, path)
         ):
-            name, port = backend.get(spelling.name), backend.get(spelling.port)
+            name, port = backend.get(layout.name), backend.get(layout.port)
             # A Traefik name such as database@file is not a Kubernetes object.
             if isinstance(name, str) and name and "@" not in name:
                 yield Reference(
@@ -61,7 +61,7 @@ def of_route(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Referen
                 )
 
 
-def _of_istio(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
+def _list_istio_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
     """Yield a VirtualService's destinations as optional references.
 
     A mesh also resolves hosts from other clusters and ServiceEntries, so a missing Service is only a suspect.

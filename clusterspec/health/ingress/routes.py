@@ -45,12 +45,12 @@ def routes(snapshot: Snapshot, host: str) -> list[Ref]:
 def _routes_by_host(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     by_host = defaultdict[str, list[Ref]](list)
     for route, item in (entry for kind in ROUTES for entry in snapshot.of(kind).items()):
-        for host in dict.fromkeys(hosts(item) or _of_listeners(snapshot, route, item)):
+        for host in dict.fromkeys(hosts(item) or _list_inherited_hostnames(snapshot, route, item)):
             by_host[host].append(route)
     return by_host
 
 
-def _of_listeners(snapshot: Snapshot, route: Ref, item: JsonObject) -> Iterator[str]:
+def _list_inherited_hostnames(snapshot: Snapshot, route: Ref, item: JsonObject) -> Iterator[str]:
     """Yield the hostnames that a Gateway API route inherits from listeners; none if it only redirects."""
     serves = any(rule.forwards for rule in gateway_rules(item))
     for parent, reference in parents(route, item) if serves else ():
@@ -67,9 +67,13 @@ def entrances(snapshot: Snapshot, route: Ref) -> list[Ref]:
         service for service in exposed if {*published(exposed[service])} & {*published(item)}
     ]:
         return same_address
-    of_class = labels(snapshot.get(Ref("IngressClass", "", declared_class(item))))
-    wanted = {key: of_class[key] for key in _CHART_LABELS if key in of_class}
-    return [service for service in exposed if wanted and wanted.items() <= labels(exposed[service]).items()]
+    class_labels = labels(snapshot.get(Ref("IngressClass", "", declared_class(item))))
+    chart_labels = {key: class_labels[key] for key in _CHART_LABELS if key in class_labels}
+    return [
+        service
+        for service in exposed
+        if chart_labels and chart_labels.items() <= labels(exposed[service]).items()
+    ]
 
 
 def _exposed_web_services(snapshot: Snapshot) -> Mapping[Ref, JsonObject]:

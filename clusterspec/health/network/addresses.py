@@ -24,11 +24,13 @@ _LISTENS = re.compile(
 # host=db    psql -h db
 _HOST = re.compile(r"(?i)(?:host(?:name)?|addr(?:ess)?|server|\s-h)[\"']?[\s=:]+[\"']?$")
 # cart:7070    cart.shop
-_BARE = re.compile(r"(?P<host>[a-z][a-z0-9-]{0,62}(?:\.[a-z][a-z0-9-]{0,62})?)(?::(?P<port>\d{2,5}))?")
-_NAME_OF_ADDRESS = re.compile(
+_BARE_ADDRESS = re.compile(
+    r"(?P<host>[a-z][a-z0-9-]{0,62}(?:\.[a-z][a-z0-9-]{0,62})?)(?::(?P<port>\d{2,5}))?"
+)
+_ADDRESS_VARIABLE = re.compile(
     r"(?i)(?:host(?:name)?|addr(?:ess)?|server|service|endpoint|ur[il]|broker|backend|upstream)(?:e?s)?$"
 )
-_LONGEST = 20_000
+_MAX_TEXT_LENGTH = 20_000
 
 
 def addresses(
@@ -39,7 +41,7 @@ def addresses(
     services: short names that also count as hosts when they have a port, stand alone or are the value of a host
     setting. With `anywhere`, they count in any position.
     """
-    text = text[:_LONGEST]
+    text = text[:_MAX_TEXT_LENGTH]
     matches = [
         match for pattern in (_IN_URL, _IN_CLUSTER, _AFTER_COMMAND) for match in pattern.finditer(text)
     ]
@@ -60,13 +62,13 @@ def addresses(
 
 def names_an_address(name: str) -> bool:
     """Whether a variable's name suggests an address, such as CART_SERVICE_ADDR or DB_HOST."""
-    return _NAME_OF_ADDRESS.search(name) is not None
+    return _ADDRESS_VARIABLE.search(name) is not None
 
 
 def bare_addresses(name: str, value: str) -> tuple[tuple[str, int], ...]:
     """Parse a `host:port` value or a list of them. Ports are optional if `name` suggests an address."""
-    entries = value.split(",") if len(value) < _LONGEST else []
-    matches = [*filter(None, (_BARE.fullmatch(entry.strip()) for entry in entries))]
+    entries = value.split(",") if len(value) < _MAX_TEXT_LENGTH else []
+    matches = [*filter(None, (_BARE_ADDRESS.fullmatch(entry.strip()) for entry in entries))]
     if len(matches) < len(entries) or not (names_an_address(name) or all(match["port"] for match in matches)):
         return ()
     return tuple((match["host"], int(match["port"] or 0)) for match in matches)
@@ -74,4 +76,4 @@ def bare_addresses(name: str, value: str) -> tuple[tuple[str, int], ...]:
 
 def listening(text: str) -> tuple[int, ...]:
     """Return the ports on which a setting or a script may tell a server to listen."""
-    return tuple(dict.fromkeys(int(port) for port in _LISTENS.findall(text[:_LONGEST])))
+    return tuple(dict.fromkeys(int(port) for port in _LISTENS.findall(text[:_MAX_TEXT_LENGTH])))

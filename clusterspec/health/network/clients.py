@@ -30,10 +30,10 @@ def failed_calls(snapshot: Snapshot, pod: Ref, log: str) -> Iterator[tuple[Refer
             snapshot.lacks(setting.target) or lacks_port(service, setting)
         ):
             names = filter(None, (setting.target.name, table(service, "spec").get("clusterIP")))
-            named = re.compile(rf"(?<![\w.-])(?:{'|'.join(map(re.escape, names))})(?![\w-])")
+            name_pattern = re.compile(rf"(?<![\w.-])(?:{'|'.join(map(re.escape, names))})(?![\w-])")
             failures = [
                 text
-                for text in filter(named.search, log.splitlines())
+                for text in filter(name_pattern.search, log.splitlines())
                 if NO_CONNECTION.search(text) and lines.level(text) != "info"
             ]
             if len(failures) > 1:

@@ -19,7 +19,7 @@ _WORD = re.compile(r'"((?:[^"\\]|\\.)*)"|(#.*)|(\S+)')
 _RESPONSE_CODES = frozenset({"FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"})
 # Unlike Go, Python does not match in linear time, so potentially slow patterns are not evaluated.
 _REPEATED_GROUP = re.compile(r"\)[*+{]")
-_MOST_REPETITIONS = 4
+_MAX_REPETITIONS = 4
 
 
 @dataclass
@@ -36,12 +36,12 @@ def refused_services(config_map: JsonObject, services: Iterable[Ref]) -> dict[st
     text = str(part(config_map, "data").get("Corefile", ""))
     if "template" not in text:
         return {}
-    servers = _parsed(text).block
+    servers = _parse_corefile(text).block
     domains = {
         zone
         for server in servers
         for plugin in server.named("kubernetes")
-        for zone in _zones(plugin.words[1:] or server.words)
+        for zone in _parse_zones(plugin.words[1:] or server.words)
         if zone != "." and not zone.endswith(".arpa.")
     }
     codes = {
@@ -54,7 +54,7 @@ def refused_services(config_map: JsonObject, services: Iterable[Ref]) -> dict[st
     return {service: code for service, code in codes.items() if code in _RESPONSE_CODES}
 
 
-def _parsed(text: str) -> _Directive:
+def _parse_corefile(text: str) -> _Directive:
     open_blocks = [_Directive([])]
     for row in text.splitlines():
         current = None
@@ -73,7 +73,7 @@ def _parsed(text: str) -> _Directive:
     return open_blocks[0]
 
 
-def _zones(words: Iterable[str]) -> Iterator[str]:
+def _parse_zones(words: Iterable[str]) -> Iterator[str]:
     """Yield each zone that is served on port 53, with its last dot: "dns://cluster.local:53" is "cluster.local."."""
     for word in words:
         zone, _, port = word.removeprefix("dns://").removesuffix(",").lower().partition(":")
@@ -81,22 +81,23 @@ def _zones(words: Iterable[str]) -> Iterator[str]:
             yield f"{zone.rstrip('.')}."
 
 
-def _closeness(words: Iterable[str], name: str) -> int:
+def _measure_zone_match(words: Iterable[str], name: str) -> int:
     """Return the length of the longest zone that contains a DNS name; 0 if none does."""
     return max(
-        (len(zone) for zone in _zones(words) if zone == "." or f".{name}".endswith(f".{zone}")), default=0
+        (len(zone) for zone in _parse_zones(words) if zone == "." or f".{name}".endswith(f".{zone}")),
+        default=0,
     )
 
 
 def _response_code(servers: list[_Directive], name: str) -> str:
     """Return the response code that a template gives to an A query; "" if none is known to apply."""
-    server = max(servers, key=lambda server: _closeness(server.words, name))
+    server = max(servers, key=lambda server: _measure_zone_match(server.words, name))
     if server.named("view"):
         return ""
     for template in server.named("template"):
         query, zones = template.words[1:3], template.words[3:]
-        is_asked = len(query) == 2 and query[0] in {"IN", "ANY"} and query[1] in {"A", "ANY"}  # noqa: PLR2004
-        if not is_asked or not _closeness(zones or server.words, name):
+        handles_query = len(query) == 2 and query[0] in {"IN", "ANY"} and query[1] in {"A", "ANY"}  # noqa: PLR2004
+        if not handles_query or not _measure_zone_match(zones or server.words, name):
             continue
         patterns = [word for match in template.named("match") for word in match.words[1:]]
         matches = _matches(patterns or [""], name)
@@ -104,7 +105,10 @@ def _response_code(servers: list[_Directive], name: str) -> str:
             return ""
         if matches:
             return next((code.words[-1] for code in template.named("rcode")), "NOERROR")
-        if not any(_closeness(onward.words[1:] or ["."], name) for onward in template.named("fallthrough")):
+        if not any(
+            _measure_zone_match(fallthrough.words[1:] or ["."], name)
+            for fallthrough in template.named("fallthrough")
+        ):
             return "SERVFAIL"
     return ""
 
@@ -113,7 +117,7 @@ def _matches(patterns: list[str], name: str) -> bool | None:
     """Whether any pattern matches a DNS name; None if Python cannot evaluate the patterns safely."""
     for pattern in patterns:
         repetitions = sum(map(pattern.count, "*+?{"))
-        if _REPEATED_GROUP.search(pattern) or repetitions > _MOST_REPETITIONS or "[[:" in pattern:
+        if _REPEATED_GROUP.search(pattern) or repetitions > _MAX_REPETITIONS or "[[:" in pattern:
             return None
     try:
         return any(re.search(pattern, name) for pattern in patterns)

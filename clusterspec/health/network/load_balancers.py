@@ -49,7 +49,7 @@ NOT_ADVERTISED = Rule(
 
 _ADVERTISEMENTS = ("L2Advertisement", "BGPAdvertisement")
 # metallb.universe.tf/address-pool, metallb.io/loadBalancerIPs, lbipam.cilium.io/ips
-_ASKS_FOR_ADDRESS = re.compile(r"metallb\.[a-z.]+/(?:address-pool|loadBalancerIPs)|lbipam\.cilium\.io/ips")
+_ADDRESS_ANNOTATION = re.compile(r"metallb\.[a-z.]+/(?:address-pool|loadBalancerIPs)|lbipam\.cilium\.io/ips")
 
 
 def of_address(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
@@ -59,18 +59,20 @@ def of_address(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> 
     if published(item):
         yield from unannounced(snapshot, ref, pods)
     elif spec.get("type") == "LoadBalancer" and not spec.get("externalIPs"):
-        yield _without_address(snapshot, ref)
+        yield _build_no_address_finding(snapshot, ref)
     if spec.get("type", "ClusterIP") == "ClusterIP":
-        yield from _not_a_balancer(snapshot, ref)
+        yield from _check_service_type(snapshot, ref)
 
 
-def _without_address(snapshot: Snapshot, ref: Ref) -> Finding:
+def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
     item = snapshot.get(ref)
-    refusals = [said for said in conditions(item) if said.get("status") == "False" and said.get("message")]
+    refusals = [
+        failure for failure in conditions(item) if failure.get("status") == "False" and failure.get("message")
+    ]
     events, empty_pools, balancers = (
         snapshot.events(ref)[:1],
-        _empty_pools(snapshot, ref),
-        _balancers(snapshot, ref),
+        _find_exhausted_pools(snapshot, ref),
+        _find_balancer_workloads(snapshot, ref),
     )
     message, remediation = "no load balancer has given it an address", NO_ADDRESS.remediation
     if empty_pools:
@@ -87,8 +89,8 @@ def _without_address(snapshot: Snapshot, ref: Ref) -> Finding:
     return Finding.of(
         NO_ADDRESS,
         ref,
-        ": ".join((message, *(line(said.get("message")) for said in refusals[:1] or events))),
-        *(of_condition(ref, said) for said in refusals),
+        ": ".join((message, *(line(failure.get("message")) for failure in refusals[:1] or events))),
+        *(of_condition(ref, failure) for failure in refusals),
         *(of_event(ref, event) for event in events),
         remediation=remediation,
         because=balancers or controllers,
@@ -97,7 +99,7 @@ def _without_address(snapshot: Snapshot, ref: Ref) -> Finding:
     )
 
 
-def _balancers(snapshot: Snapshot, service: Ref) -> list[Ref]:
+def _find_balancer_workloads(snapshot: Snapshot, service: Ref) -> list[Ref]:
     """Return the workloads that an operator created as this Service's load balancer, as k3s does."""
     return [
         ref
@@ -108,15 +110,15 @@ def _balancers(snapshot: Snapshot, service: Ref) -> list[Ref]:
     ]
 
 
-def _annotation(item: JsonObject, name: str) -> str | None:
+def _get_annotation(item: JsonObject, name: str) -> str | None:
     """Return an annotation regardless of its prefix, because MetalLB has used two prefixes."""
     annotations = part(item, "metadata", "annotations")
     return next((value for key, value in annotations.items() if key.endswith(f"/{name}")), None)
 
 
-def _empty_pools(snapshot: Snapshot, service: Ref) -> list[Ref]:
+def _find_exhausted_pools(snapshot: Snapshot, service: Ref) -> list[Ref]:
     """Return the MetalLB pools available to a Service, if all of them are exhausted."""
-    name = _annotation(snapshot.get(service), "address-pool")
+    name = _get_annotation(snapshot.get(service), "address-pool")
     statuses = {
         ref: part(pool, "status")
         for ref, pool in snapshot.of("IPAddressPool").items()
@@ -128,46 +130,50 @@ def _empty_pools(snapshot: Snapshot, service: Ref) -> list[Ref]:
     return [*statuses] if all(used_up) else []
 
 
-def _not_a_balancer(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    asking = [
-        key for key in part(snapshot.get(ref), "metadata", "annotations") if _ASKS_FOR_ADDRESS.fullmatch(key)
+def _check_service_type(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    address_annotations = [
+        key
+        for key in part(snapshot.get(ref), "metadata", "annotations")
+        if _ADDRESS_ANNOTATION.fullmatch(key)
     ]
     # Charts give all their Services the same annotations.
     types = (part(service, "spec").get("type") for service in snapshot.of("Service", ref.namespace).values())
-    if asking and "LoadBalancer" not in types:
-        message = f"its annotation {asking[0]} asks for an address, but its type is ClusterIP"
+    if address_annotations and "LoadBalancer" not in types:
+        message = f"its annotation {address_annotations[0]} asks for an address, but its type is ClusterIP"
         yield Finding.of(NOT_A_LOAD_BALANCER, ref, message, aside=True)
 
 
 def unannounced(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
     """Report a Service whose pool has no advertisement, or whose advertisements select no usable node."""
     item = snapshot.get(ref)
-    name = _annotation(item, "ip-allocated-from-pool")
+    name = _get_annotation(item, "ip-allocated-from-pool")
     for pool in snapshot.of("IPAddressPool"):
         if pool.name != name or not published(item) or not snapshot.knows("L2Advertisement", pool.namespace):
             continue
         advertisements = {
-            advertisement: part(written, "spec")
+            advertisement: part(manifest, "spec")
             for kind in _ADVERTISEMENTS
-            for advertisement, written in snapshot.of(kind).items()
-            if _is_for_pool(part(written, "spec"), pool, snapshot.get(pool))
+            for advertisement, manifest in snapshot.of(kind).items()
+            if _is_for_pool(part(manifest, "spec"), pool, snapshot.get(pool))
         }
-        why = (
-            _without_node(snapshot, item, pods, advertisements)
+        explanation = (
+            _explain_no_announcing_node(snapshot, item, pods, advertisements)
             if advertisements
             else f"no advertisement names its {pool}"
         )
-        if why:
+        if explanation:
             yield Finding.of(
                 NOT_ADVERTISED,
                 ref,
-                f"{why}, so no node announces {published(item)[0]}",
-                remediation="Change the advertisement's nodeSelectors to include a node that can serve it." if advertisements else None,
+                f"{explanation}, so no node announces {published(item)[0]}",
+                remediation="Change the advertisement's nodeSelectors to include a node that can serve it."
+                if advertisements
+                else None,
                 related=(pool, *advertisements),
             )
 
 
-def _without_node(
+def _explain_no_announcing_node(
     snapshot: Snapshot,
     service: JsonObject,
     pods: Mapping[Ref, JsonObject],
@@ -183,14 +189,14 @@ def _without_node(
         if any(selects(selector, labels(node)) for selector in parts(spec, "nodeSelectors") or [{}])
     }
     nodes_of_pods = {part(pod, "spec").get("nodeName", "") for pod in pods.values() if is_ready(pod)}
-    named = listed([*map(str, advertisements)])
+    advertisement_names = listed([*map(str, advertisements)])
     if not allowed:
-        return f"the nodeSelectors of {named} match no node"
+        return f"the nodeSelectors of {advertisement_names} match no node"
     local = part(service, "spec").get("externalTrafficPolicy") == "Local"
     if local and nodes_of_pods and nodes_of_pods.isdisjoint(allowed):
         return (
             f"its externalTrafficPolicy is Local and its pods are on {listed(sorted(nodes_of_pods))}, "
-            f"but {named} selects only {listed(sorted(allowed))}"
+            f"but {advertisement_names} selects only {listed(sorted(allowed))}"
         )
     return ""
 

@@ -18,7 +18,8 @@ from clusterspec.text import listed
 
 NO_LOCAL_ENDPOINT = Rule(
     "NoLocalEndpoint",
-    summary="A Service with `internalTrafficPolicy: Local` has no pod on a client's node. This is a warning unless a log shows failed connections.",
+    summary="A Service with `internalTrafficPolicy: Local` has no pod on a client's node. This is a warning "
+    "unless a log shows failed connections.",
     remediation="Set its internalTrafficPolicy to Cluster, or run one of its pods on each node that has a client.",
     failing="The Service's only pod is on a different node from the client, whose connections time out.",
     harmless="The Service's pod and the client are on the same node.",
@@ -35,19 +36,21 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         # The clients of a headless Service connect to its pods themselves.
         is_local = spec.get("internalTrafficPolicy") == "Local" and spec.get("clusterIP") != "None"
         if is_local and any(map(is_ready, Service(snapshot, ref).pods().values())):
-            yield from _of_service(snapshot, ref)
+            yield from _check_service(snapshot, ref)
 
 
-def _of_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
+def _check_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
     pods = snapshot.derived(Pods)
     # Count starting, terminating and failing pods too: the workload checks report those.
     selected = pods.labelled(service.namespace, part(snapshot.get(service), "spec", "selector"))
-    served = {_node(snapshot, pod) for pod in selected if pod.kind == "Pod"} - {""}
+    served = {_get_node_name(snapshot, pod) for pod in selected if pod.kind == "Pod"} - {""}
 
     def is_cut_off(pod: Ref) -> bool:
-        return _node(snapshot, pod) not in {"", *served}
+        return _get_node_name(snapshot, pod) not in {"", *served}
 
-    failures = {pod: quote for pod, quote in _failures(snapshot, service).items() if is_cut_off(pod)}
+    failures = {
+        pod: quote for pod, quote in _find_connection_failures(snapshot, service).items() if is_cut_off(pod)
+    }
     configured = (
         pod for user, _ in snapshot.derived(References).to.get(service, ()) for pod, _ in pods.alive(user)
     )
@@ -55,12 +58,13 @@ def _of_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
     if not callers:
         return
     clients = tuple(dict.fromkeys(map(pods.top, callers)))
-    nodes = sorted({_node(snapshot, pod) for pod in callers})
+    nodes = sorted({_get_node_name(snapshot, pod) for pod in callers})
     yield Finding.of(
         NO_LOCAL_ENDPOINT,
         service,
         f"its internalTrafficPolicy is Local and its pods are on {listed(sorted(served))}, but the pods of "
-        f"{listed([*map(str, clients)])} on {listed(nodes)} {'fail to reach' if failures else 'are configured to use'} it",
+        f"{listed([*map(str, clients)])} on {listed(nodes)} "
+        f"{'fail to reach' if failures else 'are configured to use'} it",
         *[*failures.values()][:1],
         level="problem" if failures else "warning",
         related=clients,
@@ -68,11 +72,11 @@ def _of_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
     )
 
 
-def _node(snapshot: Snapshot, pod: Ref) -> str:
+def _get_node_name(snapshot: Snapshot, pod: Ref) -> str:
     return part(snapshot.get(pod), "spec").get("nodeName", "")
 
 
-def _failures(snapshot: Snapshot, service: Ref) -> Mapping[Ref, Evidence]:
+def _find_connection_failures(snapshot: Snapshot, service: Ref) -> Mapping[Ref, Evidence]:
     """Return the pods that resolved a Service's name but could not connect, each with its last error."""
     return {
         log.pod: of_log(log.pod, log.container, line(text))

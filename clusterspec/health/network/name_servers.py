@@ -14,10 +14,10 @@ def own_name_servers(snapshot: Snapshot, pod: JsonObject) -> str:
     policy = spec.get("dnsPolicy") or "ClusterFirst"
     if policy == "None":
         servers: list[str] = part(spec, "dnsConfig").get("nameservers") or []
-        of_cluster = {
+        cluster_dns_ips = {
             part(snapshot.get(ref), "spec").get("clusterIP") for ref in messages.resolvers(snapshot)
         }
-        if of_cluster.isdisjoint(servers[:1]):
+        if cluster_dns_ips.isdisjoint(servers[:1]):
             return f"its own name servers {listed(servers)} (dnsPolicy: None)"
     elif policy == "Default":
         return "the resolver of its node (dnsPolicy: Default)"

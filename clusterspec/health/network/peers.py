@@ -33,19 +33,23 @@ MEMBER_ABSENT = Rule(
 )
 
 # error: http://store/push answers 404
-_ANSWER_OF_ANOTHER_PROGRAM = re.compile(r"(?i)\b40[45]\b|connection refused|unimplemented")
+_WRONG_BACKEND_ERROR = re.compile(r"(?i)\b40[45]\b|connection refused|unimplemented")
 _FAILED_PROBES = (LIVENESS_PROBE_FAILED, READINESS_PROBE_FAILED, STARTUP_PROBE_FAILED)
 _TAG_OR_DIGEST = re.compile(r"[:@][^/]*$")
 
 
 def misled(snapshot: Snapshot, client: Ref, log: Evidence) -> Iterator[Finding]:
     """Yield the Services in a client's errors that spread its requests over different programs."""
-    answers = "\n".join(filter(_ANSWER_OF_ANOTHER_PROGRAM.search, log.text.splitlines()))
-    neighbours = {service.name for service in snapshot.of("Service", client.namespace)}
-    named = {service_named(snapshot, host, client.namespace) for host, _ in addresses(answers, neighbours)}
-    for service in sorted(filter(None, named)):
+    error_lines = "\n".join(filter(_WRONG_BACKEND_ERROR.search, log.text.splitlines()))
+    service_names = {service.name for service in snapshot.of("Service", client.namespace)}
+    called_services = {
+        service_named(snapshot, host, client.namespace) for host, _ in addresses(error_lines, service_names)
+    }
+    for service in sorted(filter(None, called_services)):
         pods = Service(snapshot, service).pods().items()
-        programs = {snapshot.derived(Pods).top(ref): _program(pod) for ref, pod in pods if is_ready(pod)}
+        programs = {
+            snapshot.derived(Pods).top(ref): _identify_program(pod) for ref, pod in pods if is_ready(pod)
+        }
         if len({*programs.values()}) > 1:
             message = (
                 f"it selects {listed(sorted(map(str, programs)))}, which run different programs, "
@@ -63,7 +67,7 @@ def misled(snapshot: Snapshot, client: Ref, log: Evidence) -> Iterator[Finding]:
             )
 
 
-def _program(pod: JsonObject) -> str:
+def _identify_program(pod: JsonObject) -> str:
     """Return the first container's image and command. The tag is omitted so that canaries compare equal."""
     first = tables(table(pod, "spec").get("containers"))[:1]
     return str([(_TAG_OR_DIGEST.sub("", spec.get("image", "")), spec.get("command")) for spec in first])

@@ -35,14 +35,14 @@ def between(snapshot: Snapshot, client: Ref | None, service: Ref, port: int | st
         return
     source = next((pod for _, pod in snapshot.derived(Pods).alive(client)), None) if client else None
     ports = [
-        offered
-        for offered in parts(snapshot.get(service), "spec", "ports")
-        if port in {0, offered["port"], offered.get("name")}
+        service_port
+        for service_port in parts(snapshot.get(service), "spec", "ports")
+        if port in {0, service_port["port"], service_port.get("name")}
     ]
     for direction, pod, peer in (("Egress", source, server), ("Ingress", server, source)):
         if pod is None or part(pod, "spec").get("hostNetwork") or not ports:
             continue
-        rules_by_policy = _rules_for(snapshot, pod, direction)
+        rules_by_policy = _get_policy_rules(snapshot, pod, direction)
         allowed = any(
             _admits_peer(snapshot, policy, rule, peer) and _opens_port(rule, ports, server)
             for policy, rules in rules_by_policy.items()
@@ -51,14 +51,16 @@ def between(snapshot: Snapshot, client: Ref | None, service: Ref, port: int | st
         if rules_by_policy and not allowed:
             # A policy with rules was meant to allow something, so it is the likelier mistake.
             first, *others = sorted(rules_by_policy, key=lambda policy: (not rules_by_policy[policy], policy))
-            numbers = listed([str(offered.get("targetPort") or offered["port"]) for offered in ports])
-            who = client or "other namespaces"
-            message = f"no {direction.lower()} rule lets {who} reach port {numbers} of the pods of {service}"
+            numbers = listed(
+                [str(service_port.get("targetPort") or service_port["port"]) for service_port in ports]
+            )
+            client_name = client or "other namespaces"
+            message = f"no {direction.lower()} rule lets {client_name} reach port {numbers} of the pods of {service}"
             related = (*others, service, *filter(None, [client]))
             yield Finding.of(BLOCKS_TRAFFIC, first, message, related=related, suspect=True)
 
 
-def _rules_for(snapshot: Snapshot, pod: JsonObject, direction: str) -> dict[Ref, list[JsonObject]]:
+def _get_policy_rules(snapshot: Snapshot, pod: JsonObject, direction: str) -> dict[Ref, list[JsonObject]]:
     """Return the policies that select a pod for "Ingress" or "Egress", each with its rules."""
     return {
         policy: parts(spec, direction.lower())
@@ -109,13 +111,15 @@ def _opens_port(rule: JsonObject, service_ports: Sequence[JsonObject], server: J
         target = port.get("targetPort") or port["port"]
         number = numbers.get(target, target)
         protocol = port.get("protocol", "TCP")
-        for opened in parts(rule, "ports") or [{"protocol": protocol}]:
-            first = numbers.get(opened["port"], opened["port"]) if "port" in opened else number
+        for allowed_port in parts(rule, "ports") or [{"protocol": protocol}]:
+            first = (
+                numbers.get(allowed_port["port"], allowed_port["port"]) if "port" in allowed_port else number
+            )
             in_range = (
                 isinstance(first, int)
                 and isinstance(number, int)
-                and first <= number <= opened.get("endPort", first)
+                and first <= number <= allowed_port.get("endPort", first)
             )
-            if opened.get("protocol", "TCP") == protocol and (first == number or in_range):
+            if allowed_port.get("protocol", "TCP") == protocol and (first == number or in_range):
                 return True
     return False

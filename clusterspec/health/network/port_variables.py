@@ -31,19 +31,19 @@ _ANY_ADDRESS = re.compile(r"\d+\.\d+\.\d+\.\d+|[a-z\]](?<!\.go)(?<!\.java)(?<!\.
 
 def wrong_ports(snapshot: Snapshot, namespace: str, settings: Mapping[str, str]) -> dict[str, Ref]:
     """Return the settings with a wrong port: in an address, or as DB_PORT beside DB_HOST."""
-    neighbours = snapshot.derived(_service_names).get(namespace, ())
+    service_names = snapshot.derived(_service_names).get(namespace, ())
     by_name = {name.lower(): value for name, value in settings.items()}
     wrong: dict[str, Ref] = {}
     for name, value in ((name, value.strip()) for name, value in settings.items()):
-        named = addresses(value, neighbours) if "\n" not in value and ":" in value else ()
+        endpoints = addresses(value, service_names) if "\n" not in value and ":" in value else ()
         if (prefix := _PORT_NAME.fullmatch(name)) and re.fullmatch(r"[0-9]{1,5}", value):
             hosts = (by_name.get(prefix[1].lower() + ending, "").strip() for ending in _HOST_ENDINGS)
-            named = [
-                (host, port or int(value)) for text in hosts for host, port in addresses(text, neighbours)
+            endpoints = [
+                (host, port or int(value)) for text in hosts for host, port in addresses(text, service_names)
             ]
-        for host, port in named:
+        for host, port in endpoints:
             target = service_named(snapshot, host, namespace)
-            if target and _lacks(snapshot.get(target), target, port):
+            if target and _is_port_missing(snapshot.get(target), target, port):
                 wrong[name] = target
     return wrong
 
@@ -58,20 +58,22 @@ def _service_names(snapshot: Snapshot) -> dict[str, set[str]]:
     }
 
 
-def _lacks(service: JsonObject, ref: Ref, port: int) -> bool:
+def _is_port_missing(service: JsonObject, ref: Ref, port: int) -> bool:
     alias = table(service, "spec").get("type") == "ExternalName"
     return not alias and lacks_port(service, Reference(ref, "", "perhaps", port=port))
 
 
-def _of_container(snapshot: Snapshot, pod: Ref, spec: JsonObject) -> Iterator[tuple[Ref, str, Ref]]:
+def _find_container_wrong_ports(
+    snapshot: Snapshot, pod: Ref, spec: JsonObject
+) -> Iterator[tuple[Ref, str, Ref]]:
     """Yield the object that holds a wrong port, a description of the setting, and the Service."""
-    plain: dict[str, str] = {}
+    plain_values: dict[str, str] = {}
     keys: list[tuple[Ref, str]] = []
     for source in tables(spec.get("envFrom")):
         secret = Ref("Secret", pod.namespace, table(source, "secretRef").get("name", ""))
         keys += ((secret, key) for key in table(snapshot.get(secret), FIELD))
         config = Ref("ConfigMap", pod.namespace, table(source, "configMapRef").get("name", ""))
-        plain |= {
+        plain_values |= {
             source.get("prefix", "") + key: value
             for key, value in table(snapshot.get(config), "data").items()
         }
@@ -80,27 +82,31 @@ def _of_container(snapshot: Snapshot, pod: Ref, spec: JsonObject) -> Iterator[tu
             keys.append((Ref("Secret", pod.namespace, source.get("name", "")), source["key"]))
         source = table(variable, "valueFrom", "configMapKeyRef")
         data = table(snapshot.get(Ref("ConfigMap", pod.namespace, source.get("name", ""))), "data")
-        plain[variable["name"]] = str(variable.get("value") or data.get(source.get("key", "")) or "")
+        plain_values[variable["name"]] = str(variable.get("value") or data.get(source.get("key", "")) or "")
     for secret, key in keys:
         if service := table(snapshot.get(secret), FIELD).get(key):
             yield secret, f"its key {key}", Ref.parse(service)
-    for name, target in wrong_ports(snapshot, pod.namespace, plain).items():
+    for name, target in wrong_ports(snapshot, pod.namespace, plain_values).items():
         yield snapshot.derived(Pods).top(pod), f"the variable {name} of container {spec['name']}", target
 
 
-def _findings(snapshot: Snapshot, pod: Ref, spec: JsonObject, log: Evidence | None) -> Iterator[Finding]:
+def _check_container(
+    snapshot: Snapshot, pod: Ref, spec: JsonObject, log: Evidence | None
+) -> Iterator[Finding]:
     workload = snapshot.derived(Pods).top(pod)
-    for holder, where, service in _of_container(snapshot, pod, spec):
+    for holder, setting, service in _find_container_wrong_ports(snapshot, pod, spec):
         # A server's settings often pair its own Service name with its container port.
-        if pod in Service(snapshot, service).pods() or (log and not _fails_at(snapshot, pod, service, log)):
+        if pod in Service(snapshot, service).pods() or (
+            log and not _has_connection_error(snapshot, pod, service, log)
+        ):
             continue
-        offered = ", ".join(
+        exposed_ports = ", ".join(
             str(port["port"]) for port in tables(table(snapshot.get(service), "spec").get("ports"))
         )
         yield Finding.of(
             SERVICE_PORT_NOT_FOUND,
             holder,
-            f"{where} points to the wrong port: {service} only exposes {offered}"
+            f"{setting} points to the wrong port: {service} only exposes {exposed_ports}"
             + (f", and {workload} cannot connect" if log else ""),
             *filter(None, (log,)),
             remediation=f"Use a port that {service} exposes, or add this port to the Service.",
@@ -112,7 +118,7 @@ def _findings(snapshot: Snapshot, pod: Ref, spec: JsonObject, log: Evidence | No
         )
 
 
-def _fails_at(snapshot: Snapshot, pod: Ref, service: Ref, log: Evidence) -> bool:
+def _has_connection_error(snapshot: Snapshot, pod: Ref, service: Ref, log: Evidence) -> bool:
     """Whether a log reports a failed connection to the Service, or to an unnamed server."""
     return any(
         service in messages.unreached(snapshot, text, pod.namespace) or not _ANY_ADDRESS.search(text)
@@ -127,10 +133,10 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     for workload in pods.of:
         for ref, pod in [*pods.alive(workload)][:1]:
             for spec in containers(pod):
-                yield from _findings(snapshot, ref, spec, None)
+                yield from _check_container(snapshot, ref, spec, None)
 
 
 def blamed(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Iterator[Finding]:
     """Yield the wrong ports of a container whose log says that it cannot connect, as problems."""
     for spec in (spec for spec in containers(snapshot.get(pod)) if spec["name"] == container):
-        yield from _findings(snapshot, pod, spec, log)
+        yield from _check_container(snapshot, pod, spec, log)

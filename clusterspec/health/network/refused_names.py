@@ -20,7 +20,8 @@ from clusterspec.text import listed
 
 NAME_REFUSED = Rule(
     "NameRefused",
-    summary="A CoreDNS `template` returns an error for a Service's DNS name. This is a warning unless a log confirms it.",
+    summary="A CoreDNS `template` returns an error for a Service's DNS name. This is a warning unless a log "
+    "confirms it.",
     remediation="Remove that template, or narrow its zone and match.",
     failing="The Corefile has `template IN A shop.svc.cluster.local` with `rcode NXDOMAIN`.",
     harmless="The template rejects only AAAA queries, or search-domain expansions of external names.",
@@ -34,19 +35,19 @@ _NAMES_SHOWN = 3
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report a Corefile that rejects Service names and, as effects, the Services that pods cannot resolve."""
-    for config_map in _of_the_resolver(snapshot):
+    for config_map in _find_dns_config_maps(snapshot):
         codes: Mapping[str, str] = part(snapshot.get(config_map), corefile.FIELD)
         if not codes:
             continue
-        failures = _failed_lookups(snapshot)
+        failures = _find_failed_lookups(snapshot)
         refused = [Ref.parse(f"Service {name}") for name in sorted(codes)]
         refused.sort(key=lambda service: service not in failures)
-        answers = listed(sorted({*codes.values()}))
+        response_codes = listed(sorted({*codes.values()}))
         names = listed([*map(str, refused)], _NAMES_SHOWN)
         yield Finding.of(
             NAME_REFUSED,
             config_map,
-            f"a template in its Corefile answers {answers} for {names}",
+            f"a template in its Corefile answers {response_codes} for {names}",
             remediation=f"Remove that template, or narrow its zone and match: `{config_map.kubectl('edit')}`",
         )
         for service in filter(failures.__contains__, refused):
@@ -61,7 +62,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             )
 
 
-def _of_the_resolver(snapshot: Snapshot) -> list[Ref]:
+def _find_dns_config_maps(snapshot: Snapshot) -> list[Ref]:
     """Return the ConfigMaps of the cluster's DNS. Another CoreDNS may serve other clients, with other names."""
     workloads = [
         workload
@@ -74,13 +75,13 @@ def _of_the_resolver(snapshot: Snapshot) -> list[Ref]:
     return list(dict.fromkeys(use.target for use in references if use.target.kind == "ConfigMap"))
 
 
-def _failed_lookups(snapshot: Snapshot) -> Mapping[Ref, Mapping[Ref, Evidence]]:
+def _find_failed_lookups(snapshot: Snapshot) -> Mapping[Ref, Mapping[Ref, Evidence]]:
     """Return, for each Service, the workloads that failed to resolve it and their last error line."""
-    found = defaultdict[Ref, dict[Ref, Evidence]](dict)
+    failures = defaultdict[Ref, dict[Ref, Evidence]](dict)
     for log in snapshot.logs:
-        said = log.errors if is_ready(snapshot.get(log.pod)) else log.text
-        for text in filter(messages.NO_NAME.search, said.splitlines()):
+        log_text = log.errors if is_ready(snapshot.get(log.pod)) else log.text
+        for text in filter(messages.NO_NAME.search, log_text.splitlines()):
             quote = of_log(log.pod, log.container, line(text))
             for service in messages.unreached(snapshot, text, log.pod.namespace, anywhere=False):
-                found[service][snapshot.derived(Pods).top(log.pod)] = quote
-    return dict(found)
+                failures[service][snapshot.derived(Pods).top(log.pod)] = quote
+    return dict(failures)

@@ -14,8 +14,8 @@ from clusterspec.kube.routes import published
 
 def service_named(snapshot: Snapshot, host: str, namespace: str) -> Ref | None:
     """Return the Service that a hostname or IP address refers to from a namespace. It may not exist."""
-    if host in snapshot.derived(_by_address):
-        return snapshot.derived(_by_address)[host]
+    if host in snapshot.derived(_index_by_address):
+        return snapshot.derived(_index_by_address)[host]
     labels = host.rstrip(".").split(".")
     # db.shop.svc.cluster.local, db-0.db.shop.svc
     if "svc" in labels[2:]:
@@ -36,7 +36,7 @@ def service_named(snapshot: Snapshot, host: str, namespace: str) -> Ref | None:
             return None
 
 
-def _by_address(snapshot: Snapshot) -> dict[str, Ref]:
+def _index_by_address(snapshot: Snapshot) -> dict[str, Ref]:
     return {
         address: service
         for service, item in snapshot.of("Service").items()

@@ -57,11 +57,11 @@ Port = tuple[int | str, str]
 _AUXILIARY = re.compile(r"metrics|prom|health|probe|pprof|debug")
 
 
-def _target(port: JsonObject) -> Port:
+def _get_target_port(port: JsonObject) -> Port:
     return port.get("targetPort") or port["port"], port.get("protocol", "TCP")
 
 
-def _spellings(declared: JsonObject) -> set[Port]:
+def _get_port_aliases(declared: JsonObject) -> set[Port]:
     """Return a port of a container by its number and by its name."""
     return {
         (declared[key], declared.get("protocol", "TCP"))
@@ -70,23 +70,23 @@ def _spellings(declared: JsonObject) -> set[Port]:
     }
 
 
-def _declared(pod: JsonObject) -> set[Port]:
+def _get_declared_ports(pod: JsonObject) -> set[Port]:
     return {
         port
         for container in containers(pod)
         for declared in parts(container, "ports")
-        for port in _spellings(declared)
+        for port in _get_port_aliases(declared)
     }
 
 
-def _probed(pod: JsonObject) -> set[Port]:
-    asked = (
-        part(container, probe, how).get("port")
+def _get_probed_ports(pod: JsonObject) -> set[Port]:
+    probe_ports = (
+        part(container, probe, handler).get("port")
         for container in containers(pod)
         for probe in ("readinessProbe", "livenessProbe", "startupProbe")
-        for how in ("httpGet", "tcpSocket", "grpc")
+        for handler in ("httpGet", "tcpSocket", "grpc")
     )
-    return {(number, "TCP") for number in asked if isinstance(number, int)}
+    return {(number, "TCP") for number in probe_ports if isinstance(number, int)}
 
 
 def _main_ports(pod: JsonObject) -> list[JsonObject]:
@@ -110,10 +110,10 @@ def _is_in_settings(snapshot: Snapshot, namespace: str, pod: JsonObject, number:
     return any(str(number) == text.rpartition("=")[2] or number in listening(text) for text in settings)
 
 
-def _has(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port) -> bool | None:
+def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port) -> bool | None:
     """Whether a pod has a port; None if unknown. A probe can confirm a port but never rule one out."""
-    number, declared = target[0], _declared(pod)
-    if target in declared or target in _probed(pod):
+    number, declared = target[0], _get_declared_ports(pod)
+    if target in declared or target in _get_probed_ports(pod):
         return True
     if isinstance(number, str) or any(number == other for other, _ in declared):
         return False
@@ -144,69 +144,75 @@ class Ports:
         self._ports = parts(self._spec, "ports")
         # Keep one representative pod per workload and set of declared ports.
         versions = {
-            (snapshot.derived(Pods).top(name), frozenset(_declared(pod))): pod for name, pod in pods.items()
+            (snapshot.derived(Pods).top(name), frozenset(_get_declared_ports(pod))): pod
+            for name, pod in pods.items()
         }
         self._pods = [(workload, pod) for (workload, _), pod in versions.items()]
 
-    def _has(self, pod: JsonObject, target: Port) -> bool | None:
-        return _has(self._snapshot, self._ref.namespace, pod, target)
+    def _has_port(self, pod: JsonObject, target: Port) -> bool | None:
+        return _has_port(self._snapshot, self._ref.namespace, pod, target)
 
     def findings(self) -> Iterator[Finding]:
         """Yield the findings for every Service port."""
         for port in self._ports:
-            yield from self._of_port(port)
-            yield from self._scraped(port)
+            yield from self._check_port(port)
+            yield from self._check_scrape_annotation(port)
 
-    def _of_port(self, port: JsonObject) -> Iterator[Finding]:
-        target = _target(port)
-        answers = [(workload, pod, self._has(pod, target)) for workload, pod in self._pods]
-        having = {workload for workload, _, has in answers if has}
-        lacking = [(workload, pod, has) for workload, pod, has in answers if workload not in having]
-        if not lacking or (having and isinstance(target[0], str)):
+    def _check_port(self, port: JsonObject) -> Iterator[Finding]:
+        target = _get_target_port(port)
+        port_checks = [(workload, pod, self._has_port(pod, target)) for workload, pod in self._pods]
+        with_port = {workload for workload, _, has_port in port_checks if has_port}
+        without_port = [
+            (workload, pod, has_port) for workload, pod, has_port in port_checks if workload not in with_port
+        ]
+        if not without_port or (with_port and isinstance(target[0], str)):
             # Kubernetes leaves out the pods that lack a port's name.
             return
-        workload, pod, has = min(lacking, key=lambda answer: answer[2] is None)
-        if having:
-            yield self._too_wide(port, workload, pod, certain=has is False)
-        elif (target[0], "TCP" if target[1] == "UDP" else "UDP") in _declared(pod):
-            yield from self._other_protocol(port, workload, pod)
-        elif has is False or _declared(pod) or _probed(pod):
-            yield self._not_found(port, workload, pod, certain=has is False)
+        workload, pod, has_port = min(without_port, key=lambda port_check: port_check[2] is None)
+        if with_port:
+            yield self._build_wide_selector_finding(port, workload, pod, certain=has_port is False)
+        elif (target[0], "TCP" if target[1] == "UDP" else "UDP") in _get_declared_ports(pod):
+            yield from self._check_protocol(port, workload, pod)
+        elif has_port is False or _get_declared_ports(pod) or _get_probed_ports(pod):
+            yield self._build_missing_port_finding(port, workload, pod, certain=has_port is False)
 
-    def _described(self, port: JsonObject, workload: Ref, pod: JsonObject) -> str:
+    def _describe_mismatch(self, port: JsonObject, workload: Ref, pod: JsonObject) -> str:
         ports = sorted(
             {
                 f"{number}{'' if protocol == 'TCP' else f'/{protocol}'}"
-                for number, protocol in _declared(pod) | _probed(pod)
+                for number, protocol in _get_declared_ports(pod) | _get_probed_ports(pod)
             }
         )
         return (
-            f"its port {port['port']} leads to targetPort {_target(port)[0]}, but it selects the pods of {workload}, "
+            f"its port {port['port']} leads to targetPort {_get_target_port(port)[0]}, but it selects "
+            f"the pods of {workload}, "
             + (f"whose ports are {listed(ports)}" if ports else "which declare no port")
         )
 
     def _needed_by(self, port: JsonObject) -> tuple[Ref, ...]:
         return (self._users(port) or (self._ref,)) if len(self._ports) > 1 else ()
 
-    def _too_wide(self, port: JsonObject, workload: Ref, pod: JsonObject, *, certain: bool) -> Finding:
+    def _build_wide_selector_finding(
+        self, port: JsonObject, workload: Ref, pod: JsonObject, *, certain: bool
+    ) -> Finding:
         """Build the finding for a selector that also matches a workload without the port.
 
         Clients may exist that no object mentions, so only auxiliary ports go unreported.
         """
         used = bool(self._users(port))
-        is_member = any(self._has(pod, _target(other)) for other in self._ports)
+        is_member = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
         is_spare = (is_member and _AUXILIARY.search(port.get("name", ""))) or self._spec.get(
             "clusterIP"
         ) == "None"
         # The pod of a Job is soon gone.
         reported = used or (is_ready(pod) and not is_spare and workload.kind not in {"Job", "CronJob"})
         has_own_service = not is_member and any(
-            self._is_reached(pod, _spellings(declared)) for declared in _main_ports(pod)
+            self._is_reached(pod, _get_port_aliases(declared)) for declared in _main_ports(pod)
         )
         return Finding.of(
             SELECTOR_TOO_WIDE,
             self._ref,
-            self._described(port, workload, pod),
+            self._describe_mismatch(port, workload, pod),
             check=None if reported else "other",
             level="problem" if certain and (used or has_own_service) else "warning",
             related=(workload,),
@@ -214,8 +220,8 @@ class Ports:
             suspect=not reported,
         )
 
-    def _other_protocol(self, port: JsonObject, workload: Ref, pod: JsonObject) -> Iterator[Finding]:
-        number, protocol = _target(port)
+    def _check_protocol(self, port: JsonObject, workload: Ref, pod: JsonObject) -> Iterator[Finding]:
+        number, protocol = _get_target_port(port)
         other = "TCP" if protocol == "UDP" else "UDP"
         # A DNS server listens on both protocols but often declares only one. A named port must match exactly.
         if isinstance(number, str) or not self._is_reached(pod, {(number, other)}):
@@ -229,17 +235,21 @@ class Ports:
                 needed_by=self._needed_by(port),
             )
 
-    def _not_found(self, port: JsonObject, workload: Ref, pod: JsonObject, *, certain: bool) -> Finding:
-        by_name = isinstance(_target(port)[0], str)
-        another_works = any(self._has(pod, _target(other)) for other in self._ports)
+    def _build_missing_port_finding(
+        self, port: JsonObject, workload: Ref, pod: JsonObject, *, certain: bool
+    ) -> Finding:
+        by_name = isinstance(_get_target_port(port)[0], str)
+        another_works = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
         # Charts add ports that nothing uses, and a headless Service is only a name for its pods.
         spare = not self._users(port) and (another_works or self._spec.get("clusterIP") == "None")
         reported = certain and not (spare and (len(self._ports) > 1 or not by_name))
-        unreached = any(not self._is_reached(pod, _spellings(declared)) for declared in _main_ports(pod))
+        unreached = any(
+            not self._is_reached(pod, _get_port_aliases(declared)) for declared in _main_ports(pod)
+        )
         return Finding.of(
             TARGET_PORT_NOT_FOUND,
             self._ref,
-            self._described(port, workload, pod),
+            self._describe_mismatch(port, workload, pod),
             check=None if reported else "other",
             level="problem"
             if by_name or (certain and (unreached or self._is_meant_for(port, pod)))
@@ -252,28 +262,28 @@ class Ports:
     @staticmethod
     def _is_meant_for(port: JsonObject, pod: JsonObject) -> bool:
         """Whether a port has the number or the name of one that the pod declares, and leads elsewhere."""
-        own = {(port.get(key), port.get("protocol", "TCP")) for key in ("port", "name")}
-        return not own.isdisjoint(_declared(pod))
+        port_aliases = {(port.get(key), port.get("protocol", "TCP")) for key in ("port", "name")}
+        return not port_aliases.isdisjoint(_get_declared_ports(pod))
 
-    def _is_reached(self, pod: JsonObject, spellings: set[Port]) -> bool:
+    def _is_reached(self, pod: JsonObject, aliases: set[Port]) -> bool:
         """Whether this Service, or another one with an address, leads to a port of a pod."""
         for ref, service in self._snapshot.of("Service", self._ref.namespace).items():
             spec = part(service, "spec")
             selector = part(spec, "selector")
             selects = selector and selector.items() <= labels(pod).items()
             counts = ref == self._ref or spec.get("clusterIP") != "None"
-            if selects and counts and any(_target(port) in spellings for port in parts(spec, "ports")):
+            if selects and counts and any(_get_target_port(port) in aliases for port in parts(spec, "ports")):
                 return True
         return False
 
-    def _scraped(self, port: JsonObject) -> Iterator[Finding]:
+    def _check_scrape_annotation(self, port: JsonObject) -> Iterator[Finding]:
         """Report a `prometheus.io/port` that only the Service exposes: Prometheus scrapes the pods directly."""
         annotations = part(self._snapshot.get(self._ref), "metadata", "annotations")
         scraped = annotations.get("prometheus.io/scrape") == "true" and annotations.get("prometheus.io/port")
-        target = _target(port)[0]
+        target = _get_target_port(port)[0]
         if scraped != str(port["port"]) or target == port["port"]:
             return
-        if all(self._has(pod, (port["port"], "TCP")) is False for _, pod in self._pods):
+        if all(self._has_port(pod, (port["port"], "TCP")) is False for _, pod in self._pods):
             message = (
                 f"its annotation prometheus.io/port is its own port {scraped}, "
                 f"but Prometheus scrapes its pods, which listen on {target}"

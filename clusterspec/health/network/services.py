@@ -54,7 +54,8 @@ ENDPOINTS_STALE = Rule(
 )
 SELECTOR_MATCHES_NO_POD = Rule(
     "SelectorMatchesNoPod",
-    summary="A Service's selector matches no pod. This is only a warning if the Service is unused and has been empty for a week.",
+    summary="A Service's selector matches no pod. This is only a warning if the Service is unused and has been "
+    "empty for a week.",
     remediation="Correct its selector, or the labels of its pods.",
     failing="A Service selects `version=v2`, and the pods have `version=v1`.",
     harmless="The selector uses a label that is not in the pod template but that an operator has added to a pod.",
@@ -66,8 +67,8 @@ _API_SERVER = Ref("Service", "default", "kubernetes")
 # Service discovery errors: "No instances available for orders", "no healthy upstream"
 _NO_SERVER = re.compile(r"(?i)\bno (?:\w+ )?(?:instance|server|upstream|provider|host)s?\b")
 # app, k8s-app, app.kubernetes.io/name, app.kubernetes.io/component
-_NAMES_A_PROGRAM = re.compile(r"(?:.*[/.-])?(?:app|name|component|service)")
-_ALIKE = 0.7
+_APPLICATION_LABEL = re.compile(r"(?:.*[/.-])?(?:app|name|component|service)")
+_MIN_SIMILARITY = 0.7
 _LAST_CHANGE = "endpoints.kubernetes.io/last-change-trigger-time"
 _LEFTOVER_SECONDS = 7 * 24 * 3600
 
@@ -79,11 +80,13 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield from Service(snapshot, ref).findings()
 
 
-def _slices(snapshot: Snapshot) -> Mapping[Ref, list[JsonObject]]:
-    found = defaultdict[Ref, list[JsonObject]](list)
+def _index_endpoint_slices(snapshot: Snapshot) -> Mapping[Ref, list[JsonObject]]:
+    slices_by_service = defaultdict[Ref, list[JsonObject]](list)
     for ref, item in snapshot.of("EndpointSlice").items():
-        found[Ref("Service", ref.namespace, labels(item).get("kubernetes.io/service-name", ""))].append(item)
-    return found
+        slices_by_service[
+            Ref("Service", ref.namespace, labels(item).get("kubernetes.io/service-name", ""))
+        ].append(item)
+    return slices_by_service
 
 
 @dataclass(frozen=True)
@@ -112,17 +115,17 @@ class Service:
 
     def slices(self) -> list[JsonObject]:
         """Return the Service's EndpointSlices."""
-        return self.snapshot.derived(_slices).get(self.ref, [])
+        return self.snapshot.derived(_index_endpoint_slices).get(self.ref, [])
 
     def _users(self, port: JsonObject | None = None) -> tuple[Ref, ...]:
         """Return the objects that refer to the Service or to `port`, excluding its own workloads."""
-        spellings = {0, port["port"], port.get("name")} if port else None
-        own = {*self.workloads()}
+        port_aliases = {0, port["port"], port.get("name")} if port else None
+        own_workloads = {*self.workloads()}
         return tuple(
             dict.fromkeys(
                 user
                 for user, reference in self.snapshot.derived(References).to.get(self.ref, ())
-                if user not in own and (spellings is None or reference.port in spellings)
+                if user not in own_workloads and (port_aliases is None or reference.port in port_aliases)
             )
         )
 
@@ -130,7 +133,9 @@ class Service:
         return bool(self._users()) or self.spec.get("type") in {"LoadBalancer", "NodePort"}
 
     def _has_ready_endpoint(self) -> bool:
-        endpoints = (endpoint for listing in self.slices() for endpoint in parts(listing, "endpoints"))
+        endpoints = (
+            endpoint for endpoint_slice in self.slices() for endpoint in parts(endpoint_slice, "endpoints")
+        )
         return any(part(endpoint, "conditions").get("ready") is not False for endpoint in endpoints)
 
     def findings(self) -> Iterator[Finding]:
@@ -138,31 +143,31 @@ class Service:
         pods = self.pods()
         yield from load_balancers.of_address(self.snapshot, self.ref, pods)
         if not self.spec.get("selector"):
-            yield from self._without_selector()
+            yield from self._check_manual_endpoints()
             return
         if pods:
             yield from Ports(self.snapshot, self.ref, pods, self._users).findings()
         ready = [pod for pod in pods.values() if is_ready(pod) or self.spec.get("publishNotReadyAddresses")]
         if ready:
-            yield from self._not_listed(ready)
+            yield from self._check_stale_endpoints(ready)
         elif self._is_on_absent_nodes():
             return
         elif pods:
-            yield from self._none_ready(pods)
+            yield from self._report_unready_pods(pods)
         elif self.snapshot.knows("Pod", self.ref.namespace) and not idle.is_at_rest(self.snapshot, self.ref):
-            yield from self._without_pods()
+            yield from self._report_missing_pods()
 
     def _is_on_absent_nodes(self) -> bool:
         workloads = self.workloads()
         return bool(workloads) and all(absent_pods.rests(self.snapshot, workload) for workload in workloads)
 
-    def _without_selector(self) -> Iterator[Finding]:
+    def _check_manual_endpoints(self) -> Iterator[Finding]:
         known = self.snapshot.knows("EndpointSlice", self.ref.namespace) and self.ref != _API_SERVER
         if known and not self._has_ready_endpoint() and not idle.is_at_rest(self.snapshot, self.ref):
             check = None if self._is_used() else "other"
             yield Finding.of(NO_ENDPOINTS, self.ref, "it has no selector and no ready endpoint", check=check)
 
-    def _not_listed(self, ready: list[JsonObject]) -> Iterator[Finding]:
+    def _check_stale_endpoints(self, ready: list[JsonObject]) -> Iterator[Finding]:
         if not self.slices() or self._has_ready_endpoint():
             return
         ages = (self.snapshot.age(condition(pod, "Ready").get("lastTransitionTime")) for pod in ready)
@@ -176,7 +181,7 @@ class Service:
             young=min(ages) < ENDPOINTS_STALE.grace,
         )
 
-    def _none_ready(self, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
+    def _report_unready_pods(self, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
         workloads = self.workloads()
         unneeded = self._wants_no_pods(workloads) and not self._is_used()
         yield Finding.of(
@@ -194,20 +199,20 @@ class Service:
             for workload in workloads
         )
 
-    def _without_pods(self) -> Iterator[Finding]:
+    def _report_missing_pods(self) -> Iterator[Finding]:
         workloads, pods = self.workloads(), self.snapshot.derived(Pods)
         outdated = [pod for workload in workloads for pod, _ in pods.alive(workload)]
         if not workloads:
-            yield self._selects_nothing()
+            yield self._report_unmatched_selector()
         elif outdated:
-            yield self._selects_only_the_template(outdated[0])
+            yield self._report_outdated_labels(outdated[0])
         elif self._wants_no_pods(workloads):
-            yield from self._scaled_to_zero(workloads)
+            yield from self._report_scaled_to_zero(workloads)
         else:
             message = f"{listed([*map(str, workloads)])} has no pod"
             yield Finding.of(NO_READY_ENDPOINTS, self.ref, message, related=workloads, because=workloads)
 
-    def _scaled_to_zero(self, workloads: list[Ref]) -> Iterator[Finding]:
+    def _report_scaled_to_zero(self, workloads: list[Ref]) -> Iterator[Finding]:
         """Report a Service whose workloads are scaled to zero.
 
         Clients may use service discovery, so the Service can be needed although no object refers to it.
@@ -216,13 +221,13 @@ class Service:
             return
         scaled = [workload for workload in workloads if workload.kind in {"Deployment", "StatefulSet"}]
         autoscalers = [ref for workload in scaled for ref in idle.autoscalers_of(self.snapshot, workload)]
-        naming, failing = self._complaints() if scaled else ([], [])
-        needed = self._is_used() or bool(naming)
+        service_errors, connection_errors = self._find_connection_errors() if scaled else ([], [])
+        needed = self._is_used() or bool(service_errors)
         yield Finding.of(
             NO_READY_ENDPOINTS,
             self.ref,
             f"{listed([*map(str, workloads)])} has no pod" + ", since it is scaled to zero" * bool(scaled),
-            *(naming or failing)[-1:],
+            *(service_errors or connection_errors)[-1:],
             remediation=f"If this is unintended: `{scaled[0].kubectl('scale', '--replicas=1')}`"
             if scaled
             else None,
@@ -230,11 +235,11 @@ class Service:
             level="problem" if needed else "warning",
             related=workloads,
             because=(*autoscalers, *workloads),
-            suspect=bool(failing) and not needed,
+            suspect=bool(connection_errors) and not needed,
             since=self._empty_since(),
         )
 
-    def _complaints(self) -> tuple[list[Evidence], list[Evidence]]:
+    def _find_connection_errors(self) -> tuple[list[Evidence], list[Evidence]]:
         """Return the namespace's logged connection errors: those that name this Service, and all of them."""
         name = re.compile(rf"(?<![\w.-]){re.escape(self.ref.name)}(?![\w-])")
         errors = [
@@ -243,20 +248,20 @@ class Service:
             if log.pod.namespace == self.ref.namespace
             for error in log.errors.splitlines()
         ]
-        failing = [
+        connection_errors = [
             error
             for error in errors
             if messages.NO_CONNECTION.search(error.text) or _NO_SERVER.search(error.text)
         ]
-        return [error for error in failing if name.search(error.text)], failing
+        return [error for error in connection_errors if name.search(error.text)], connection_errors
 
-    def _selects_only_the_template(self, pod: Ref) -> Finding:
+    def _report_outdated_labels(self, pod: Ref) -> Finding:
         workload = self.snapshot.derived(Pods).top(pod)
-        selector, has = part(self.spec, "selector"), labels(self.snapshot.get(pod))
+        selector, pod_labels = part(self.spec, "selector"), labels(self.snapshot.get(pod))
         differing = (
-            f"{key}={has[key]} instead of {value}" if key in has else f"no label {key}"
+            f"{key}={pod_labels[key]} instead of {value}" if key in pod_labels else f"no label {key}"
             for key, value in selector.items()
-            if has.get(key) != value
+            if pod_labels.get(key) != value
         )
         return Finding.of(
             SELECTOR_MATCHES_NO_POD,
@@ -276,57 +281,69 @@ class Service:
             for ref in pods.labelled(self.ref.namespace, {key: value})
             if ref.kind == "Pod"
         )
-        of_namesakes = (pods.of[workload][0] for workload in self._namesakes())
+        same_name_pods = (pods.of[workload][0] for workload in self._find_same_name_workloads())
         candidates = sorted(votes, key=lambda ref: (-votes[ref], ref))
-        return next(of_namesakes, None) or next(filter(self._may_mean, candidates), None)
+        return next(same_name_pods, None) or next(filter(self._is_likely_target, candidates), None)
 
-    def _may_mean(self, pod: Ref) -> bool:
+    def _is_likely_target(self, pod: Ref) -> bool:
         """Whether the selector was probably intended for this pod.
 
         All components of a release share some labels, so only application and component labels tell them apart.
         """
-        selector, has = part(self.spec, "selector"), labels(self.snapshot.get(pod))
-        alike = [
-            difflib.SequenceMatcher(None, selector[key], has[key]).ratio() >= _ALIKE
-            for key in selector.keys() & has.keys()
-            if _NAMES_A_PROGRAM.fullmatch(key)
+        selector, pod_labels = part(self.spec, "selector"), labels(self.snapshot.get(pod))
+        similarities = [
+            difflib.SequenceMatcher(None, selector[key], pod_labels[key]).ratio() >= _MIN_SIMILARITY
+            for key in selector.keys() & pod_labels.keys()
+            if _APPLICATION_LABEL.fullmatch(key)
         ]
         selectors = (
             part(service, "spec", "selector")
             for service in self.snapshot.of("Service", pod.namespace).values()
         )
-        return all(alike) if alike else not any(other and other.items() <= has.items() for other in selectors)
+        return (
+            all(similarities)
+            if similarities
+            else not any(other and other.items() <= pod_labels.items() for other in selectors)
+        )
 
     def _empty_since(self) -> str:
         """Return when the Service lost its last endpoint or was created without one; "" if unknown."""
         changes = (
-            part(listing, "metadata", "annotations").get(_LAST_CHANGE)
+            part(endpoint_slice, "metadata", "annotations").get(_LAST_CHANGE)
             or max(
-                (write.get("time", "") for write in parts(listing, "metadata", "managedFields")), default=""
+                (write.get("time", "") for write in parts(endpoint_slice, "metadata", "managedFields")),
+                default="",
             )
-            for listing in self.slices()
+            for endpoint_slice in self.slices()
         )
         return max((change for change in changes if moment(change)), default="")
 
-    def _namesakes(self) -> list[Ref]:
+    def _find_same_name_workloads(self) -> list[Ref]:
         workloads = self.snapshot.derived(Pods).of
         return [ref for ref in workloads if (ref.namespace, ref.name) == (self.ref.namespace, self.ref.name)]
 
-    def _selects_nothing(self) -> Finding:
+    def _report_unmatched_selector(self) -> Finding:
         snapshot, selector = self.snapshot, part(self.spec, "selector")
-        message, related, by_role = f"no pod has the labels {_shown(selector)}", list[Ref](), False
+        message, related, by_role = f"no pod has the labels {_format_labels(selector)}", list[Ref](), False
         if nearest := self._nearest_pod():
-            has, workload = labels(snapshot.get(nearest)), snapshot.derived(Pods).top(nearest)
-            differing = [key for key in selector if has.get(key) != selector[key]]
-            shown = {key: has[key] for key in differing if key in has} or {
-                key: value for key, value in has.items() if "hash" not in key
+            pod_labels, workload = labels(snapshot.get(nearest)), snapshot.derived(Pods).top(nearest)
+            differing = [key for key in selector if pod_labels.get(key) != selector[key]]
+            relevant_labels = {key: pod_labels[key] for key in differing if key in pod_labels} or {
+                key: value for key, value in pod_labels.items() if "hash" not in key
             }
-            message, related = f"{message}; the pods of {workload} have {_shown(shown)}", [workload]
+            message, related = (
+                f"{message}; the pods of {workload} have {_format_labels(relevant_labels)}",
+                [workload],
+            )
             # An operator gives these labels to a primary or a standby, and there may be no standby.
-            of_template = labels(template(snapshot.get(workload)))
-            by_role = all(key in has and key not in of_template for key in differing)
+            template_labels = labels(template(snapshot.get(workload)))
+            by_role = all(key in pod_labels and key not in template_labels for key in differing)
         owned = parts(snapshot.get(self.ref), "metadata", "ownerReferences")
-        optional = by_role or owned or (self.spec.get("clusterIP") == "None" and not self._namesakes())
+        optional = (
+            by_role
+            or owned
+            or (self.spec.get("clusterIP") == "None" and not self._find_same_name_workloads())
+        )
         since = self._empty_since()
         is_leftover = (
             bool(since) and snapshot.age(since) > _LEFTOVER_SECONDS and not (related or self._is_used())
@@ -344,5 +361,5 @@ class Service:
         )
 
 
-def _shown(found: Mapping[str, str]) -> str:
-    return ", ".join(f"{key}={value}" for key, value in found.items()) or "no labels"
+def _format_labels(label_values: Mapping[str, str]) -> str:
+    return ", ".join(f"{key}={value}" for key, value in label_values.items()) or "no labels"

@@ -22,11 +22,11 @@ def is_excused(snapshot: Snapshot, ref: Ref) -> bool:
     if node.name and workload.kind in {"DaemonSet", "Pod"}:
         return True
     # The scheduler has written the nodeName of a pod, unless its template has one.
-    named = part(template(snapshot.get(workload)), "spec").get("nodeName")
-    return _is_pinned_away(snapshot, ref.namespace, {**part(pod, "spec"), "nodeName": named})
+    pinned_node = part(template(snapshot.get(workload)), "spec").get("nodeName")
+    return _is_pinned_to_offline_node(snapshot, ref.namespace, {**part(pod, "spec"), "nodeName": pinned_node})
 
 
-def _is_pinned_away(snapshot: Snapshot, namespace: str, spec: JsonObject) -> bool:
+def _is_pinned_to_offline_node(snapshot: Snapshot, namespace: str, spec: JsonObject) -> bool:
     # A node that has left the cluster is known only by its name.
     if is_away(
         snapshot, spec.get("nodeName") or part(spec, "nodeSelector").get("kubernetes.io/hostname", "")
@@ -56,7 +56,7 @@ def excused_count(snapshot: Snapshot, workload: Ref) -> int:
         }
         # A DaemonSet that does not tolerate unreachable nodes counts a pod there as misscheduled, not as desired.
         return max(0, len(nodes) - part(item, "status").get("numberMisscheduled", 0))
-    if _is_template_pinned_away(snapshot, workload):
+    if _is_template_pinned_to_offline_node(snapshot, workload):
         return desired(workload, item)
     # A Deployment has already replaced a deleted pod; a StatefulSet waits for it to go.
     return sum(
@@ -65,9 +65,9 @@ def excused_count(snapshot: Snapshot, workload: Ref) -> int:
     )
 
 
-def _is_template_pinned_away(snapshot: Snapshot, workload: Ref) -> bool:
+def _is_template_pinned_to_offline_node(snapshot: Snapshot, workload: Ref) -> bool:
     spec = part(template(snapshot.get(workload)), "spec")
-    return bool(spec) and _is_pinned_away(snapshot, workload.namespace, spec)
+    return bool(spec) and _is_pinned_to_offline_node(snapshot, workload.namespace, spec)
 
 
 def rests(snapshot: Snapshot, workload: Ref) -> bool:
@@ -81,6 +81,6 @@ def rests(snapshot: Snapshot, workload: Ref) -> bool:
     if any(is_ready(pod) or not is_excused(snapshot, ref) for ref, pod in alive.items()):
         return False
     if workload.kind not in WORKLOADS:
-        return bool(alive) or _is_template_pinned_away(snapshot, workload)
+        return bool(alive) or _is_template_pinned_to_offline_node(snapshot, workload)
     excused = excused_count(snapshot, workload)
     return bool(alive or excused) and excused >= desired(workload, snapshot.get(workload))

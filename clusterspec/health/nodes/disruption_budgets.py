@@ -26,9 +26,9 @@ BLOCKS_EVICTION = Rule(
 
 def is_lifted_for_a_drain(snapshot: Snapshot, budget: Ref) -> bool:
     """Whether an operator tries to clear this PodDisruptionBudget for a drain. That needs two instances."""
-    above = owner(snapshot, budget)
-    is_alone = above and table(snapshot.get(above), "spec").get("instances") == 1
-    return descriptions.is_transient(snapshot, snapshot.get(budget)) and not is_alone
+    owner_ref = owner(snapshot, budget)
+    is_single_instance = owner_ref and table(snapshot.get(owner_ref), "spec").get("instances") == 1
+    return descriptions.is_transient(snapshot, snapshot.get(budget)) and not is_single_instance
 
 
 def blocked(snapshot: Snapshot) -> Iterator[Finding]:
@@ -41,21 +41,21 @@ def blocked(snapshot: Snapshot) -> Iterator[Finding]:
         if not (budget.blocks or is_exhausted):
             continue
         if is_lifted_for_a_drain(snapshot, ref):
-            yield from _not_lifted(snapshot, ref) if snapshot.expectations.before_drain else ()
-        elif held := _held(snapshot, ref):
-            workloads = tuple(dict.fromkeys(map(snapshot.derived(Pods).top, held)))
+            yield from _check_operator_budget(snapshot, ref) if snapshot.expectations.before_drain else ()
+        elif protected_pods := _find_protected_pods(snapshot, ref):
+            workloads = tuple(dict.fromkeys(map(snapshot.derived(Pods).top, protected_pods)))
             yield Finding.of(
                 BLOCKS_EVICTION,
                 ref,
                 f"it requires {budget.needed} of {budget.pods} pods healthy and has {status.get('currentHealthy', 0)}, "
-                f"so a drain would stop at {held[0]}",
+                f"so a drain would stop at {protected_pods[0]}",
                 remediation=None if budget.blocks else "Get all its pods ready.",
                 related=workloads,
                 because=() if budget.blocks else workloads,
             )
 
 
-def _not_lifted(snapshot: Snapshot, budget: Ref) -> Iterator[Finding]:
+def _check_operator_budget(snapshot: Snapshot, budget: Ref) -> Iterator[Finding]:
     if obstacles := list(lifted_budgets.obstacles(snapshot, budget)):
         first, *others = obstacles
         more = f" (and {len(others)} more)" if others else ""
@@ -64,11 +64,11 @@ def _not_lifted(snapshot: Snapshot, budget: Ref) -> Iterator[Finding]:
         yield Finding.of(BLOCKS_EVICTION, budget, message, remediation=first.remediation, related=related)
 
 
-def _held(snapshot: Snapshot, budget: Ref) -> list[Ref]:
+def _find_protected_pods(snapshot: Snapshot, budget: Ref) -> list[Ref]:
     """Return the pods that the API server refuses to evict. A drain skips static and DaemonSet pods."""
     spec, status = table(snapshot.get(budget), "spec"), table(snapshot.get(budget), "status")
     has_enough = status.get("currentHealthy", 0) >= status.get("desiredHealthy", 0) > 0
-    unready_may_go = spec.get("unhealthyPodEvictionPolicy") == "AlwaysAllow" or has_enough
+    can_evict_unready = spec.get("unhealthyPodEvictionPolicy") == "AlwaysAllow" or has_enough
     return [
         ref
         for ref, pod in snapshot.of("Pod", budget.namespace).items()
@@ -76,6 +76,6 @@ def _held(snapshot: Snapshot, budget: Ref) -> list[Ref]:
         and selects(spec["selector"], labels(pod))
         and is_alive(pod)
         and table(pod, "status").get("phase") != "Pending"
-        and (is_ready(pod) or not unready_may_go)
+        and (is_ready(pod) or not can_evict_unready)
         and (owner(snapshot, ref) or ref).kind not in {"DaemonSet", "Node"}
     ]

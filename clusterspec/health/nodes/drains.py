@@ -38,21 +38,21 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         for ref, node in snapshot.of("Node").items()
         if part(node, "spec").get("unschedulable") and not is_away(snapshot, ref)
     ]
-    yield from (_cordoned(snapshot, node) for node in cordoned)
-    budgets_of = defaultdict[Ref, list[Ref]](list)
+    yield from (_build_cordon_finding(snapshot, node) for node in cordoned)
+    budgets_by_pod = defaultdict[Ref, list[Ref]](list)
     for budget in snapshot.of("PodDisruptionBudget"):
-        pods = _covered(snapshot, budget)
+        pods = _list_covered_pods(snapshot, budget)
         for pod in pods:
-            budgets_of[pod].append(budget)
-        yield from _blocking(snapshot, budget, pods, cordoned)
-    for pod, (first, *others) in budgets_of.items():
+            budgets_by_pod[pod].append(budget)
+        yield from _check_budget(snapshot, budget, pods, cordoned)
+    for pod, (first, *others) in budgets_by_pod.items():
         for budget in others:
             message = f"{first} also covers {pod}, and a pod with two PodDisruptionBudgets cannot be evicted"
             yield Finding.of(BUDGETS_OVERLAP, budget, message, related=(first,), latent=True)
 
 
-def _cordoned(snapshot: Snapshot, node: Ref) -> Finding:
-    tied = [
+def _build_cordon_finding(snapshot: Snapshot, node: Ref) -> Finding:
+    local_volumes = [
         ref
         for ref, volume in snapshot.of("PersistentVolume").items()
         if part(volume, "status").get("phase") == "Bound"
@@ -60,49 +60,49 @@ def _cordoned(snapshot: Snapshot, node: Ref) -> Finding:
         and node_fit.homes(snapshot, ref) == [node]
     ]
     message = "it is cordoned, and takes no new pods"
-    if tied:
-        message += f"; the pod of {tied[0]} can start nowhere else"
+    if local_volumes:
+        message += f"; the pod of {local_volumes[0]} can start nowhere else"
     return Finding.of(
         CORDONED,
         node,
         message,
         remediation=roles.advice_on_cordon(snapshot, node),
-        check="conditions" if tied else None,
-        related=tied,
+        check="conditions" if local_volumes else None,
+        related=local_volumes,
     )
 
 
-def _covered(snapshot: Snapshot, budget: Ref) -> list[Ref]:
+def _list_covered_pods(snapshot: Snapshot, budget: Ref) -> list[Ref]:
     selector = part(snapshot.get(budget), "spec").get("selector")
     if selector is None:
         return []
-    wanted = part(selector, "matchLabels")
-    near = (
-        snapshot.derived(Pods).labelled(budget.namespace, wanted)
-        if wanted
+    match_labels = part(selector, "matchLabels")
+    candidates = (
+        snapshot.derived(Pods).labelled(budget.namespace, match_labels)
+        if match_labels
         else snapshot.of("Pod", budget.namespace)
     )
     return [
         ref
-        for ref in near
+        for ref in candidates
         if ref.kind == "Pod" and is_alive(snapshot.get(ref)) and selects(selector, labels(snapshot.get(ref)))
     ]
 
 
-def _blocking(snapshot: Snapshot, budget: Ref, pods: list[Ref], cordoned: list[Ref]) -> Iterator[Finding]:
+def _check_budget(snapshot: Snapshot, budget: Ref, pods: list[Ref], cordoned: list[Ref]) -> Iterator[Finding]:
     status, top = part(snapshot.get(budget), "status"), snapshot.derived(Pods).top
     if not pods or status.get("disruptionsAllowed") != 0 or not status.get("expectedPods"):
         return
     # A drain leaves the pods of DaemonSets where they are.
-    held = [
+    blocked_pods = [
         pod
         for pod in pods
         if node_fit.node_of(snapshot.get(pod)) in cordoned and top(pod).kind != "DaemonSet"
     ]
     message = f"it requires {status.get('desiredHealthy')} of {status['expectedPods']} pods healthy"
     message += ", and allows no eviction"
-    if held:
-        message += f" of {held[0]} from its cordoned node"
+    if blocked_pods:
+        message += f" of {blocked_pods[0]} from its cordoned node"
     workloads = tuple(dict.fromkeys(map(top, pods)))
     lacks_pods = status.get("currentHealthy", 0) < status["expectedPods"]
     yield Finding.of(
@@ -111,8 +111,8 @@ def _blocking(snapshot: Snapshot, budget: Ref, pods: list[Ref], cordoned: list[R
         message,
         Evidence(f"status of {budget}", "disruptionsAllowed: 0"),
         remediation="Get all its pods ready." if lacks_pods else None,
-        check="conditions" if held else None,
+        check="conditions" if blocked_pods else None,
         related=workloads,
         because=workloads if lacks_pods else (),
-        latent=not held,
+        latent=not blocked_pods,
     )
